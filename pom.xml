@@ -40,19 +40,10 @@
         <hearsay.exports>java.base/jdk.internal.misc</hearsay.exports>
         <hearsay.opens>java.base/sun.nio.ch</hearsay.opens>
         <hearsay.jvm.version.flags></hearsay.jvm.version.flags>
-        <!-- The manifest of hearsay.jar also lists the packages that the journal needs. -->
-        <hearsay.tool.exports>${hearsay.exports} java.base/jdk.internal.ref java.base/sun.nio.ch</hearsay.tool.exports>
-        <hearsay.tool.opens>${hearsay.opens} java.base/java.lang.reflect</hearsay.tool.opens>
         <hearsay.jvm.flags>
             --add-exports ${hearsay.exports}=ALL-UNNAMED --add-opens ${hearsay.opens}=ALL-UNNAMED
             ${hearsay.jvm.version.flags}
         </hearsay.jvm.flags>
-
-        <!-- Additional flags that chronicle-bytes needs to map a journal. -->
-        <hearsay.journal.flags>
-            --add-exports java.base/sun.nio.ch=ALL-UNNAMED --add-exports java.base/jdk.internal.ref=ALL-UNNAMED
-            --add-opens java.base/java.lang.reflect=ALL-UNNAMED
-        </hearsay.journal.flags>
 
         <!-- The repository root, regardless of which module is being built. -->
         <hearsay.root>${maven.multiModuleProjectDirectory}</hearsay.root>
@@ -402,7 +393,7 @@
                     <version>${surefire-plugin.version}</version>
                     <configuration>
                         <argLine>
-                            ${hearsay.jvm.flags} ${hearsay.journal.flags} ${hearsay.test.flags} @{hearsay.test.agent}
+                            ${hearsay.jvm.flags} ${hearsay.test.flags} @{hearsay.test.agent}
                         </argLine>
                         <useModulePath>false</useModulePath>
                         <trimStackTrace>false</trimStackTrace>
@@ -701,7 +692,7 @@
                             <reuseForks>false</reuseForks>
                             <!-- Fuzzers create many short-lived agents, which is several times slower with a
                                  concurrent collector. -->
-                            <argLine>${hearsay.jvm.flags} ${hearsay.journal.flags} -XX:+UseSerialGC -Xmx1g</argLine>
+                            <argLine>${hearsay.jvm.flags} -XX:+UseSerialGC -Xmx1g</argLine>
                             <environmentVariables>
                                 <JAZZER_FUZZ>1</JAZZER_FUZZ>
                             </environmentVariables>

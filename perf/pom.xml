@@ -228,6 +228,7 @@
                             <includes>
                                 <include>**/FaultCheck.java</include>
                                 <include>**/IsolationCheck.java</include>
+                                <include>**/RestartCheck.java</include>
                             </includes>
                         </configuration>
                     </execution>
@@ -316,7 +317,7 @@
                 <bench>short</bench>
                 <bench.options/>
                 <bench.jvm/>
-                <bench.flags>${hearsay.jvm.flags} ${hearsay.journal.flags}</bench.flags>
+                <bench.flags>${hearsay.jvm.flags}</bench.flags>
                 <bench.main>-classpath %classpath io.hearsay.perf.Benchmarks</bench.main>
             </properties>
             <build>
@@ -441,7 +442,7 @@
                                     <workingDirectory>${project.build.directory}</workingDirectory>
                                     <classpathScope>test</classpathScope>
                                     <commandlineArgs>
-                                        ${hearsay.jvm.flags} ${hearsay.journal.flags} ${faults.main}
+                                        ${hearsay.jvm.flags} ${faults.main}
                                         ${faults.minutes} ${faults.seed} ${faults.certificates}
                                     </commandlineArgs>
                                 </configuration>

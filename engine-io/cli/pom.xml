@@ -123,8 +123,8 @@
                                     implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                                     <manifestEntries>
                                         <Main-Class>io.hearsay.internal.cli.HearsayCommand</Main-Class>
-                                        <Add-Exports>${hearsay.tool.exports}</Add-Exports>
-                                        <Add-Opens>${hearsay.tool.opens}</Add-Opens>
+                                        <Add-Exports>${hearsay.exports}</Add-Exports>
+                                        <Add-Opens>${hearsay.opens}</Add-Opens>
                                         <Multi-Release>true</Multi-Release>
                                         <Implementation-Title>${project.name}</Implementation-Title>
                                         <Implementation-Version>${project.version}</Implementation-Version>

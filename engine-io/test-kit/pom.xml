@@ -132,7 +132,7 @@
                                     <workingDirectory>${hearsay.root}</workingDirectory>
                                     <classpathScope>test</classpathScope>
                                     <commandlineArgs>
-                                        ${hearsay.jvm.flags} ${hearsay.journal.flags} ${hearsay.test.flags} -ea
+                                        ${hearsay.jvm.flags} ${hearsay.test.flags} -ea
                                         -Dswarm.certificates=${swarm.certificates}
                                         ${swarm.main} ${swarm.minutes} ${swarm.seed} ${swarm.count} ${swarm.baseline}
                                     </commandlineArgs>

@@ -82,12 +82,7 @@
                 <version>3.5.4</version>
                 <configuration>
                     <failIfNoTests>true</failIfNoTests>
-                    <argLine>
-                        --add-exports java.base/jdk.internal.misc=ALL-UNNAMED
-                        --add-exports java.base/jdk.internal.ref=ALL-UNNAMED
-                        --add-exports java.base/sun.nio.ch=ALL-UNNAMED
-                        --add-opens java.base/java.lang.reflect=ALL-UNNAMED
-                    </argLine>
+                    <argLine>--add-exports java.base/jdk.internal.misc=ALL-UNNAMED</argLine>
                 </configuration>
             </plugin>
         </plugins>

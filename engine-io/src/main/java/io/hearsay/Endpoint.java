@@ -46,7 +46,7 @@ public interface Endpoint<Q, R>
      *
      * @param handler starts to process a request on one of the {@linkplain Hearsay node's threads}.
      * @return the subscription, which is {@linkplain Subscription#ready() ready} once every live member knows of it.
-     * @throws IllegalStateException if this node already serves the endpoint.
+     * @throws IllegalStateException if this node already serves the endpoint, or 256 others.
      * @throws NodeClosedException if the node is closed.
      */
     Subscription serve(Function<? super Message<Q>, ? extends CompletionStage<? extends R>> handler);
@@ -57,7 +57,7 @@ public interface Endpoint<Q, R>
      * @param handler  starts to process a request.
      * @param executor runs the handler for one request at a time. The node does not shut it down.
      * @return the subscription, which is {@linkplain Subscription#ready() ready} once every live member knows of it.
-     * @throws IllegalStateException if this node already serves the endpoint.
+     * @throws IllegalStateException if this node already serves the endpoint, or 256 others.
      * @throws NodeClosedException if the node is closed.
      */
     Subscription serve(
@@ -68,7 +68,7 @@ public interface Endpoint<Q, R>
      *
      * @param handler returns the response, which must not be null.
      * @return the subscription, which is {@linkplain Subscription#ready() ready} once every live member knows of it.
-     * @throws IllegalStateException if this node already serves the endpoint.
+     * @throws IllegalStateException if this node already serves the endpoint, or 256 others.
      * @throws NodeClosedException if the node is closed.
      */
     default Subscription serveSync(final Function<? super Message<Q>, ? extends R> handler)
@@ -78,8 +78,7 @@ public interface Endpoint<Q, R>
     }
 
     /**
-     * Lists the live members that advertise this endpoint. Advertisements are ephemeral entries in the replicated
-     * tables, so a member cannot add one while its table storage is full.
+     * Lists the live members that advertise this endpoint in their member records.
      *
      * @return a snapshot, which may include this member.
      * @throws IllegalStateException if the node has not been started.
@@ -100,9 +99,10 @@ public interface Endpoint<Q, R>
     CompletableFuture<R> request(Member member, Q request, Duration timeout);
 
     /**
-     * Sends a request to the less busy of two random {@linkplain #servers() servers}. Another one is tried only if the
-     * chosen one has declined the request, because a request must not be executed twice. If no server is known,
-     * the request fails as soon as this node has finished its initial sync.
+     * Sends a request to the less busy of two random {@linkplain #servers() servers}. Servers that are not
+     * running, or that have let a request time out, are chosen last. Another server is tried only if the chosen one has
+     * declined the request, because a request must not be executed twice. If no server is known, the request
+     * fails as soon as this node has finished its initial sync.
      *
      * @param request the request.
      * @param timeout the maximum time from this call to the response.

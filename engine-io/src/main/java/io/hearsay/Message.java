@@ -38,6 +38,14 @@ public interface Message<T>
     boolean isLocal();
 
     /**
+     * Returns whether a listener may already have been called with this message before the node restarted. This is
+     * possible only for a node with a journal, after a crash or a shutdown that could not wait for the listener.
+     *
+     * @return false if this is certainly the first delivery of the message to a durable subscription.
+     */
+    boolean isRedelivered();
+
+    /**
      * Returns the time at which the message was sent.
      *
      * @return the time according to the sender's clock, with millisecond resolution.

@@ -1,5 +1,6 @@
 package io.hearsay;
 
+import java.time.Instant;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -15,20 +16,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SubscriptionOptions
 {
-    private static final SubscriptionOptions DEFAULTS = new SubscriptionOptions(null, null, false);
+    private static final SubscriptionOptions DEFAULTS = new SubscriptionOptions(null, null, false, null);
 
     private final @Nullable Executor executor;
     private final @Nullable Consumer<? super Gap> gapListener;
     private final boolean skipsWhenSlow;
+    private final @Nullable Instant replayStart;
 
     private SubscriptionOptions(
         final @Nullable Executor executor,
         final @Nullable Consumer<? super Gap> gapListener,
-        final boolean skipsWhenSlow)
+        final boolean skipsWhenSlow,
+        final @Nullable Instant replayStart)
     {
         this.executor = executor;
         this.gapListener = gapListener;
         this.skipsWhenSlow = skipsWhenSlow;
+        this.replayStart = replayStart;
     }
 
     /**
@@ -49,7 +53,8 @@ public final class SubscriptionOptions
      */
     public SubscriptionOptions executor(final Executor newExecutor)
     {
-        return new SubscriptionOptions(Objects.requireNonNull(newExecutor, "executor"), gapListener, skipsWhenSlow);
+        return new SubscriptionOptions(
+            Objects.requireNonNull(newExecutor, "executor"), gapListener, skipsWhenSlow, replayStart);
     }
 
     /**
@@ -61,7 +66,8 @@ public final class SubscriptionOptions
      */
     public SubscriptionOptions onGap(final Consumer<? super Gap> listener)
     {
-        return new SubscriptionOptions(executor, Objects.requireNonNull(listener, "listener"), skipsWhenSlow);
+        return new SubscriptionOptions(
+            executor, Objects.requireNonNull(listener, "listener"), skipsWhenSlow, replayStart);
     }
 
     /**
@@ -73,7 +79,31 @@ public final class SubscriptionOptions
      */
     public SubscriptionOptions skipWhenSlow(final boolean isEnabled)
     {
-        return new SubscriptionOptions(executor, gapListener, isEnabled);
+        return new SubscriptionOptions(executor, gapListener, isEnabled, replayStart);
+    }
+
+    /**
+     * Delivers the topic's messages from the node's journal before the new ones, without a gap or a duplicate in
+     * between. Such a subscription always begins at the given time, so it is not durable. If the node has no journal,
+     * subscribing or starting the node throws an {@link IllegalStateException}.
+     *
+     * @param time the earliest time at which this node received a message. If the journal does not reach back that
+     *     far, the replay begins with its oldest message.
+     * @return the modified options.
+     */
+    public SubscriptionOptions replaySince(final Instant time)
+    {
+        return new SubscriptionOptions(executor, gapListener, skipsWhenSlow, Objects.requireNonNull(time, "time"));
+    }
+
+    /**
+     * Returns the value of the {@link #replaySince(Instant)} option.
+     *
+     * @return the time, or null if the subscription replays nothing.
+     */
+    public @Nullable Instant replayStart()
+    {
+        return replayStart;
     }
 
     /**

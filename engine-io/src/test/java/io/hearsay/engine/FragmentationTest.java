@@ -98,8 +98,7 @@ class FragmentationTest
         {
             offer(publisher, MIB / 2, publisher);
         }
-        Await.until(
-            () -> engine.counter("journal-appended") >= 10 * MIB / 2 / 640, "all messages to be journaled");
+        TestEngines.awaitWritten(directory.resolve("journal"), 10 * MIB / 2 / 640);
 
         long position = 0;
         for (int i = 0; i < 100 && received.size() < 10; i++)

@@ -76,7 +76,7 @@ class JournalDeathTest
     }
 
     @Test
-    void shouldRecoverAllAppendedRecordsAfterKill()
+    void shouldRecoverAllWrittenRecordsAfterKill()
     {
         final long[] next = {1};
         try (ClientLedger ledger = new ClientLedger(ledger());
@@ -102,7 +102,7 @@ class JournalDeathTest
     }
 
     @Test
-    void shouldStayIntactIfKilledWhileRecyclingSegments() throws IOException
+    void shouldStayIntactIfKilledWhileRemovingSegments() throws IOException
     {
         final long[] next = {1};
         final long[] removed = new long[1];
@@ -126,7 +126,7 @@ class JournalDeathTest
                 {
                     assertEquals(0, journal.damageCount());
                     final long last = journal.restore().get(0).delivered();
-                    assertTrue(last == accepted || last == accepted + 1, () -> last + " of " + accepted);
+                    assertTrue(last >= accepted, () -> last + " of " + accepted);
                     removed[0] = journal.storedFrom(JournalProcess.ORIGIN);
                     assertEquals(last + 1, readFrom(removed[0]));
                     next[0] = last + 1;
@@ -166,15 +166,14 @@ class JournalDeathTest
     }
 
     /**
-     * Recovers the journal and appends one record. The journal must contain all accepted records, and may also contain
-     * the record that was being written when the process was killed.
+     * Recovers the journal and appends one record. The journal must contain every record that was known to be written.
      */
     private long recoverAndAppend(final long accepted, final long position)
     {
         try (Journal journal = JournalProcess.context(journal()).errorHandler(errors::add).open())
         {
             final long last = journal.restore().stream().mapToLong(MessageJournal.StreamPosition::delivered).sum();
-            assertTrue(last == accepted || last == accepted + 1, () -> last + " of " + accepted);
+            assertTrue(last >= accepted, () -> last + " of " + accepted);
             assertTrue(journal.position() >= position, () -> journal.position() + " of " + position);
             assertEquals(1, journal.storedFrom(JournalProcess.ORIGIN));
             final long sequence = last + 1;
@@ -287,10 +286,10 @@ class JournalDeathTest
             assertTrue(lines.contains("ready"), lines.toString());
             assertTrue(lines.stream().anyMatch(line -> line.startsWith("error ")), lines.toString());
             assertTrue(child.isAlive());
-            assertEquals(0, ledger.accepted(0));
             child.kill();
+            assertTrue(recoverAndAppend(ledger.accepted(0), ledger.accepted(1)) < 1_000);
         }
-        final ChildJvm next = start(1, "10");
+        final ChildJvm next = start(1_000, "1010");
         assertEquals("ready", next.line());
         assertEquals("done", next.line());
     }

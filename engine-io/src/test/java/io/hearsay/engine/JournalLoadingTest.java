@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Verifies that the Chronicle library and its JVM flags are required only when a journal is enabled.
+ * Verifies that the Chronicle library is required only when a journal is enabled, and needs no JVM flags.
  */
 @Timeout(60)
 class JournalLoadingTest
@@ -40,7 +40,7 @@ class JournalLoadingTest
     }
 
     @Test
-    void shouldReportMissingJvmFlags(@TempDir final Path directory)
+    void shouldNeedNoFurtherJvmFlags(@TempDir final Path directory)
     {
         final List<String> command = ChildJvm.command(
             JournalProcess.class,
@@ -50,9 +50,8 @@ class JournalLoadingTest
             "1");
         try (ChildJvm child = ChildJvm.start(command))
         {
-            final String line = child.line();
-            assertTrue(line.contains("The journal requires") && line.contains("--add-opens"), line);
-            assertEquals(1, child.exitCode());
+            assertEquals(List.of("ready", "done"), List.of(child.line(), child.line()));
+            assertEquals(0, child.exitCode());
         }
     }
 }

@@ -2,7 +2,9 @@ package io.hearsay.engine;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Queue;
 
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.BatchFlyweight;
@@ -12,8 +14,8 @@ import io.hearsay.internal.journal.SyncPolicy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A child process that appends to a journal and records its progress in a ledger file. Each message's length and
- * contents are derived from its sequence number.
+ * A child process that appends to a journal and records in a ledger file how far it has been written.
+ * Each message's length and contents are derived from its sequence number.
  */
 public final class JournalProcess
 {
@@ -69,15 +71,19 @@ public final class JournalProcess
             final UnsafeBuffer batch = new UnsafeBuffer(new byte[MAX_PAYLOAD_LENGTH + 100]);
             final long last = Long.parseLong(args[3]);
             long sequence = Long.parseLong(args[2]);
+            final Queue<long[]> unwritten = new ArrayDeque<>();
             System.out.println("ready");
             System.out.flush();
             while (sequence <= last)
             {
                 if (journal.append(batch, 0, putBatch(batch, sequence), true, sequence) != MessageJournal.FULL)
                 {
-                    ledger.accepted(0, sequence);
-                    ledger.accepted(1, journal.position());
-                    sequence++;
+                    unwritten.add(new long[]{sequence++, journal.position()});
+                }
+                while (!unwritten.isEmpty() && unwritten.peek()[1] <= journal.writtenPosition())
+                {
+                    ledger.accepted(0, unwritten.peek()[0]);
+                    ledger.accepted(1, unwritten.remove()[1]);
                 }
             }
             journal.close();

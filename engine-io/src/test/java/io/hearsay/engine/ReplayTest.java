@@ -364,6 +364,7 @@ class ReplayTest
         Await.until(
             () -> engine.counter("journal-appended") == count + TestEngines.STARTUP_MESSAGES,
             "all messages to be journaled");
+        TestEngines.awaitWritten(directory.resolve("journal"), count + TestEngines.STARTUP_MESSAGES);
     }
 
     private static ClientContext tailingContext()

@@ -1,6 +1,5 @@
 package io.hearsay.engine;
 
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -166,7 +164,7 @@ class SharedTableTest
     }
 
     /**
-     * Verifies that the table is restored from disk without any peer, and that a restart can grow but not shrink it.
+     * Verifies that the table is restored from disk without any peer, and that a restart can change its length.
      */
     @Test
     void shouldSurviveRestartWithJournal(@TempDir final Path journal)
@@ -192,10 +190,11 @@ class SharedTableTest
             }
             next.close();
         }
-        final GossipEngine.Context smaller = TestEngines.context(parent.resolve("a"))
-            .journal(journal.resolve("journal")).errorHandler(errors::add);
-        final String message =
-            assertThrows(UncheckedIOException.class, () -> GossipEngine.launch(smaller)).getMessage();
-        assertTrue(message.contains("Set it to 134217728"), message);
+        try (GossipEngine smaller = GossipEngine.launch(TestEngines.context(parent.resolve("a"))
+            .journal(journal.resolve("journal")).errorHandler(errors::add));
+            GossipClient client = smaller.newClient(new ClientContext().publishOnly(true)))
+        {
+            assertEquals("1000000", client.table("limits").get("EURUSD"));
+        }
     }
 }

@@ -11,7 +11,11 @@ import java.util.function.Function;
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.crypto.keys.KeyFile;
+import io.hearsay.internal.journal.JournalHandler;
+import io.hearsay.internal.journal.JournalReader;
+import io.hearsay.internal.journal.SkipCause;
 import io.hearsay.internal.launch.EmbeddedEngine;
 import io.hearsay.internal.launch.EngineInputs;
 import io.hearsay.internal.launch.TestInputs;
@@ -146,6 +150,53 @@ public final class TestEngines
         {
             assertFalse(
                 Files.readString(Path.of("/proc/self/maps")).contains(directory.toString()), "A file is still mapped");
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    /** Waits until the files of a journal have a number of messages. The counter also includes the queued ones. */
+    public static void awaitWritten(final Path journal, final long messageCount)
+    {
+        final long[] count = {0};
+        final JournalHandler counter = new JournalHandler()
+        {
+            @Override
+            public void onBatch(
+                final long position, final boolean isLocal, final long timeMs, final DirectBuffer buffer,
+                final int offset, final int length)
+            {
+                count[0] += BatchFlyweight.count(buffer, offset);
+            }
+
+            @Override
+            public void onGap(final long position, final long skippedCount, final long timeMs)
+            {
+            }
+
+            @Override
+            public void onSkip(final long position, final long nextPosition, final SkipCause cause)
+            {
+            }
+        };
+        try (JournalReader reader = JournalReader.open(journal))
+        {
+            reader.seekToBeginning();
+            Await.until(() -> poll(reader, counter) == 0 && count[0] >= messageCount, "the messages to be written");
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    private static int poll(final JournalReader reader, final JournalHandler handler)
+    {
+        try
+        {
+            return reader.poll(handler, Integer.MAX_VALUE);
         }
         catch (final IOException ex)
         {

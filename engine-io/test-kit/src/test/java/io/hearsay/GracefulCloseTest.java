@@ -92,7 +92,7 @@ class GracefulCloseTest extends PollingFixture
     }
 
     @Test
-    void shouldCloseImmediatelyAndReportLossAfterAllPeersHaveFailed()
+    void shouldCloseImmediatelyAfterAllPeersHaveFailed()
     {
         final Hearsay a = join("a");
         kill(join("b"));
@@ -100,8 +100,6 @@ class GracefulCloseTest extends PollingFixture
         attach(a).publish(TOPIC, 10);
 
         assertEquals(0, time(() -> close(a)).toSeconds());
-
-        awaitError("lost: 10.");
     }
 
     @Test

@@ -241,6 +241,6 @@ class NodeLifecycleTest extends SimulatedFixture
 
         a.close();
 
-        awaitError("replay it to read them");
+        awaitError("subscribe before calling start()");
     }
 }

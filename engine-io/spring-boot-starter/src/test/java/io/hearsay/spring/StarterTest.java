@@ -14,7 +14,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.hearsay.Gap;
 import io.hearsay.Hearsay;
@@ -44,7 +43,6 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.StandardEnvironment;
-import org.springframework.test.util.ReflectionTestUtils;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -164,7 +162,8 @@ class StarterTest
             }
             assertEquals(List.of("SLOW_CONSUMER"), application.take(1));
             node(one).topic("limits.changed").publish("1");
-            assertEquals(List.of("1", "one: 1"), application.take(2));
+            assertEquals(
+                List.of("1", "one: 1"), application.takeExcept("SLOW_CONSUMER", 2), "Skipping can cause several gaps");
             assertEquals(Status.DOWN, status(one));
         }
         finally
@@ -180,11 +179,6 @@ class StarterTest
     {
         final ConfigurableApplicationContext one = start("one");
         one.stop();
-        node(one).topic("blocking").publish("skipped");
-        // Subscriptions are not ordered, so no other listener can tell when the message has been skipped.
-        final AtomicBoolean hasSkipped =
-            (AtomicBoolean)ReflectionTestUtils.getField(one.getBean(HearsayListeners.class), "hasSkipped");
-        Await.until(hasSkipped::get, "the stopped listener to skip the message");
 
         one.start();
 
@@ -318,6 +312,16 @@ class StarterTest
             for (int i = 0; i < count; i++)
             {
                 taken.add(String.valueOf(received.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)));
+            }
+            return taken.stream().sorted().toList();
+        }
+
+        List<String> takeExcept(final String ignored, final int count) throws InterruptedException
+        {
+            final List<String> taken = new ArrayList<>();
+            while (taken.size() < count)
+            {
+                take(1).stream().filter(text -> !text.equals(ignored)).forEach(taken::add);
             }
             return taken.stream().sorted().toList();
         }

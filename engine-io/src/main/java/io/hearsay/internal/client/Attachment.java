@@ -86,6 +86,16 @@ public final class Attachment implements AutoCloseable
         return connector.requests;
     }
 
+    JournalMark mark()
+    {
+        return connector.mark;
+    }
+
+    Path directory()
+    {
+        return connector.directory;
+    }
+
     ClientConnection current()
     {
         return current;

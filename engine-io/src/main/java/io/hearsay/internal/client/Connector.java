@@ -41,6 +41,7 @@ final class Connector
     /** Wakes the threads that wait for any connection of the client. */
     final Signal signal;
     final MemberMap members;
+    final JournalMark mark = new JournalMark();
     /** The client's journal reader, which is created on the first attach and reused after engine restarts. */
     private JournalReplay sharedReplay;
     private Path journalDirectory;

@@ -14,6 +14,9 @@ public final class DeliveredHeader implements MessageHeader
 
     long origin;
     long sequence;
+
+    /** The sequence number of the message's last fragment, by which the messages of a stream are ordered. */
+    long lastSequence;
     long publishedMs;
     int topic;
     int hops;
@@ -57,6 +60,11 @@ public final class DeliveredHeader implements MessageHeader
     public long sequence()
     {
         return sequence;
+    }
+
+    public long lastSequence()
+    {
+        return lastSequence;
     }
 
     @Override

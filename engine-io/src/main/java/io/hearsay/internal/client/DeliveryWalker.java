@@ -41,6 +41,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     /** Is null if this reader replays the journal, which contains no membership records. */
     private final MemberRecordHandler members;
     final DeliveredHeader header = new DeliveredHeader();
+    JournalMark mark = new JournalMark();
     private ControlledMessageHandler handler;
     private int[] topics;
     private Throwable thrown;
@@ -88,7 +89,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         });
     }
 
-    /** Returns true if all unread records of a ring are membership events. Consumes nothing. */
+    /** Returns true if all unread records of a ring are membership events or marks. Consumes nothing. */
     static boolean hasOnlyMemberEvents(final RingBuffer ring)
     {
         final long head = ring.consumerPosition() & -RecordDescriptor.ALIGNMENT;
@@ -98,7 +99,8 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
             final int index = (int)(head + read) & ring.capacity() - 1;
             final int length = ring.buffer().getIntVolatile(RecordDescriptor.lengthOffset(index));
             final int typeId = ring.buffer().getInt(RecordDescriptor.typeOffset(index));
-            if (length <= 0 || typeId != DeliveryDescriptor.MEMBER_TYPE_ID && typeId != RingBuffer.PADDING_MSG_TYPE_ID)
+            if (length <= 0 || typeId != DeliveryDescriptor.MEMBER_TYPE_ID &&
+                typeId != DeliveryDescriptor.MARK_TYPE_ID && typeId != RingBuffer.PADDING_MSG_TYPE_ID)
             {
                 return false;
             }
@@ -198,6 +200,11 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         {
             return onMember(buffer, index, length);
         }
+        if (typeId == DeliveryDescriptor.MARK_TYPE_ID && length >= Long.BYTES)
+        {
+            mark.onMark(buffer.getLong(index));
+            return Action.CONTINUE;
+        }
         if (remaining <= 0)
         {
             return Action.ABORT;
@@ -221,6 +228,10 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         }
 
         final long firstSequence = BatchFlyweight.firstSequence(buffer, index);
+        if (!BatchFlyweight.isPointToPoint(firstSequence))
+        {
+            mark.onBroadcast();
+        }
         header.origin = BatchFlyweight.origin(buffer, index);
         final int batchTopic = BatchFlyweight.topic(buffer, index);
         header.publishedMs = BatchFlyweight.publishedMs(buffer, index);
@@ -257,7 +268,8 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
                 }
 
                 remaining--;
-                header.sequence = isFragment ? assembler.sequence() : firstSequence + i - 1;
+                header.lastSequence = firstSequence + i - 1;
+                header.sequence = isFragment ? assembler.sequence() : header.lastSequence;
                 if (isFragment ?
                     !deliverAssembled() : !deliver(buffer, payloadOffset + topicLength, payloadLength - topicLength))
                 {

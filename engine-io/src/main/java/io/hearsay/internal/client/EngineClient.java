@@ -1,5 +1,6 @@
 package io.hearsay.internal.client;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,6 +24,7 @@ import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.shm.ClientEvents;
+import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.shm.JvmFlags;
 import io.hearsay.internal.shm.ReceiptOutcome;
 import io.hearsay.internal.status.Limit;
@@ -368,6 +370,28 @@ public final class EngineClient implements GossipClient
         return attachment().requests().decline(request, reason);
     }
 
+    /**
+     * Returns an offer that tells a node that this client executes no more requests than it has received so far. Only
+     * the polling thread may call this method.
+     */
+    public LongSupplier closingNotice(final long nodeId)
+    {
+        final Requests requests = attachment().requests();
+        final long lastId = requests.lastReceivedId(nodeId);
+        return () -> requests.announceClosing(nodeId, lastId);
+    }
+
+    /** Returns true if a node has announced that it executes no more requests. */
+    public boolean isClosing(final long nodeId)
+    {
+        return attachment().requests().isClosing(nodeId);
+    }
+
+    public boolean hasPendingRequests()
+    {
+        return attachment().requests().hasPending();
+    }
+
     @Override
     public int poll(final MessageHandler handler, final int limit)
     {
@@ -520,6 +544,17 @@ public final class EngineClient implements GossipClient
         }
     }
 
+    public JournalMark journalMark()
+    {
+        return attachment().mark();
+    }
+
+    /** Returns the directory of the engine's journal, or null if it has none. Accesses the file system. */
+    public Path journalDirectory() throws IOException
+    {
+        return EngineDirectory.journalOf(attachment().directory());
+    }
+
     /** Sends a heartbeat if one is due, and reattaches if necessary. */
     public void maintain()
     {
@@ -585,12 +620,6 @@ public final class EngineClient implements GossipClient
     public Limit limit()
     {
         return attachment().current().view.limit();
-    }
-
-    /** Returns true if a client is attached to the same engine. Accesses the file system. */
-    public boolean isAttached(final long clientId)
-    {
-        return attachment().current().view.isAttached(clientId);
     }
 
     /** Returns the reason why the engine has disconnected the client, or null if it has not. */

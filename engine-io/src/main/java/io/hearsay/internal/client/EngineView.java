@@ -1,7 +1,6 @@
 package io.hearsay.internal.client;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -11,7 +10,6 @@ import io.hearsay.Member;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.member.MemberSnapshot;
-import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.FileFailure;
 import io.hearsay.internal.shm.TableFile;
@@ -51,7 +49,7 @@ final class EngineView implements AutoCloseable
         {
             if (table == null)
             {
-                table = TableFile.ofEngine(directory);
+                table = TableFile.openReadOnly(directory);
             }
             return table.newReader();
         }
@@ -81,12 +79,6 @@ final class EngineView implements AutoCloseable
     synchronized Limit limit()
     {
         return readStatus((current, ignore) -> Limit.of(current), null, null);
-    }
-
-    /** Returns true until the engine has released a client, which includes deleting the client's file. */
-    boolean isAttached(final long clientId)
-    {
-        return Files.exists(directory.resolve(ClientFileDescriptor.fileName(clientId)));
     }
 
     private <A, T> T readStatus(final BiFunction<EngineStatus, A, T> query, final A argument, final T ifDisconnected)

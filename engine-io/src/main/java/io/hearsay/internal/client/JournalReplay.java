@@ -3,9 +3,12 @@ package io.hearsay.internal.client;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.function.LongFunction;
 
+import io.hearsay.Member;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.ControlledMessageHandler;
+import io.hearsay.engine.MessageHandler;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.journal.JournalHandler;
@@ -28,9 +31,9 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  * <p>
  * Only the client's polling thread may use this class, except where noted.
  */
-final class JournalReplay implements JournalHandler, AutoCloseable
+public final class JournalReplay implements JournalHandler, AutoCloseable
 {
-    private static final int RING_LENGTH = 1024 * 1024;
+    private static final int RING_LENGTH = 512 * 1024;
     private static final int RECORDS_PER_READ = 32;
     /**
      * The maximum number of journal reads per poll. This limit keeps a poll short even if no record matches the
@@ -58,6 +61,9 @@ final class JournalReplay implements JournalHandler, AutoCloseable
      * history flag, which distinguishes them from new messages.
      */
     private final long historyEnd;
+
+    /** The position from which records are ignored. */
+    private final long endPosition;
     /**
      * The ring buffer position at which each record copied from the journal ends. The parallel array {@link #positions}
      * holds the corresponding journal positions.
@@ -75,6 +81,13 @@ final class JournalReplay implements JournalHandler, AutoCloseable
 
     JournalReplay(final Path journal, final ClientContext context, final NanoClock clock) throws IOException
     {
+        this(journal, context, clock, Long.MAX_VALUE);
+    }
+
+    private JournalReplay(final Path journal, final ClientContext context, final NanoClock clock, final long end)
+        throws IOException
+    {
+        endPosition = end;
         walker = new DeliveryWalker(ring, context.gapHandler(), null,
             DeliveryWalker.newAssembler(context.gapHandler(), reassemblyBudget::tryReserve, clock), null);
         walker.filterTopics(context.topicFilter());
@@ -84,10 +97,10 @@ final class JournalReplay implements JournalHandler, AutoCloseable
         reader = new ResumingReader(files);
         try
         {
-            historyEnd = files.endPosition();
+            historyEnd = end == Long.MAX_VALUE ? files.endPosition() : end;
             switch (context.history().kind())
             {
-                case FROM_POSITION -> files.seekWithin(context.history().start());
+                case FROM_POSITION -> seek(files, context.history().start());
                 case SINCE_TIME -> files.seekToTime(context.history().start());
                 default -> files.seekToBeginning();
             }
@@ -97,6 +110,52 @@ final class JournalReplay implements JournalHandler, AutoCloseable
             reader.close();
             throw ex;
         }
+    }
+
+    /**
+     * Opens a replay that ends at a position. If the context has a start position, that must be the start of a record.
+     *
+     * @param senders looks up the publisher of a message by its node ID.
+     */
+    public static JournalReplay openUpTo(
+        final Path journal, final ClientContext context, final long end, final LongFunction<Member> senders)
+        throws IOException
+    {
+        // A slow listener must not make a message expire between its fragments.
+        final JournalReplay replay = new JournalReplay(journal, context, () -> 0, end);
+        replay.walker.header.senders = senders;
+        return replay;
+    }
+
+    private void seek(final JournalReader files, final long position) throws IOException
+    {
+        if (endPosition == Long.MAX_VALUE)
+        {
+            files.seekWithin(position);
+        }
+        else
+        {
+            files.seekToRecord(position);
+        }
+    }
+
+    /** Delivers at most one message of a replay that has an end. Returns false if the files had nothing to read. */
+    public boolean pollOne(final MessageHandler handler)
+    {
+        exhaustedEnd = -1;
+        return poll(EngineClient.acceptAll(handler), 1, endPosition) > 0 || exhaustedEnd < 0 || ring.size() > 0;
+    }
+
+    /** Returns true if everything before the end of the replay has been delivered. */
+    public boolean isAtEnd()
+    {
+        return ring.size() == 0 && reader.position() >= endPosition;
+    }
+
+    /** Returns the start of a record before which all messages precede the one that was delivered last. */
+    public long recordPosition()
+    {
+        return readPosition;
     }
 
     /** Returns the journal position of the first message or fragment that the client has not consumed. */
@@ -147,7 +206,8 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     /** Searching for the next segment is slow and allocates, so it requires evidence that the journal continues. */
     private boolean hasRecords(final long journalEnd)
     {
-        return reader.hasNext() || journalEnd != exhaustedEnd && reader.position() < Math.max(journalEnd, historyEnd);
+        return reader.position() < endPosition && (reader.hasNext() ||
+            journalEnd != exhaustedEnd && reader.position() < Math.max(journalEnd, historyEnd));
     }
 
     private int read()
@@ -216,6 +276,10 @@ final class JournalReplay implements JournalHandler, AutoCloseable
     private void write(
         final long position, final int typeId, final DirectBuffer buffer, final int offset, final int length)
     {
+        if (position >= endPosition)
+        {
+            return;
+        }
         if (!ring.write(typeId, buffer, offset, length))
         {
             // The replay buffer should never be full, because it can hold all records returned by one read from the

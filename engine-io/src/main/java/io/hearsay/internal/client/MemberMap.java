@@ -106,6 +106,13 @@ public final class MemberMap
             addUnknown(find(nodeId, engine).orElseGet(() -> MemberSnapshot.unknown(nodeId, Member.State.FAILED)));
     }
 
+    /** Returns a member's entry, or {@link MemberEntry#UNKNOWN}. Only the polling thread may call this method. */
+    public MemberEntry entryOf(final long nodeId)
+    {
+        final Entry entry = entries.get(nodeId);
+        return entry == null ? MemberEntry.UNKNOWN : ((MemberSnapshot)entry.member).entry();
+    }
+
     private synchronized Member addUnknown(final Member member)
     {
         if (unknown.size() == MAX_UNKNOWN)

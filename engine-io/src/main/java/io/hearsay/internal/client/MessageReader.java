@@ -44,6 +44,7 @@ final class MessageReader implements AutoCloseable
             members.onRecord(buffer, offset, length, engineMembers, connector.requests::onUndeliverable);
         deliveryWalker =
             new DeliveryWalker(file.delivery(), context.gapHandler(), connector.requests, assembler, memberRecords);
+        deliveryWalker.mark = connector.mark;
         deliveryWalker.header.senders = nodeId -> members.sender(nodeId, engineMembers);
     }
 

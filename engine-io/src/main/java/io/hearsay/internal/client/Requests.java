@@ -1,6 +1,9 @@
 package io.hearsay.internal.client;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -30,6 +33,9 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
  * A request is delivered to every client of the destination engine, so one client may decline it while another
  * responds. A request therefore counts as declined only when all clients with a request handler have declined it. To
  * let the requester detect this, each declining response states how many clients have a handler.
+ * <p>
+ * A node that closes states the highest ID that it may still execute. If it then leaves without answering a later
+ * request, the requester knows that it can send that request elsewhere.
  */
 final class Requests
 {
@@ -46,7 +52,11 @@ final class Requests
     static final byte STATUS_OK = 0;
     private static final byte STATUS_FAILED = 1;
     private static final byte STATUS_DECLINED = 2;
+    private static final byte STATUS_CLOSING = 3;
     private static final int MAX_REASON_CHARS = 300;
+    private static final int MAX_CLOSING_NODES = 1_024;
+    private static final DirectBuffer NOT_EXECUTED =
+        new UnsafeBuffer("It did not execute the request.".getBytes(StandardCharsets.UTF_8));
 
     static final DirectBuffer EMPTY = new UnsafeBuffer(0, 0);
 
@@ -64,6 +74,17 @@ final class Requests
     /** The time from which deadlines are measured, so that they can be compared without overflow. */
     private final long startNs;
     private final PendingRequests pending = new PendingRequests();
+    private final RequestWatermarks received = new RequestWatermarks();
+
+    /** The highest request ID that each node that has recently begun to close may execute. */
+    private final Map<Long, Long> closingNodes = Collections.synchronizedMap(new LinkedHashMap<>()
+    {
+        @Override
+        protected boolean removeEldestEntry(final Map.Entry<Long, Long> eldest)
+        {
+            return size() > MAX_CLOSING_NODES;
+        }
+    });
     /**
      * The most recently assigned request ID. Each client starts counting at a random value, because the engine delivers
      * every response to all of its clients. If two clients used the same request IDs, they would accept each other's
@@ -159,6 +180,34 @@ final class Requests
         return respond(request, STATUS_DECLINED, payload, 0, payload.capacity());
     }
 
+    /**
+     * Tells a node that none of its further requests will be executed, unless another client may execute them. Returns
+     * the result of the offer, or 0.
+     */
+    long announceClosing(final long nodeId, final long lastId)
+    {
+        final UnsafeBuffer header = new UnsafeBuffer(new byte[RESPONSE_HEADER_LENGTH]);
+        header.putLong(0, lastId, BIG_ENDIAN);
+        header.putByte(ID_LENGTH, STATUS_CLOSING);
+        return handlerCount() > 1 ? 0 : sender.offerTo(nodeId, header, EMPTY, 0, 0, RESPONSE_TOPIC);
+    }
+
+    /** Returns the ID to pass to {@link #announceClosing}. Only the polling thread may call this method. */
+    long lastReceivedId(final long nodeId)
+    {
+        return received.of(nodeId, nowNs());
+    }
+
+    boolean isClosing(final long nodeId)
+    {
+        return closingNodes.containsKey(nodeId);
+    }
+
+    boolean hasPending()
+    {
+        return pending.earliestDeadlineNs() != Long.MAX_VALUE;
+    }
+
     private int handlerCount()
     {
         return (int)handlerCount.getAsLong();
@@ -190,10 +239,15 @@ final class Requests
         }
         else if (header.topic == RESPONSE_TOPIC && length >= RESPONSE_HEADER_LENGTH)
         {
-            final Request request = pending.find(header.origin, payload.getLong(offset, BIG_ENDIAN));
-            if (request != null)
+            final long id = payload.getLong(offset, BIG_ENDIAN);
+            final byte status = payload.getByte(offset + ID_LENGTH);
+            final Request request = pending.find(header.origin, id);
+            if (status == STATUS_CLOSING)
             {
-                final byte status = payload.getByte(offset + ID_LENGTH);
+                closingNodes.put(header.origin, id);
+            }
+            else if (request != null)
+            {
                 onResponse(request, status, payload, offset + RESPONSE_HEADER_LENGTH, length - RESPONSE_HEADER_LENGTH);
             }
         }
@@ -225,6 +279,8 @@ final class Requests
         header.requestId = payload.getLong(offset, BIG_ENDIAN);
         header.topic = payload.getInt(offset + ID_LENGTH, BIG_ENDIAN);
         header.requestTimeoutMs = Integer.toUnsignedLong(payload.getInt(offset + TIMEOUT_OFFSET, BIG_ENDIAN));
+        final long nowNs = nowNs();
+        received.onRequest(header.origin, header.requestId, nowNs + header.requestTimeoutNs(), nowNs);
         try
         {
             if (handler != null)
@@ -252,11 +308,20 @@ final class Requests
 
     /**
      * Fails all pending requests to a node that has left or failed, or for which the engine has reported undeliverable
-     * messages. The report does not identify the messages, so any of the requests may have been lost.
+     * messages. The report does not identify the messages, so any of the requests may have been lost. The
+     * outcome has a reason only if the request is known not to have been executed.
      */
     void onUndeliverable(final long destinationId)
     {
-        pending.to(destinationId).forEach(request -> complete(request, ResponseHandler.Outcome.UNDELIVERABLE));
+        final long lastExecutedId = closingNodes.getOrDefault(destinationId, Long.MAX_VALUE);
+        for (final Request request : pending.to(destinationId))
+        {
+            if (pending.remove(request))
+            {
+                final DirectBuffer reason = request.id() > lastExecutedId ? NOT_EXECUTED : EMPTY;
+                request.handler().onResponse(ResponseHandler.Outcome.UNDELIVERABLE, reason, 0, reason.capacity());
+            }
+        }
     }
 
     /**

@@ -122,6 +122,12 @@ final class AttachedClient implements ClientPort
     }
 
     @Override
+    public boolean tracksJournal()
+    {
+        return file.has(ClientFileDescriptor.FLAG_THREE_RINGS); // These are the clients of the typed API.
+    }
+
+    @Override
     public boolean replays()
     {
         return file.has(ClientFileDescriptor.FLAG_REPLAYS);

@@ -157,7 +157,7 @@ public final class EngineAgent implements Agent
             clients.collectCounters();
             commands.checkStuck();
             keys.onHeartbeat();
-            updateJournalCounters();
+            updateJournalCounters(nowNs);
         }
 
         work += protocol.agent().doWork();
@@ -223,10 +223,12 @@ public final class EngineAgent implements Agent
         return wakeups;
     }
 
-    private void updateJournalCounters()
+    private void updateJournalCounters(final long nowNs)
     {
         if (journal != null)
         {
+            journal.checkDisk(nowNs);
+            counters.set(CounterDescriptor.JOURNAL_DISK_HUNG, journal.isDiskHung() ? 1 : 0);
             counters.set(CounterDescriptor.JOURNAL_SYNCED_POSITION, journal.syncedPosition());
             counters.set(CounterDescriptor.JOURNAL_LENGTH, journal.totalLength());
             counters.set(CounterDescriptor.JOURNAL_DISK_FULL, journal.isDiskFull() ? 1 : 0);

@@ -85,7 +85,7 @@ public final class Wakeups implements AutoCloseable
 
     long journalPosition()
     {
-        return journal == null ? 0 : journal.position();
+        return journal == null ? 0 : journal.writtenPosition();
     }
 
     long memberCount()

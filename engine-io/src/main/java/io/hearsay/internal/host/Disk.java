@@ -1,10 +1,8 @@
 package io.hearsay.internal.host;
 
 import java.io.IOException;
-import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.util.function.LongSupplier;
 
 /**
  * The storage device that holds a journal or an engine directory. The files are always real. The test kit overrides the
@@ -15,10 +13,16 @@ public interface Disk
     /** A device of the machine that this JVM runs on. */
     Disk REAL = new Disk() {};
 
-    /** Returns the length of new journal segments in bytes. */
+    /** Returns the length of new journal segments in bytes, unless the volume is too small for it. */
     default int segmentLength()
     {
         return 64 * 1024 * 1024;
+    }
+
+    /** Returns the bytes that this process can still write to the file system of a path. */
+    default long usableSpace(final Path path)
+    {
+        return path.toFile().getUsableSpace();
     }
 
     /** Returns true if the device may become full, so that a file needs its blocks before it is mapped. */
@@ -36,16 +40,6 @@ public interface Disk
     {
     }
 
-    /**
-     * Registers a writer that stores to a mapped file. A simulated device detects the stores by polling, so that the
-     * hot path needs no hook.
-     *
-     * @param version returns a number that changes when the writer has stored data, even after the file is closed.
-     */
-    default void onMapped(final LongSupplier version)
-    {
-    }
-
     /** Waits until a simulated device responds. Threads that were already waiting for it resume first. */
     default void awaitDevice()
     {
@@ -55,12 +49,5 @@ public interface Disk
     default void force(final Path path, final FileChannel channel, final boolean hasMetadata) throws IOException
     {
         channel.force(hasMetadata);
-    }
-
-    /** Syncs a range of a file that is mapped from its start, like {@link MappedByteBuffer#force(int, int)}. */
-    default void force(final Path file, final MappedByteBuffer mapped, final int position, final int length)
-        throws IOException
-    {
-        mapped.force(position, length);
     }
 }

@@ -6,8 +6,7 @@ import io.hearsay.internal.shm.InvalidFileException;
 import org.agrona.ErrorHandler;
 
 /**
- * Counts corruption found in journal files, and reports the first eight occurrences per file. Only one thread at a time
- * may report, but any thread may read the count.
+ * Counts corruption found in journal files, and reports the first eight occurrences per file. Thread-safe.
  */
 final class DamageReport
 {
@@ -33,7 +32,7 @@ final class DamageReport
         report(path, String.valueOf(ex.getMessage()));
     }
 
-    private void report(final Path path, final String message)
+    private synchronized void report(final Path path, final String message)
     {
         count = count + 1;
         countOfPath = path.equals(lastPath) ? countOfPath + 1 : 1;

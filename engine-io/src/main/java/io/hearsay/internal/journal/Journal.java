@@ -1,104 +1,137 @@
 package io.hearsay.internal.journal;
 
 import java.io.IOException;
+import java.lang.invoke.VarHandle;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.spi.MessageJournal.ReadHandler;
+import io.hearsay.internal.core.spi.TableArchive;
+import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.wire.BatchFlyweight;
-import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.ServiceTask;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.shm.DirectoryLock;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
-import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Persists accepted messages in memory-mapped segment files. The agent thread calls the {@link MessageJournal} methods,
- * which only access memory. The maintenance thread, <code>hearsay-journal</code>, performs the file I/O.
+ * Persists accepted messages in segment files. The agent thread calls the {@link MessageJournal} methods, which only
+ * access memory. Once the journal is open, only the maintenance thread, <code>hearsay-journal</code>, accesses the
+ * disk.
  * <p>
- * A message survives a process crash once {@link #append} has returned its position, and survives a power failure once
- * {@link #syncedPosition} has reached that position. If an error terminates the maintenance thread, the journal rejects
- * further appends. Any thread may close the journal after the agent has stopped using it.
+ * A message survives a process crash once {@link #writtenPosition} has reached its position, and a power failure once
+ * {@link #syncedPosition} has. If an error terminates the maintenance thread, the journal rejects further appends. Any
+ * thread may close the journal after the agent has stopped using it.
  */
 public final class Journal implements MessageJournal, AutoCloseable
 {
-    private static final long CLOSE_TIMEOUT_S = 30;
+    private static final long CLOSE_TIMEOUT_S = 5;
+    private static final long HUNG_AFTER_NS = TimeUnit.SECONDS.toNanos(3);
 
+    /** A longer interval between two checks is a pause of the whole process. */
+    private static final long MAX_CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(1_200);
+
+    /** A volume has space for at least this many segments, unless they would be too short. */
+    private static final int MIN_SEGMENTS_PER_VOLUME = 16;
+
+    private final JournalContext context;
     private final DirectoryLock directory;
-    private final Disk disk;
     private final DamageReport damage;
     private final StreamTable<StreamState> history;
     private final StoredOrigins stored;
     private final RemovalNotices notices;
     private final ReadRequests readRequests = new ReadRequests();
+    private final RecordQueue queue;
     private final SegmentWriter writer;
     private final SegmentCatalog catalog;
-    private final JournalSync sync;
+    private final TableCheckpoints tables;
+    private final RememberedMembers members;
+    private final StateFile positionFile;
     private final JournalMaintenance maintenance;
     private final UnsafeBuffer gap = new UnsafeBuffer(new byte[RecordDescriptor.GAP_LENGTH]);
     private final UnsafeBuffer stream = new UnsafeBuffer(new byte[RecordDescriptor.LOST_LENGTH]);
-    private final ErrorHandler errorHandler;
-    /** The maintenance thread, or null if the caller or a simulation runs the journal's maintenance work instead. */
-    private Thread thread;
-    /** The state of {@link #signal} before the latest maintenance cycle. */
-    private long token;
-    private volatile boolean isFailed;
-    private volatile boolean isClosed;
     private final Signal signal;
     private final boolean isSyncedPerBatch;
+    private final long openedPosition;
+    private Map<String, TopicPosition> positions = Map.of();
 
-    private Journal(final JournalContext context, final DirectoryLock directory) throws IOException
+    /** The maintenance thread, or null if the caller or a simulation runs the journal's maintenance work instead. */
+    private Thread thread;
+
+    /** The state of {@link #signal} before the latest maintenance cycle. */
+    private long token;
+    private long checkedPhase;
+    private long checkedNs;
+    private long blockedNs;
+    private volatile boolean isFailed;
+    private volatile boolean isClosed;
+
+    private Journal(final JournalContext configured, final DirectoryLock directory) throws IOException
     {
         this.directory = directory;
-        damage = new DamageReport(context.errorHandler());
-        history = new StreamTable<>(context.limits().maxOrigins(), StreamState::new);
-        stored = new StoredOrigins(context.limits().maxOrigins());
+        damage = new DamageReport(configured.errorHandler());
+        history = new StreamTable<>(configured.limits().maxOrigins(), StreamState::new);
+        stored = new StoredOrigins(configured.limits().maxOrigins());
         notices = new RemovalNotices(stored);
-        final Recovery recovery = Recovery.run(context, history, damage);
-        final ActiveSegment active = recovery.active();
-        final long position = active == null ? recovery.nextFirst() : active.endPosition();
-        writer = new SegmentWriter(active, position);
+        final Recovery recovery = Recovery.run(configured, history, damage);
+        context = fitToVolume(configured, recovery);
+        final SegmentFile active = recovery.active();
+        final int segmentLength = context.limits().segmentLength();
+        final long first = recovery.nextFirst();
+        queue = active == null ?
+            new RecordQueue(segmentLength, first + SegmentDescriptor.HEADER_LENGTH, first + segmentLength) :
+            new RecordQueue(segmentLength, active.firstPosition() + active.fileLength(), active.nextPosition());
+        openedPosition = queue.position();
         catalog = new SegmentCatalog(context, recovery, history, notices);
         stored.restore(recovery.segments, history);
-        sync = new JournalSync(context, catalog.forcedPosition(position), context.timing().nanoClock().nanoTime());
-        maintenance = new JournalMaintenance(
-            context,
-            writer,
-            catalog,
-            new SegmentTail(history, damage),
-            sync,
-            new RangeScan(readRequests, catalog, damage),
-            recovery.nextFirst());
-        errorHandler = context.errorHandler();
+        members = new RememberedMembers(context, damage);
+        positionFile = new StateFile(context, TopicPosition.FILE_NAME, damage);
+        if (positionFile.exists() && !positionFile.read(
+            contents -> positions = TopicPosition.decode(contents, openedPosition), "The listeners get a gap."))
+        {
+            positions = null;
+        }
         signal = new Signal(context.host());
         isSyncedPerBatch = context.timing().syncPolicy() == SyncPolicy.EACH_BATCH;
-        disk = context.disk();
-        disk.onMapped(writer::position);
+        writer = new SegmentWriter(context, recovery, queue, catalog, history, damage);
+        tables = new TableCheckpoints(context, queue, writer, damage, signal::signal);
+        maintenance = new JournalMaintenance(
+            context, writer, catalog, new RangeScan(readRequests, catalog, damage), tables,
+            List.of(members.file, positionFile));
+    }
+
+    private static JournalContext fitToVolume(final JournalContext context, final Recovery recovery)
+    {
+        final long available = recovery.segments.stream().mapToLong(segment -> segment.length).sum() /
+            MIN_SEGMENTS_PER_VOLUME + context.disk().usableSpace(context.directory()) / MIN_SEGMENTS_PER_VOLUME;
+        return context.withSegmentLength((int)Math.max(
+            SegmentDescriptor.MIN_LENGTH, Math.min(context.limits().segmentLength(), Long.highestOneBit(available))));
     }
 
     /**
      * Opens a journal, recovers its contents and reports any corruption. For a new journal, this method also creates
-     * the first segment, unless {@link JournalContext#manualMaintenance} is set.
+     * the first segment, unless the disk is full or {@link JournalContext#isManualMaintenance} is set.
      *
-     * @throws IOException if the directory is in use, a file operation fails, or required JVM flags are missing.
+     * @throws IOException if the directory is in use, a file operation fails, or Chronicle Bytes is missing.
      */
     public static Journal open(final JournalContext context) throws IOException
     {
-        SegmentMemory.requireFlags();
+        ByteWindow.requireLibrary();
         final DirectoryLock directory = JournalDirectory.claim(context.directory());
         try
         {
             final Journal journal = new Journal(context, directory);
             if (!context.isManualMaintenance())
             {
-                journal.prepare();
+                journal.maintenance.doWork();
                 journal.start(context.host());
             }
             return journal;
@@ -107,15 +140,6 @@ public final class Journal implements MessageJournal, AutoCloseable
         {
             directory.close();
             throw ex;
-        }
-    }
-
-    /** Creates the first segment synchronously, so that the first append succeeds unless the disk is full. */
-    private void prepare()
-    {
-        while (!writer.hasSegment() && !maintenance.isDiskFull())
-        {
-            maintenance.doWork();
         }
     }
 
@@ -130,7 +154,7 @@ public final class Journal implements MessageJournal, AutoCloseable
             this::runMaintenance,
             () -> isFailed = true,
             "The node continues without journaling and sets the journal-failed counter. Restart the node.",
-            errorHandler).start(maintenance.roleName());
+            context.errorHandler()).start(maintenance.roleName());
     }
 
     private int cycle()
@@ -155,6 +179,7 @@ public final class Journal implements MessageJournal, AutoCloseable
             }
         }
         maintenance.onClose();
+        CloseHelper.close(directory);
     }
 
     /** Returns the maintenance agent, which the caller must run if {@link JournalContext#manualMaintenance} is set. */
@@ -183,8 +208,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         stream.putLong(RecordDescriptor.STREAM_SEQUENCE_OFFSET, first);
         stream.putLong(RecordDescriptor.LOST_LAST_OFFSET, last);
         final byte flags = isFinal ? RecordDescriptor.FINAL : 0;
-        return !isFailed &&
-            writer.append(RecordDescriptor.LOST, flags, timeMs, stream, 0, RecordDescriptor.LOST_LENGTH, 0) != FULL;
+        return append(RecordDescriptor.LOST, flags, timeMs, stream, RecordDescriptor.LOST_LENGTH) != FULL;
     }
 
     @Override
@@ -200,14 +224,26 @@ public final class Journal implements MessageJournal, AutoCloseable
             throw new IllegalArgumentException(
                 "Cannot journal the stream position " + sequence + ": the sequence number must be at least 1.");
         }
-        if (isFailed)
-        {
-            return false;
-        }
 
         stream.putLong(RecordDescriptor.STREAM_ORIGIN_OFFSET, origin);
         stream.putLong(RecordDescriptor.STREAM_SEQUENCE_OFFSET, sequence);
-        return writer.append(kind, (byte)0, timeMs, stream, 0, RecordDescriptor.STREAM_LENGTH, 0) != FULL;
+        return append(kind, (byte)0, timeMs, stream, RecordDescriptor.STREAM_LENGTH) != FULL;
+    }
+
+    private long append(final byte kind, final byte flags, final long timeMs, final DirectBuffer body, final int length)
+    {
+        return isFailed ? FULL : wakeWriter(queue.append(kind, flags, timeMs, body, 0, length, 0));
+    }
+
+    private long wakeWriter(final long position)
+    {
+        VarHandle.fullFence();
+        if (isSyncedPerBatch || !maintenance.needsNoWakeUp())
+        {
+            maintenance.onWoken();
+            signal.signal();
+        }
+        return position;
     }
 
     @Override
@@ -230,12 +266,8 @@ public final class Journal implements MessageJournal, AutoCloseable
         final long message = BatchFragments.firstMessage(buffer, offset);
         final int flags = (isLocal ? RecordDescriptor.LOCAL : 0) | (message == 0 ? 0 : RecordDescriptor.FRAGMENTS);
         final long messagePosition = message == 0 ? 0 : stored.messagePosition(origin, message);
-        final long position =
-            writer.append(RecordDescriptor.BATCH, (byte)flags, timeMs, buffer, offset, length, messagePosition);
-        if (isSyncedPerBatch || writer.wantsNext())
-        {
-            signal.signal();
-        }
+        final long position = wakeWriter(
+            queue.append(RecordDescriptor.BATCH, (byte)flags, timeMs, buffer, offset, length, messagePosition));
         if (position != FULL)
         {
             final long first = BatchFlyweight.firstSequence(buffer, offset);
@@ -243,7 +275,7 @@ public final class Journal implements MessageJournal, AutoCloseable
             final long lastMessage = message == 0 ? 0 : BatchFragments.lastMessage(buffer, offset);
             if (lastMessage >= first)
             {
-                stored.onMessageBegun(origin, lastMessage, writer.recordPosition());
+                stored.onMessageBegun(origin, lastMessage, queue.recordPosition());
             }
         }
 
@@ -253,13 +285,8 @@ public final class Journal implements MessageJournal, AutoCloseable
     @Override
     public long appendGap(final long count, final long timeMs)
     {
-        if (isFailed)
-        {
-            return FULL;
-        }
-
         gap.putLong(0, count);
-        return writer.append(RecordDescriptor.GAP, (byte)0, timeMs, gap, 0, RecordDescriptor.GAP_LENGTH, 0);
+        return append(RecordDescriptor.GAP, (byte)0, timeMs, gap, RecordDescriptor.GAP_LENGTH);
     }
 
     /** Returns true if an error has terminated the maintenance thread. Thread-safe. */
@@ -272,7 +299,73 @@ public final class Journal implements MessageJournal, AutoCloseable
     @Override
     public long position()
     {
-        return writer.position();
+        return queue.position();
+    }
+
+    /** Returns the end of the journal at the time when it was opened. Thread-safe. */
+    public long openedPosition()
+    {
+        return openedPosition;
+    }
+
+    @Override
+    public long writtenPosition()
+    {
+        return writer.writtenPosition();
+    }
+
+    @Override
+    public TableArchive tables()
+    {
+        return tables;
+    }
+
+    @Override
+    public void rememberMembers(final Map<Long, byte[]> descriptions)
+    {
+        members.add(descriptions);
+    }
+
+    @Override
+    public List<String> rememberedAddresses()
+    {
+        return members.addresses();
+    }
+
+    /** Returns the entry of a present or former member, or {@link MemberEntry#UNKNOWN}. Thread-safe. */
+    public MemberEntry rememberedMember(final long nodeId)
+    {
+        return members.entryOf(nodeId);
+    }
+
+    /** Returns the positions of the durable topics when the journal was opened, or null if they are lost. */
+    public Map<String, TopicPosition> restorePositions()
+    {
+        return positions;
+    }
+
+    /** Stores the first positions of this process before any message is delivered. A failure is retried later. */
+    public void storeInitialPositions(final Map<String, TopicPosition> topics)
+    {
+        try
+        {
+            positionFile.replace(TopicPosition.encode(topics));
+        }
+        catch (final IOException ignore)
+        {
+            storePositions(topics);
+        }
+    }
+
+    /** Stores positions in the background, and at the latest when the journal closes. Thread-safe. */
+    public void storePositions(final Map<String, TopicPosition> topics)
+    {
+        positionFile.offer(TopicPosition.encode(topics));
+    }
+
+    public Path directory()
+    {
+        return context.directory();
     }
 
     @Override
@@ -285,7 +378,7 @@ public final class Journal implements MessageJournal, AutoCloseable
     @Override
     public boolean requestRead(final long token, final long origin, final long first, final long last)
     {
-        final boolean isAccepted = !isFailed && readRequests.offer(token, origin, first, last);
+        final boolean isAccepted = !isFailed && readRequests.offer(token, origin, first, last, queue.position());
         signal.signal();
         return isAccepted;
     }
@@ -300,14 +393,40 @@ public final class Journal implements MessageJournal, AutoCloseable
     /** Returns the position up to which messages are synced to disk and survive a power failure. Thread-safe. */
     public long syncedPosition()
     {
-        return sync.syncedPosition();
+        return writer.syncedPosition();
     }
 
-    /** Returns true if the next segment cannot be created because of a full disk or another I/O error. Thread-safe. */
-    @Override
+    /** Returns true if the journal cannot be written because of a full disk or another I/O error. Thread-safe. */
     public boolean isDiskFull()
     {
         return maintenance.isDiskFull();
+    }
+
+    public boolean isDiskHung()
+    {
+        return blockedNs >= HUNG_AFTER_NS && maintenance.phase() == checkedPhase;
+    }
+
+    @Override
+    public boolean isDiskUnavailable()
+    {
+        return isDiskFull() || isDiskHung();
+    }
+
+    /** Finds out whether the maintenance thread is blocked. The agent thread must call this at least once a second. */
+    public void checkDisk(final long nowNs)
+    {
+        final long phase = maintenance.phase();
+        final boolean wasHung = isDiskHung();
+        blockedNs = phase % 2 == 1 && phase == checkedPhase ?
+            blockedNs + Math.min(MAX_CHECK_INTERVAL_NS, nowNs - checkedNs) : 0;
+        checkedPhase = phase;
+        checkedNs = nowNs;
+        if (isDiskHung() && !wasHung)
+        {
+            context.errorHandler().onError(new IOException("Journal " + context.directory() + " has been waiting " +
+                "for its disk for 3 s. The node continues, but cannot store messages. Check the disk."));
+        }
     }
 
     /** Returns the number of corrupt records and corrupt or truncated files found since startup. Thread-safe. */
@@ -316,7 +435,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         return damage.count();
     }
 
-    /** Returns the total length of all segments in bytes, including the preallocated next segment. Thread-safe. */
+    /** Returns the total length of all segments in bytes, as if the last one were full. Thread-safe. */
     public long totalLength()
     {
         return catalog.totalLength();
@@ -335,21 +454,21 @@ public final class Journal implements MessageJournal, AutoCloseable
 
         isClosed = true;
         signal.signal();
+        if (thread != null && !awaitTermination())
+        {
+            context.errorHandler().onError(new TimeoutException("Journal " + context.directory() + " has been " +
+                "waiting for its disk for " + CLOSE_TIMEOUT_S + " s, and finishes closing in the background."));
+            return;
+        }
+
         try
         {
             if (thread == null)
             {
-                disk.awaitDevice(); // A simulated maintenance thread may be blocked in the middle of a cycle.
+                context.disk().awaitDevice(); // A simulated maintenance thread may be blocked in a cycle.
                 maintenance.onClose();
             }
-            else
-            {
-                awaitTermination();
-            }
-            if (isFailed)
-            {
-                maintenance.abandon();
-            }
+            maintenance.release();
         }
         finally
         {
@@ -357,23 +476,17 @@ public final class Journal implements MessageJournal, AutoCloseable
         }
     }
 
-    /**
-     * Waits for the maintenance thread to terminate. There is no time limit, because the journal's files and mappings
-     * cannot be released while that thread may still use them.
-     */
-    private void awaitTermination()
+    /** Waits for the maintenance thread to terminate, and returns false if it has stopped making progress. */
+    private boolean awaitTermination()
     {
         boolean isInterrupted = false;
-        while (thread.isAlive())
+        for (long phase = -1; thread.isAlive() && phase != maintenance.phase();)
         {
             try
             {
+                final long before = maintenance.phase();
                 thread.join(TimeUnit.SECONDS.toMillis(CLOSE_TIMEOUT_S));
-                if (thread.isAlive())
-                {
-                    errorHandler.onError(new TimeoutException("Still waiting for the journal to close after " +
-                        CLOSE_TIMEOUT_S + " s. Check for a slow or unresponsive disk."));
-                }
+                phase = before;
             }
             catch (final InterruptedException ignore)
             {
@@ -384,5 +497,6 @@ public final class Journal implements MessageJournal, AutoCloseable
         {
             Thread.currentThread().interrupt();
         }
+        return !thread.isAlive();
     }
 }

@@ -15,6 +15,7 @@ import org.agrona.concurrent.NanoClock;
  * @param directory           a directory that is used only for this journal. It is created if it does not exist.
  * @param host                the real or simulated machine that runs the background maintenance.
  * @param errorHandler        the thread-safe handler for I/O errors.
+ * @param disk                the device that holds the directory.
  * @param isManualMaintenance true if the caller runs {@link Journal#maintenance()} instead of a background thread.
  */
 public record JournalContext(
@@ -23,7 +24,7 @@ public record JournalContext(
     Timing timing,
     Host host,
     ErrorHandler errorHandler,
-    BlockWriter blockWriter,
+    Disk disk,
     boolean isManualMaintenance)
 {
     /**
@@ -31,7 +32,7 @@ public record JournalContext(
      *
      * @param segmentLength  the length of new segment files in bytes, a power of two from 1 MiB to 256 MiB.
      * @param retainedLength the total length in bytes above which the oldest segment is removed. The active segment
-     *     and the preallocated next segment count toward the total, but are never removed.
+     *     counts with its full length, but is never removed.
      * @param retainedMs     how long a segment is retained after its newest record was appended.
      * @param maxOrigins     the number of origins (publishing nodes) whose stream positions the journal
      *     remembers. Beyond this limit, the least recently active origin is evicted. Duplicates of that origin's
@@ -77,17 +78,18 @@ public record JournalContext(
     /** Creates a configuration with background maintenance, which prints errors to standard error. */
     public JournalContext(final Path directory, final Limits limits, final Timing timing, final Host host)
     {
-        this(directory, limits, timing, host, Throwable::printStackTrace, BlockWriter::writeFully, false);
+        this(directory, limits, timing, host, Throwable::printStackTrace, host.disk(directory), false);
     }
 
     public JournalContext withErrorHandler(final ErrorHandler handler)
     {
-        return new JournalContext(directory, limits, timing, host, handler, blockWriter, isManualMaintenance);
+        return new JournalContext(directory, limits, timing, host, handler, disk, isManualMaintenance);
     }
 
-    Disk disk()
+    JournalContext withSegmentLength(final int length)
     {
-        return host.disk(directory);
+        final Limits changed = new Limits(length, limits.retainedLength, limits.retainedMs, limits.maxOrigins);
+        return new JournalContext(directory, changed, timing, host, errorHandler, disk, isManualMaintenance);
     }
 
     /** Returns true if a segment must be synced to disk before it is indexed. */

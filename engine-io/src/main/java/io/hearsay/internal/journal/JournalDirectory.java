@@ -1,20 +1,26 @@
 package io.hearsay.internal.journal;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.TreeMap;
 
 import io.hearsay.internal.crypto.keys.PathCheck;
 import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.shm.DirectoryLock;
+import io.hearsay.internal.shm.MappedFiles;
 import org.agrona.SystemUtil;
 
 import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
 
 /**
  * Locks, lists and syncs a journal directory.
@@ -22,6 +28,9 @@ import static java.nio.file.StandardOpenOption.READ;
 final class JournalDirectory
 {
     static final String LOCK_NAME = "lock";
+
+    /** The mode for opening a file to sync it. Linux and macOS allow fsync on a read-only descriptor. */
+    private static final OpenOption SYNC_MODE = SystemUtil.isLinux() || SystemUtil.isMac() ? READ : WRITE;
 
     private JournalDirectory()
     {
@@ -84,6 +93,50 @@ final class JournalDirectory
         }
 
         return files;
+    }
+
+    /** Syncs a file through a channel of its own, which an interrupt may close without harm. */
+    static void forceFile(final Disk disk, final Path path) throws IOException
+    {
+        try (FileChannel channel = FileChannel.open(path, SYNC_MODE, LinkOption.NOFOLLOW_LINKS))
+        {
+            disk.force(path, channel, false);
+        }
+        catch (final IOException ex)
+        {
+            if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS))
+            {
+                throw ex;
+            }
+            // The file was deleted or replaced, so there is nothing to sync.
+        }
+    }
+
+    /** Creates an empty file that only its owner can access, in place of any file of that name. */
+    static RandomAccessFile create(final Path path) throws IOException
+    {
+        Files.deleteIfExists(path);
+        Files.createFile(path, MappedFiles.ownerOnly(path, "rw-------"));
+        return new RandomAccessFile(path.toFile(), "rw");
+    }
+
+    static Path temporaryOf(final Path path)
+    {
+        return path.resolveSibling(path.getFileName() + SegmentDescriptor.TEMPORARY_SUFFIX);
+    }
+
+    /** Renames the {@linkplain #temporaryOf temporary file} of a path, so that a crash cannot leave a partial file. */
+    static void commit(final JournalContext context, final Path path) throws IOException
+    {
+        if (context.isForced())
+        {
+            forceFile(context.disk(), temporaryOf(path));
+        }
+        Files.move(temporaryOf(path), path, StandardCopyOption.ATOMIC_MOVE);
+        if (context.isForced())
+        {
+            force(context.disk(), context.directory());
+        }
     }
 
     /** Syncs the directory entries to disk, so that file creations and renames survive a power failure. */

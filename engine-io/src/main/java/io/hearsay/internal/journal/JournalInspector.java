@@ -90,12 +90,8 @@ public final class JournalInspector
                 final StoredSegment found = isScanned ? new StoredSegment(
                     segment.path(), segment.firstPosition(), segment.length(), MAX_ORIGINS) :
                     indexed;
-                final int end = isScanned ? scan(segment, found) : RecordCursor.END;
-                if (end == RecordCursor.REMOVED)
-                {
-                    // Skip the segment, because the journal's retention policy deleted it while it was being read.
-                    continue;
-                }
+                final boolean isLast = file.getKey().equals(segments.lastKey());
+                final int end = isScanned ? scan.scan(segment, isLast, found, null) : RecordCursor.END;
                 if (isScanned && indexed != null)
                 {
                     compare(found, indexed);
@@ -136,19 +132,6 @@ public final class JournalInspector
         }
     }
 
-    private int scan(final SegmentFile file, final StoredSegment segment) throws IOException
-    {
-        if (file.isTruncated())
-        {
-            damage.onDamage(
-                file.path(), file.fileLength(), "The file is truncated. Expected " + file.length() + " bytes.");
-        }
-        try (SegmentMemory memory = file.mapReadOnly())
-        {
-            return scan.scan(memory, segment, null);
-        }
-    }
-
     private void compare(final StoredSegment found, final StoredSegment indexed)
     {
         if (found.endPosition() != indexed.endPosition() || found.recordCount() != indexed.recordCount())
@@ -162,7 +145,7 @@ public final class JournalInspector
     private static SegmentSummary summary(
         final StoredSegment segment, final long fileLength, final int end, final long damageCount)
     {
-        final boolean isOpen = end == RecordCursor.OPEN || end == RecordCursor.TORN;
+        final boolean isOpen = end == RecordCursor.OPEN;
         return new SegmentSummary(
             segment.path,
             segment.firstPosition,

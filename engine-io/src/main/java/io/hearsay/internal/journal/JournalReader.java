@@ -7,10 +7,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import io.hearsay.internal.shm.InvalidFileException;
+import org.agrona.CloseHelper;
 
 /**
  * Reads a journal from any process, even while it is being written. The reader takes no locks, modifies no files and
- * maps one segment at a time. It skips corrupt and removed records. After reaching the end, it can be polled again for
+ * opens one segment at a time. It skips corrupt and removed records. After reaching the end, it can be polled again for
  * new records.
  * <p>
  * The position of an entry in a batch is the position of its record plus its index. A record has more bytes than
@@ -22,8 +23,7 @@ public final class JournalReader implements AutoCloseable
     private final RecordCursor cursor = new RecordCursor();
     private final RecordCursor peekCursor = new RecordCursor();
     private long peekedMs;
-    private SegmentFile segment;
-    private SegmentMemory memory;
+    private SegmentInput input;
     private long position;
     private boolean isAtRecord;
     private boolean isUnread;
@@ -37,7 +37,7 @@ public final class JournalReader implements AutoCloseable
     /** Opens a reader that is positioned at the oldest record. */
     public static JournalReader open(final Path directory) throws IOException
     {
-        SegmentMemory.requireFlags();
+        ByteWindow.requireLibrary();
         final JournalReader reader = new JournalReader(directory);
         reader.seekToBeginning();
         return reader;
@@ -58,14 +58,14 @@ public final class JournalReader implements AutoCloseable
     /** Moves to the first record or batch entry at or after the given position. */
     public void seek(final long newPosition)
     {
-        unmap();
+        close();
         position = Math.max(0, Math.min(SegmentDescriptor.MAX_POSITION, newPosition));
         isAtRecord = false;
         fromMs = Long.MIN_VALUE;
     }
 
     /** Moves to a position at which a segment or record is known to start, without reading the preceding records. */
-    void seekToRecord(final long recordPosition)
+    public void seekToRecord(final long recordPosition)
     {
         seek(recordPosition);
         isAtRecord = true;
@@ -92,17 +92,17 @@ public final class JournalReader implements AutoCloseable
     /** Returns the position after the last record. */
     public long endPosition() throws IOException
     {
-        long blankEnd = 0;
         for (final Map.Entry<Long, Path> file : files().descendingMap().entrySet())
         {
-            try
+            try (SegmentInput last = SegmentFile.read(file.getValue(), file.getKey()).open())
             {
-                final SegmentFile last = SegmentFile.read(file.getValue(), file.getKey());
-                if (last.hasRecords() || last.isTruncated())
+                peekCursor.wrap(last, SegmentDescriptor.HEADER_LENGTH);
+                int result = peekCursor.next();
+                while (result == RecordCursor.RECORD || result == RecordCursor.CORRUPT)
                 {
-                    return Math.max(endOfRecords(last), last.isTruncated() ? blankEnd : 0);
+                    result = peekCursor.next();
                 }
-                blankEnd = last.firstPosition() + SegmentDescriptor.HEADER_LENGTH;
+                return result == RecordCursor.OPEN ? peekCursor.nextPosition() : last.segment.nextPosition();
             }
             catch (final InvalidFileException | NoSuchFileException ignore)
             {
@@ -110,26 +110,7 @@ public final class JournalReader implements AutoCloseable
             }
         }
 
-        return blankEnd;
-    }
-
-    private long endOfRecords(final SegmentFile last) throws IOException
-    {
-        try (SegmentMemory other = last.mapReadOnly())
-        {
-            peekCursor.wrap(other, last.firstPosition(), SegmentDescriptor.HEADER_LENGTH);
-            int result = peekCursor.next();
-            while (result == RecordCursor.RECORD || result == RecordCursor.CORRUPT)
-            {
-                result = peekCursor.next();
-            }
-
-            return isOpen(result) ? peekCursor.nextPosition() : last.firstPosition() + last.length();
-        }
-        finally
-        {
-            peekCursor.release();
-        }
+        return 0;
     }
 
     /**
@@ -156,9 +137,9 @@ public final class JournalReader implements AutoCloseable
     private long skipOlderRecords(final Map.Entry<Long, Path> file, final long timeMs) throws IOException
     {
         long end = file.getKey();
-        try (SegmentMemory other = SegmentFile.read(file.getValue(), file.getKey()).mapReadOnly())
+        try (SegmentInput other = SegmentFile.read(file.getValue(), file.getKey()).open())
         {
-            peekCursor.wrap(other, file.getKey(), SegmentDescriptor.HEADER_LENGTH);
+            peekCursor.wrap(other, SegmentDescriptor.HEADER_LENGTH);
             while (peekCursor.next() == RecordCursor.RECORD && peekCursor.timeMs() < timeMs)
             {
                 end = peekCursor.nextPosition();
@@ -167,10 +148,6 @@ public final class JournalReader implements AutoCloseable
         catch (final InvalidFileException | NoSuchFileException ignore)
         {
             // The next poll reports the segment as skipped.
-        }
-        finally
-        {
-            peekCursor.release();
         }
         return end;
     }
@@ -181,9 +158,9 @@ public final class JournalReader implements AutoCloseable
      */
     private int peek(final Map.Entry<Long, Path> file) throws IOException
     {
-        try (SegmentMemory other = SegmentFile.read(file.getValue(), file.getKey()).mapReadOnly())
+        try (SegmentInput other = SegmentFile.read(file.getValue(), file.getKey()).open())
         {
-            peekCursor.wrap(other, file.getKey(), SegmentDescriptor.HEADER_LENGTH);
+            peekCursor.wrap(other, SegmentDescriptor.HEADER_LENGTH);
             final int result = peekCursor.next();
             peekedMs = result == RecordCursor.RECORD ? peekCursor.timeMs() : 0;
             return result;
@@ -191,10 +168,6 @@ public final class JournalReader implements AutoCloseable
         catch (final InvalidFileException | NoSuchFileException ignore)
         {
             return RecordCursor.OPEN;
-        }
-        finally
-        {
-            peekCursor.release();
         }
     }
 
@@ -205,12 +178,12 @@ public final class JournalReader implements AutoCloseable
     }
 
     /**
-     * Returns true if the journal segment being read has another committed record. Even if this method returns false,
-     * {@link #poll} may find records in a later segment.
+     * Returns true if the reader has already read the beginning of another record from the file. Even if this method
+     * returns false, {@link #poll} may find records.
      */
     public boolean hasNext()
     {
-        return memory != null && cursor.hasNext();
+        return input != null && cursor.hasNext();
     }
 
     /**
@@ -221,44 +194,29 @@ public final class JournalReader implements AutoCloseable
     {
         int count = 0;
         isUnread = false;
-        while (count < limit && !isUnread && (memory != null || enter(handler)))
+        while (count < limit && !isUnread && (input != null || enter(handler)))
         {
-            final int result = cursor.next();
-            if (result == RecordCursor.REMOVED)
-            {
-                count++;
-                leave(handler, SkipCause.REMOVED);
-            }
-            else if (result == RecordCursor.RECORD || result == RecordCursor.CORRUPT)
-            {
-                count++;
-                final int skippedCount = (int)(position - cursor.position());
-                position = cursor.nextPosition();
-                onRecord(result, skippedCount, handler);
-            }
-            else if (isOpen(result))
+            int result = cursor.next();
+            if (result == RecordCursor.OPEN)
             {
                 // Listing the directory is slow, so a reader that follows the writer avoids it.
                 if (count > 0 || !hasWriterMovedOn())
                 {
                     return count;
                 }
-                // Check this segment once more before leaving it. Since the previous read, the writer may have
-                // committed another record here and then moved to the next segment.
-                if (isOpen(cursor.next()))
-                {
-                    leave(handler, segment.isTruncated() ? SkipCause.CORRUPT : null);
-                }
-                else
-                {
-                    cursor.moveTo(cursor.offset());
-                }
+                result = cursor.next(); // The writer may have completed this segment since the previous read.
+            }
+
+            count++;
+            if (result == RecordCursor.RECORD || result == RecordCursor.CORRUPT)
+            {
+                final int skippedCount = (int)(position - cursor.position());
+                position = cursor.nextPosition();
+                onRecord(result, skippedCount, handler);
             }
             else
             {
-                count++;
-                final boolean isCorrupt = result == RecordCursor.BROKEN || segment.isTruncated();
-                leave(handler, isCorrupt ? SkipCause.CORRUPT : null);
+                leave(handler, result != RecordCursor.END);
             }
         }
 
@@ -277,11 +235,6 @@ public final class JournalReader implements AutoCloseable
         cursor.moveTo(cursor.offset());
         position = batchPosition;
         isUnread = true;
-    }
-
-    private static boolean isOpen(final int result)
-    {
-        return result == RecordCursor.OPEN || result == RecordCursor.TORN;
     }
 
     private void onRecord(final int result, final int skippedCount, final JournalHandler handler)
@@ -325,81 +278,41 @@ public final class JournalReader implements AutoCloseable
             cursor.bodyLength());
     }
 
-    /**
-     * Returns true if the journal writer has written records to a segment after the segment being read. The reader
-     * cannot rely on an end-of-segment marker to detect this, because the marker may be absent after corruption or a
-     * crash.
-     */
+    /** Returns true if a later segment exists. The current one has no end record if it is damaged. */
     private boolean hasWriterMovedOn() throws IOException
     {
-        for (final Map.Entry<Long, Path> file : files().tailMap(segment.firstPosition(), false).entrySet())
-        {
-            try
-            {
-                if (SegmentFile.read(file.getValue(), file.getKey()).hasRecords())
-                {
-                    return true;
-                }
-            }
-            catch (final InvalidFileException | NoSuchFileException ignore)
-            {
-                // Ignore segment files that are invalid or have been deleted.
-            }
-        }
-
-        return false;
+        return files().higherKey(input.segment.firstPosition()) != null;
     }
 
-    /**
-     * Moves the reader to the end of the current segment. If {@code cause} is not null, notifies the handler that the
-     * unread part of the segment was skipped.
-     */
-    private void leave(final JournalHandler handler, final SkipCause cause)
+    /** Moves the reader to the end of the current segment. */
+    private void leave(final JournalHandler handler, final boolean isCorrupt)
     {
-        final long end = segment.firstPosition() + segment.length();
-        final int minLength = cause == SkipCause.REMOVED ? RecordDescriptor.MIN_ALIGNED_LENGTH : 1;
-        if (cause != null && end - position >= minLength)
+        final long end = input.segment.nextPosition();
+        if (isCorrupt && end > position)
         {
-            handler.onSkip(position, end, cause);
+            handler.onSkip(position, end, SkipCause.CORRUPT);
         }
         position = end;
-        unmap();
+        close();
     }
 
-    /**
-     * Maps the first nonempty segment at or after the current position, and returns false if there is none. Empty
-     * segments are not mapped, because a restarting engine may replace them, which would leave this reader waiting on a
-     * deleted file.
-     */
+    /** Opens the first segment that ends after the current position, and returns false if there is none. */
     private boolean enter(final JournalHandler handler) throws IOException
     {
-        SegmentFile blank = null;
         for (final Map.Entry<Long, Path> file : candidates().entrySet())
         {
             try
             {
                 final SegmentFile found = SegmentFile.read(file.getValue(), file.getKey());
-                if (found.hasRecords() || found.isTruncated())
+                if (found.nextPosition() > position)
                 {
-                    if (found.firstPosition() + found.length() > position)
-                    {
-                        // If this loop passed over an empty segment, check that segment again before moving to a later
-                        // one. The writer may have filled it in the meantime, and its records must not be skipped.
-                        final boolean isFilled =
-                            blank != null && SegmentFile.read(blank.path(), blank.firstPosition()).hasRecords();
-                        map(isFilled ? blank : found, handler);
-                        return true;
-                    }
-                }
-                else if (blank == null && found.firstPosition() + found.length() > position)
-                {
-                    blank = found;
+                    open(found, handler);
+                    return true;
                 }
             }
             catch (final InvalidFileException | NoSuchFileException ignore)
             {
-                // Ignore the unreadable segment here. The handler is notified of the skipped positions when the reader
-                // reaches a later segment that contains records.
+                // The handler is notified of the skipped positions when the reader reaches a later segment.
             }
         }
 
@@ -413,11 +326,10 @@ public final class JournalReader implements AutoCloseable
         return floor == null ? files : new TreeMap<>(files.tailMap(floor, true));
     }
 
-    private void map(final SegmentFile found, final JournalHandler handler) throws IOException
+    private void open(final SegmentFile found, final JournalHandler handler) throws IOException
     {
-        memory = found.mapReadOnly();
-        segment = found;
-        cursor.wrap(memory, found.firstPosition(), SegmentDescriptor.HEADER_LENGTH);
+        input = found.open();
+        cursor.wrap(input, SegmentDescriptor.HEADER_LENGTH);
         if (found.firstPosition() > position)
         {
             handler.onSkip(position, found.firstPosition(), SkipCause.REMOVED);
@@ -438,12 +350,11 @@ public final class JournalReader implements AutoCloseable
             }
             if (result != RecordCursor.RECORD && result != RecordCursor.CORRUPT)
             {
+                cursor.moveTo(cursor.offset()); // The next poll finds out how the segment ends.
                 break;
             }
         }
-        // If the segment was removed during this seek, the cursor may have read invalid data, so keep the old position.
-        // The next read detects and reports the removal.
-        position = cursor.isRemoved() ? position : cursor.nextPosition();
+        position = cursor.nextPosition();
     }
 
     private TreeMap<Long, Path> files() throws IOException
@@ -451,20 +362,10 @@ public final class JournalReader implements AutoCloseable
         return JournalDirectory.list(directory, SegmentDescriptor.SEGMENT_SUFFIX);
     }
 
-    private void unmap()
-    {
-        if (memory != null)
-        {
-            cursor.release();
-            memory.close();
-            memory = null;
-            segment = null;
-        }
-    }
-
     @Override
     public void close()
     {
-        unmap();
+        CloseHelper.close(input);
+        input = null;
     }
 }

@@ -1,7 +1,9 @@
 package io.hearsay.internal.journal;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 
+import org.agrona.CloseHelper;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.MessageHandler;
 import org.agrona.concurrent.ringbuffer.OneToOneRingBuffer;
@@ -38,10 +40,11 @@ final class RangeScan
     /** The sequence number up to which the requested messages have been returned. */
     private long sent;
     private long last;
+    private long requestPosition;
     private long searchedTo;
     private StoredSegment segment;
-    private SegmentMemory mapped;
-    private StoredSegment mappedSegment;
+    private SegmentInput input;
+    private StoredSegment openSegment;
     /** The last requested sequence number in the segment. */
     private long segmentLast;
     private boolean needsBookmark;
@@ -60,6 +63,12 @@ final class RangeScan
         return isOpen;
     }
 
+    /** Returns the end of the journal at the time of the current request. */
+    long requestPosition()
+    {
+        return requestPosition;
+    }
+
     /** Dequeues the next read request, and returns false if there is none. The previous request must be complete. */
     boolean pollRequest()
     {
@@ -73,6 +82,7 @@ final class RangeScan
         origin = buffer.getLong(offset + ReadRequests.ORIGIN_OFFSET);
         sent = buffer.getLong(offset + ReadRequests.FIRST_OFFSET) - 1;
         last = buffer.getLong(offset + ReadRequests.LAST_OFFSET);
+        requestPosition = buffer.getLong(offset + ReadRequests.POSITION_OFFSET);
         searchedTo = NONE;
         segment = null;
         isOpen = true;
@@ -144,8 +154,7 @@ final class RangeScan
 
     private boolean enter(final StoredSegment candidate)
     {
-        final SegmentMemory memory = memoryOf(candidate);
-        if (memory == null)
+        if (!open(candidate))
         {
             return false;
         }
@@ -161,39 +170,35 @@ final class RangeScan
             }
         }
         needsBookmark = true;
-        cursor.wrap(memory, candidate.firstPosition, (int)(from - candidate.firstPosition));
+        cursor.wrap(input, (int)(from - candidate.firstPosition));
         return true;
     }
 
-    private SegmentMemory memoryOf(final StoredSegment candidate)
+    private boolean open(final StoredSegment candidate)
     {
-        if (candidate.active() != null && !candidate.active().isLost())
+        if (openSegment == candidate)
         {
-            return candidate.active().memory;
-        }
-        if (mappedSegment == candidate)
-        {
-            return mapped;
+            return true;
         }
 
-        unmap();
+        close();
         try
         {
-            mapped = SegmentFile.read(candidate.path, candidate.firstPosition).mapReadOnly();
-            mappedSegment = candidate;
-            return mapped;
+            input = SegmentFile.read(candidate.path, candidate.firstPosition).open();
+            openSegment = candidate;
+            return true;
         }
         catch (final IOException ex)
         {
             damage.onUnusable(candidate.path, ex);
-            return null;
+            return false;
         }
     }
 
     /** Advances to the next record. Returns false at the end of the segment or the range. */
     private boolean find()
     {
-        final int result = cursor.nextPosition() < segment.endPosition() ? cursor.next() : RecordCursor.END;
+        final int result = cursor.nextPosition() < segment.endPosition() ? next() : RecordCursor.END;
         if (result != RecordCursor.RECORD || cursor.kind() != RecordDescriptor.BATCH || cursor.origin() != origin ||
             cursor.lastSequence() <= sent)
         {
@@ -210,6 +215,19 @@ final class RangeScan
         }
         isBatchPending = cursor.firstSequence() <= last;
         return isBatchPending;
+    }
+
+    private int next()
+    {
+        try
+        {
+            return cursor.next();
+        }
+        catch (final UncheckedIOException ex)
+        {
+            damage.onUnusable(segment.path, ex.getCause());
+            return RecordCursor.BROKEN;
+        }
     }
 
     private boolean sendBatch()
@@ -243,14 +261,8 @@ final class RangeScan
         return 1;
     }
 
-    /** Returns true if the segment is being scanned and must therefore stay mapped. */
-    boolean isScanning(final StoredSegment stored)
-    {
-        return segment == stored;
-    }
-
     /**
-     * Unmaps a journal segment that the retention policy has removed. If a scan of the segment is in progress, the
+     * Closes a journal segment that the retention policy has removed. If a scan of the segment is in progress, the
      * segment's remaining messages are skipped.
      */
     void onRemoved(final StoredSegment stored)
@@ -259,9 +271,9 @@ final class RangeScan
         {
             leaveSegment();
         }
-        if (mappedSegment == stored)
+        if (openSegment == stored)
         {
-            unmap();
+            close();
         }
     }
 
@@ -269,16 +281,12 @@ final class RangeScan
     {
         segment = null;
         isBatchPending = false;
-        cursor.release();
     }
 
-    void unmap()
+    void close()
     {
-        if (mapped != null)
-        {
-            mapped.close();
-            mapped = null;
-            mappedSegment = null;
-        }
+        CloseHelper.close(input);
+        input = null;
+        openSegment = null;
     }
 }

@@ -17,7 +17,7 @@ final class ReadRequests
 {
     /**
      * Message type of a journal read request. The request contains a correlation token, the ID of the publishing node,
-     * and the first and last sequence numbers to read.
+     * the first and last sequence numbers to read, and the end of the journal.
      */
     static final int REQUEST = 1;
 
@@ -37,7 +37,8 @@ final class ReadRequests
     static final int ORIGIN_OFFSET = TOKEN_OFFSET + Long.BYTES;
     static final int FIRST_OFFSET = ORIGIN_OFFSET + Long.BYTES;
     static final int LAST_OFFSET = FIRST_OFFSET + Long.BYTES;
-    static final int REQUEST_LENGTH = LAST_OFFSET + Long.BYTES;
+    static final int POSITION_OFFSET = LAST_OFFSET + Long.BYTES;
+    static final int REQUEST_LENGTH = POSITION_OFFSET + Long.BYTES;
     static final int BATCH_OFFSET = TOKEN_OFFSET + Long.BYTES;
 
     private static final int MAX_IN_FLIGHT = 64;
@@ -58,7 +59,7 @@ final class ReadRequests
             new UnsafeBuffer(ByteBuffer.allocateDirect(length + RingBufferDescriptor.TRAILER_LENGTH)));
     }
 
-    boolean offer(final long token, final long origin, final long first, final long last)
+    boolean offer(final long token, final long origin, final long first, final long last, final long position)
     {
         if (inFlightCount >= MAX_IN_FLIGHT)
         {
@@ -69,6 +70,7 @@ final class ReadRequests
         request.putLong(ORIGIN_OFFSET, origin);
         request.putLong(FIRST_OFFSET, first);
         request.putLong(LAST_OFFSET, last);
+        request.putLong(POSITION_OFFSET, position);
         if (!requestRing.write(REQUEST, request, 0, REQUEST_LENGTH))
         {
             return false;

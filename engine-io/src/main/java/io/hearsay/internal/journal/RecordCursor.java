@@ -1,15 +1,12 @@
 package io.hearsay.internal.journal;
 
-import java.lang.invoke.VarHandle;
-
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Iterates over the records of a journal segment. The file is untrusted and may change concurrently, so each record is
- * copied first and the copy is validated. {@link #next} returns a result code that describes what the cursor found. Not
- * thread-safe.
+ * Iterates over the records of a journal segment. The file is untrusted, so each record is validated. {@link #next}
+ * returns a result code that describes what the cursor found. Not thread-safe.
  */
 final class RecordCursor
 {
@@ -22,14 +19,11 @@ final class RecordCursor
     /** The code that {@link #next} returns at the end of a completed journal segment. */
     static final int END = 1;
 
-    /** Result code: no record has been written at the cursor's offset yet. The cursor does not advance. */
-    static final int OPEN = 2;
-
     /**
-     * The code that {@link #next} returns for an incomplete record, whose writer is still writing or has crashed. The
-     * cursor does not advance.
+     * Result code: the file ends before the next record does, or has a zero in place of its length. The writer is still
+     * writing or has crashed. The cursor does not advance.
      */
-    static final int TORN = 3;
+    static final int OPEN = 2;
 
     /** The result code for a record with a checksum mismatch or an invalid body. The cursor skips the record. */
     static final int CORRUPT = 4;
@@ -38,34 +32,29 @@ final class RecordCursor
     static final int BROKEN = 5;
 
     /**
-     * Result code: the file has been reused for another journal segment, so the caller must discard the data that it
-     * just read.
-     */
-    static final int REMOVED = 6;
-
-    /**
      * Number of bytes to read from a record to get its origin and sequence range: the record header plus the batch
      * header.
      */
     private static final int PREFIX_LENGTH = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH;
 
-    private final RecordImage image = new RecordImage();
-    private final UnsafeBuffer record = image.buffer;
-    private UnsafeBuffer segment;
+    private final RecordChecksum checksum = new RecordChecksum();
+    private final UnsafeBuffer record = new UnsafeBuffer(new byte[RecordDescriptor.MAX_LENGTH]);
+    private SegmentInput input;
     private long firstPosition;
-    private int segmentCrc;
     private int limit;
     private int offset;
     private int nextOffset;
     private int length;
 
+    /** The index of the current record in the input's window. */
+    private int index;
+
     /** Positions the cursor in a segment at an offset that must be the start of a record. */
-    void wrap(final SegmentMemory memory, final long first, final int atOffset)
+    void wrap(final SegmentInput segmentInput, final int atOffset)
     {
-        segment = memory.buffer;
-        firstPosition = first;
-        segmentCrc = segment.getInt(SegmentDescriptor.CRC_OFFSET);
-        limit = segment.capacity();
+        input = segmentInput;
+        firstPosition = input.segment.firstPosition();
+        limit = input.segment.length();
         moveTo(atOffset);
     }
 
@@ -75,29 +64,18 @@ final class RecordCursor
         nextOffset = atOffset;
     }
 
-    /** Returns true if the writer has committed the next record. */
+    /** Returns true if the beginning of the next record has already been read from the file. */
     boolean hasNext()
     {
-        return limit - nextOffset >= RecordDescriptor.MIN_ALIGNED_LENGTH &&
-            segment.getIntVolatile(nextOffset + RecordDescriptor.LENGTH_OFFSET) > 0;
+        return input.isLoaded(nextOffset, RecordDescriptor.MIN_ALIGNED_LENGTH) && lengthAt(nextOffset) != 0;
     }
 
     /**
-     * Drops this object's reference to the memory-mapped journal segment. The current record remains readable, because
-     * it was copied out of the segment.
+     * Advances to the next record, and returns a result code.
+     *
+     * @throws java.io.UncheckedIOException if the file cannot be read.
      */
-    void release()
-    {
-        segment = null;
-    }
-
     int next()
-    {
-        final int result = find();
-        return isRemoved() ? REMOVED : result;
-    }
-
-    private int find()
     {
         final int state = enter();
         if (state != RECORD)
@@ -105,8 +83,9 @@ final class RecordCursor
             return state;
         }
 
-        image.copyFrom(segment, offset, length);
-        return image.crc(length, segmentCrc) == record.getInt(RecordDescriptor.CRC_OFFSET) ? contents() : CORRUPT;
+        record.putBytes(0, input.array(), index, length);
+        return checksum.of(input.array(), index, length, input.segment.crc()) ==
+            input.bytes().readInt(index + RecordDescriptor.CRC_OFFSET) ? contents() : CORRUPT;
     }
 
     /**
@@ -121,22 +100,26 @@ final class RecordCursor
             return END;
         }
 
-        length = segment.getIntVolatile(offset + RecordDescriptor.LENGTH_OFFSET);
-        if (length == 0)
-        {
-            return OPEN;
-        }
-        if (length < 0)
-        {
-            return isPlausible(-length) ? TORN : BROKEN;
-        }
-        if (!isPlausible(length))
+        length = lengthAt(offset);
+        if (length != 0 && !isPlausible(length))
         {
             return BROKEN;
+        }
+        index = length == 0 ? SegmentInput.MISSING : input.load(offset, RecordDescriptor.align(length));
+        if (index == SegmentInput.MISSING)
+        {
+            input.onLoaded(offset, 0); // A restarted writer replaces these bytes.
+            return OPEN;
         }
 
         nextOffset = offset + RecordDescriptor.align(length);
         return RECORD;
+    }
+
+    private int lengthAt(final int recordOffset)
+    {
+        final int at = input.load(recordOffset, Integer.BYTES);
+        return at == SegmentInput.MISSING ? 0 : input.bytes().readInt(at + RecordDescriptor.LENGTH_OFFSET);
     }
 
     /**
@@ -151,28 +134,13 @@ final class RecordCursor
             return state;
         }
 
-        image.copyFrom(segment, offset, Math.min(length, PREFIX_LENGTH));
+        record.putBytes(0, input.array(), index, Math.min(length, PREFIX_LENGTH));
         if (kind() != RecordDescriptor.BATCH || hasFragments())
         {
-            image.copyFrom(segment, offset, length);
+            record.putBytes(0, input.array(), index, length);
             return contents();
         }
         return length < PREFIX_LENGTH ? CORRUPT : RECORD;
-    }
-
-    /**
-     * Returns true if the segment was removed and its file is being reused for another segment. This method detects
-     * reuse by checking the file header, which the writer changes before overwriting any record. A result of false
-     * therefore proves that the records read so far were not overwritten.
-     */
-    boolean isRemoved()
-    {
-        VarHandle.loadLoadFence();
-        // The magic number check detects a header that was zeroed when the file was reused. Checking the header's start
-        // position is not enough, because 0 is a valid start position.
-        return segment.getLong(SegmentDescriptor.MAGIC_OFFSET) != SegmentDescriptor.MAGIC ||
-            segment.getInt(SegmentDescriptor.CRC_OFFSET) != segmentCrc ||
-            segment.getLong(SegmentDescriptor.FIRST_OFFSET) != firstPosition;
     }
 
     /**
@@ -226,11 +194,6 @@ final class RecordCursor
         return RecordDescriptor.BODY_OFFSET;
     }
 
-    UnsafeBuffer segment()
-    {
-        return segment;
-    }
-
     /** Returns the offset of the current record within the segment. */
     int offset()
     {
@@ -252,9 +215,7 @@ final class RecordCursor
         return firstPosition + nextOffset;
     }
 
-    /**
-     * Returns the length of the current record, including its header. The length is negated for an uncommitted record.
-     */
+    /** Returns the length field of the current record, which includes its header. */
     int length()
     {
         return length;

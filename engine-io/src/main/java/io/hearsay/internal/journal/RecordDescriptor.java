@@ -8,7 +8,7 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
  *  +---------------------------------------------------------------+
- *  |       length including header, negative until committed       |
+ *  |                    length including header                    |
  *  +---------------------------------------------------------------+
  *  |   CRC-32C of the remaining bytes XOR the segment header CRC   |
  *  +---------------------------------------------------------------+
@@ -19,8 +19,7 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
  *  |  body: batch, gap count, stream position, lost range or none ...
  *  +---------------------------------------------------------------+
  * </pre>
- * The writer stores the negated length first, and commits the record by storing the positive length last. A process
- * crash in between leaves a record with a negative length that is followed only by zeros.
+ * Records are appended to the file, so a record is complete once the file contains all of its bytes.
  */
 final class RecordDescriptor
 {

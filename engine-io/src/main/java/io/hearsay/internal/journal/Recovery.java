@@ -1,6 +1,7 @@
 package io.hearsay.internal.journal;
 
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -14,8 +15,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 /**
  * Rebuilds a journal's state at startup by reading the indexes and scanning the segments that have no valid index.
- * Recovery zeroes an uncommitted final record and deletes unused preallocated segments. Any other corruption is
- * reported and left unchanged.
+ * Recovery cuts off an incomplete final record. Any other corruption is reported and left unchanged.
  */
 final class Recovery
 {
@@ -29,6 +29,7 @@ final class Recovery
     private final TreeMap<Long, Path> files;
     private final TreeMap<Long, Path> indexes;
     private long nextFirst;
+    private SegmentFile active;
 
     private Recovery(final JournalContext context, final StreamTable<StreamState> history, final DamageReport damage)
         throws IOException
@@ -51,7 +52,6 @@ final class Recovery
     {
         final Recovery recovery = new Recovery(context, history, damage);
         final long known = recovery.readHistory();
-        recovery.removeUnusedSegments();
         for (final Map.Entry<Long, Path> file : recovery.files.entrySet())
         {
             recovery.recover(file.getValue(), file.getKey(), file.getKey() > known);
@@ -83,34 +83,6 @@ final class Recovery
         return -1;
     }
 
-    /** Deletes preallocated segments that contain no records, so that appending resumes in the preceding segment. */
-    private void removeUnusedSegments() throws IOException
-    {
-        while (!files.isEmpty())
-        {
-            final Map.Entry<Long, Path> last = files.lastEntry();
-            try
-            {
-                final SegmentFile file = SegmentFile.read(last.getValue(), last.getKey());
-                try (SegmentMemory memory = file.mapReadOnly())
-                {
-                    if (file.isTruncated() ||
-                        SegmentScan.firstNotZero(memory.buffer, SegmentDescriptor.HEADER_LENGTH) >= 0)
-                    {
-                        return;
-                    }
-                }
-                nextFirst = Math.max(nextFirst, file.firstPosition());
-                Files.delete(last.getValue());
-                files.remove(last.getKey());
-            }
-            catch (final InvalidFileException ignore)
-            {
-                return; // Ignore the invalid journal segment for now, because recover() reports it later.
-            }
-        }
-    }
-
     private void recover(final Path path, final long first, final boolean isAfterHistory) throws IOException
     {
         final SegmentFile file;
@@ -130,10 +102,6 @@ final class Recovery
         }
 
         nextFirst = Math.max(nextFirst, first + file.length());
-        if (file.isTruncated())
-        {
-            damage.onDamage(path, file.fileLength(), "The file is truncated. Expected " + file.length() + " bytes.");
-        }
         if (!isIndexed(file, isAfterHistory))
         {
             scan(file, isAfterHistory);
@@ -187,16 +155,19 @@ final class Recovery
     {
         final StoredSegment segment =
             new StoredSegment(file.path(), file.firstPosition(), file.length(), history.capacity());
-        final int end;
-        try (SegmentMemory memory = file.mapReadOnly())
-        {
-            end = scan.scan(memory, segment, isAfterHistory ? history : null);
-        }
+        final boolean isLast = files.lastKey() == file.firstPosition();
+        final int end = scan.scan(file, isLast, segment, isAfterHistory ? history : null);
         segments.addLast(segment);
-        if (files.lastKey() == file.firstPosition() && !file.isTruncated() && isOpen(end, file))
+        // A segment with no space for its end record can be resumed too, because the first append leaves it.
+        if (isLast && (end == RecordCursor.OPEN ||
+            end == RecordCursor.END && file.length() - scan.endOffset() < RecordDescriptor.MIN_ALIGNED_LENGTH))
         {
-            segment.scannedOffset(scan.endOffset());
-            segment.active(reopen(file, scan.endOffset(), end == RecordCursor.TORN));
+            try (RandomAccessFile access = new RandomAccessFile(file.path().toFile(), "rw"))
+            {
+                access.setLength(scan.endOffset());
+            }
+            segment.isActive(true);
+            active = new SegmentFile(file.path(), file.firstPosition(), file.length(), scan.endOffset(), file.crc());
         }
         else
         {
@@ -214,7 +185,7 @@ final class Recovery
         {
             if (isForced)
             {
-                JournalSync.forceFile(disk, segment.path);
+                JournalDirectory.forceFile(disk, segment.path);
             }
             segment.indexed(SegmentIndex.write(disk, segment, history, isForced));
         }
@@ -225,39 +196,10 @@ final class Recovery
         }
     }
 
-    /**
-     * Returns true if the journal segment can be reopened for appending. A segment with no space left for its end
-     * marker also qualifies, because the first append will simply switch to the next segment.
-     */
-    private boolean isOpen(final int end, final SegmentFile file)
+    /** Returns the segment in which appending resumes at the end of the file, or null if a new segment is needed. */
+    SegmentFile active()
     {
-        return end == RecordCursor.OPEN || end == RecordCursor.TORN ||
-            end == RecordCursor.END && file.length() - scan.endOffset() < RecordDescriptor.MIN_ALIGNED_LENGTH;
-    }
-
-    private static ActiveSegment reopen(final SegmentFile file, final int endOffset, final boolean isTorn)
-        throws IOException
-    {
-        final SegmentMemory memory = file.map();
-        if (isTorn)
-        {
-            // Erase the partially written record, and clear its length field last. A negative length marks the record
-            // as incomplete, so if the process crashes while erasing, the next recovery erases the record again.
-            final int length = -memory.buffer.getInt(endOffset + RecordDescriptor.LENGTH_OFFSET);
-            memory.buffer.setMemory(
-                endOffset + RecordDescriptor.CRC_OFFSET,
-                RecordDescriptor.align(length) - RecordDescriptor.CRC_OFFSET,
-                (byte)0);
-            memory.buffer.putIntRelease(endOffset + RecordDescriptor.LENGTH_OFFSET, 0);
-        }
-
-        return new ActiveSegment(file.path(), file.firstPosition(), file.length(), memory, endOffset);
-    }
-
-    /** Returns the segment in which appending resumes, or null if a new segment must be created. */
-    ActiveSegment active()
-    {
-        return segments.isEmpty() ? null : segments.getLast().active();
+        return active;
     }
 
     /**

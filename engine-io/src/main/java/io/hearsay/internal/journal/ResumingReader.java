@@ -1,6 +1,7 @@
 package io.hearsay.internal.journal;
 
 import java.io.IOException;
+import java.util.function.IntPredicate;
 
 import io.hearsay.internal.core.ids.SecretHash;
 import io.hearsay.internal.core.wire.BatchFlyweight;
@@ -19,6 +20,7 @@ public final class ResumingReader implements AutoCloseable
 {
     private final JournalReader reader;
     private final JournalReader rereader;
+    private final IntPredicate isResumed;
     private final JournalHandler records = new Records();
     private final JournalHandler fragments = new Fragments();
     private final BatchSlice slice = new BatchSlice();
@@ -39,6 +41,13 @@ public final class ResumingReader implements AutoCloseable
     /** Takes ownership of a reader, which must be moved to the start position before the first poll. */
     public ResumingReader(final JournalReader reader)
     {
+        this(reader, topic -> !BatchFlyweight.isInternalTopic(topic));
+    }
+
+    /** Creates a reader that goes back only for the batches whose topic matches. */
+    ResumingReader(final JournalReader reader, final IntPredicate isResumed)
+    {
+        this.isResumed = isResumed;
         this.reader = reader;
         rereader = reader.newReader();
     }
@@ -102,7 +111,7 @@ public final class ResumingReader implements AutoCloseable
             final long from = reader.messagePosition();
             firstFragment = from < start ? BatchFragments.firstMessage(buffer, offset) : 0;
             if (firstFragment > 0 && firstFragment < BatchFlyweight.firstSequence(buffer, offset) &&
-                !BatchFlyweight.isInternalTopic(BatchFlyweight.topic(buffer, offset)) &&
+                isResumed.test(BatchFlyweight.topic(buffer, offset)) &&
                 resumed.add(SecretHash.mix(origin)))
             {
                 reader.unread(position);

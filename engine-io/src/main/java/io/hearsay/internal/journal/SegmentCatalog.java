@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -18,14 +17,11 @@ final class SegmentCatalog
     private final JournalContext context;
     private final StreamTable<StreamState> history;
     final ArrayDeque<StoredSegment> segments;
-    /** The newest segments, which are still mapped or not yet synced to disk. */
-    final ArrayList<StoredSegment> pending = new ArrayList<>();
     private final TreeMap<Long, Path> orphanedIndexes;
     private final RemovalNotices notices;
-    /** Keeps the file of a removed segment for reuse. */
-    final SpareFile spare;
     private volatile long totalLength;
     private boolean isIndexFailing;
+    private boolean isVolumeReported;
 
     SegmentCatalog(
         final JournalContext context,
@@ -33,36 +29,12 @@ final class SegmentCatalog
         final StreamTable<StreamState> history,
         final RemovalNotices notices)
     {
-        spare = new SpareFile(context.limits().segmentLength());
         this.context = context;
         this.history = history;
         this.notices = notices;
         segments = recovery.segments;
         orphanedIndexes = recovery.orphanedIndexes();
-        long sum = 0;
-        for (final StoredSegment segment : segments)
-        {
-            sum += segment.length;
-            if (segment.active() == null && !segment.isIndexed() && context.isForced())
-            {
-                segment.unforcedEnd(segment.endPosition());
-            }
-            if (segment.active() != null || segment.unforcedEnd() > 0)
-            {
-                pending.add(segment);
-            }
-        }
-        totalLength = sum;
-    }
-
-    /**
-     * Returns the position up to which the journal is known to be on disk at startup. This is the start of the oldest
-     * segment that may still need a disk sync. If no segment needs a sync, the {@code position} argument is returned
-     * unchanged.
-     */
-    long forcedPosition(final long position)
-    {
-        return pending.isEmpty() ? position : pending.get(0).firstPosition;
+        totalLength = segments.stream().mapToLong(segment -> segment.length).sum();
     }
 
     /** Returns the total length of all segments in bytes. Thread-safe. */
@@ -71,22 +43,14 @@ final class SegmentCatalog
         return totalLength;
     }
 
-    void add(final ActiveSegment active)
+    StoredSegment add(final SegmentFile file)
     {
         final StoredSegment segment =
-            new StoredSegment(active.path, active.firstPosition, active.length, history.capacity());
-        segment.active(active);
-        pending.add(segment);
+            new StoredSegment(file.path(), file.firstPosition(), file.length(), history.capacity());
+        segment.isActive(true);
         segments.addLast(segment);
         totalLength = totalLength + segment.length;
-    }
-
-    /** Removes the unused preallocated segment from the list of journal segments. */
-    void removeLast()
-    {
-        final StoredSegment unused = segments.removeLast();
-        pending.remove(unused);
-        totalLength = totalLength - unused.length;
+        return segment;
     }
 
     /** Writes the missing indexes of all completed segments. Returns false if a write fails. */
@@ -94,7 +58,7 @@ final class SegmentCatalog
     {
         for (final StoredSegment segment : segments)
         {
-            if (!segment.isIndexed() && segment.active() == null && segment.unforcedEnd() == 0 && !write(segment))
+            if (!segment.isIndexed() && !segment.isActive() && !write(segment))
             {
                 return false;
             }
@@ -107,6 +71,10 @@ final class SegmentCatalog
     {
         try
         {
+            if (context.isForced())
+            {
+                JournalDirectory.forceFile(context.disk(), segment.path);
+            }
             segment.indexed(SegmentIndex.write(context.disk(), segment, history, context.isForced()));
             isIndexFailing = false;
             return true;
@@ -124,17 +92,37 @@ final class SegmentCatalog
         }
     }
 
-    /**
-     * Removes the oldest journal segment if that segment is too old or the journal is too large. First notifies the
-     * agent thread, so that it stops requesting the segment's messages. Returns the removed segment, or null if none
-     * was removed.
-     */
-    StoredSegment applyRetention(final long nowMs)
+    /** Returns true if the oldest segment is too old, or the journal is too large. */
+    boolean exceedsLimits(final long nowMs)
     {
-        final StoredSegment oldest = segments.peekFirst();
-        if (oldest == null || !oldest.isIndexed() || oldest.active() != null ||
-            totalLength <= context.limits().retainedLength() &&
-                nowMs - oldest.lastMs() <= context.limits().retainedMs())
+        return !segments.isEmpty() && !segments.getFirst().isActive() &&
+            (totalLength > context.limits().retainedLength() ||
+            nowMs - segments.getFirst().lastMs() > context.limits().retainedMs());
+    }
+
+    /** Returns true if the journal takes more than three quarters of the space that is available to it. */
+    boolean exceedsVolume()
+    {
+        final boolean exceeds =
+            segments.size() > 1 && totalLength / 3 > context.disk().usableSpace(context.directory());
+        if (exceeds && !isVolumeReported)
+        {
+            isVolumeReported = true;
+            context.errorHandler().onError(new IllegalStateException("Journal " + context.directory() + " removes " +
+                "its oldest messages before it has reached hearsay.journalLength, because its volume is nearly " +
+                "full. Enlarge the volume, or reduce the option."));
+        }
+        return exceeds;
+    }
+
+    /**
+     * Removes the oldest journal segment if it has an index. First notifies the agent thread, so that it stops
+     * requesting the segment's messages. Returns the removed segment, or null if none was removed.
+     */
+    StoredSegment removeOldest()
+    {
+        final StoredSegment oldest = segments.getFirst();
+        if (!oldest.isIndexed())
         {
             return null;
         }
@@ -163,10 +151,7 @@ final class SegmentCatalog
     {
         try
         {
-            if (!spare.keep(segment))
-            {
-                Files.deleteIfExists(segment.path);
-            }
+            Files.deleteIfExists(segment.path);
             orphanedIndexes.put(
                 segment.firstPosition, context.directory().resolve(SegmentDescriptor.indexName(segment.firstPosition)));
             if (segment.isReadable())

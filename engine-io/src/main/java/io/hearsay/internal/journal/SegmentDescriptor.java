@@ -35,7 +35,7 @@ final class SegmentDescriptor
     /** The ASCII bytes of "HEARSAYJ" as a big-endian long. */
     static final long MAGIC = 0x4845_4152_5341_594AL;
 
-    static final int VERSION = 7;
+    static final int VERSION = 8;
     static final int MAGIC_OFFSET = 0;
     static final int VERSION_OFFSET = MAGIC_OFFSET + Long.BYTES;
     static final int LENGTH_OFFSET = VERSION_OFFSET + Integer.BYTES;

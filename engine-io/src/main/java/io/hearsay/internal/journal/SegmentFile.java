@@ -10,15 +10,13 @@ import io.hearsay.internal.shm.MappedFiles;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * A segment file whose header has been validated, so that it is safe to map.
+ * A segment file whose header has been validated.
  *
- * @param hasRecords true if the writer has started at least one record in the segment.
+ * @param length the length up to which the file may grow.
+ * @param crc the checksum of the header, on which the checksums of the records depend.
  */
-record SegmentFile(Path path, long firstPosition, int length, long fileLength, boolean hasRecords)
+record SegmentFile(Path path, long firstPosition, int length, long fileLength, int crc)
 {
-    /** Combined length of the segment header and the first record's length field. */
-    private static final int PREFIX_LENGTH = SegmentDescriptor.HEADER_LENGTH + Integer.BYTES;
-
     /**
      * Reads and validates a segment header.
      *
@@ -26,7 +24,7 @@ record SegmentFile(Path path, long firstPosition, int length, long fileLength, b
      */
     static SegmentFile read(final Path path, final long firstPosition) throws IOException
     {
-        final ByteBuffer header = ByteBuffer.allocate(PREFIX_LENGTH);
+        final ByteBuffer header = ByteBuffer.allocate(SegmentDescriptor.HEADER_LENGTH);
         try (FileChannel channel = MappedFiles.openReadOnly(path))
         {
             final long fileLength = channel.size();
@@ -52,23 +50,22 @@ record SegmentFile(Path path, long firstPosition, int length, long fileLength, b
                 firstPosition,
                 buffer.getInt(SegmentDescriptor.LENGTH_OFFSET),
                 fileLength,
-                buffer.getInt(SegmentDescriptor.HEADER_LENGTH + RecordDescriptor.LENGTH_OFFSET) != 0);
+                buffer.getInt(SegmentDescriptor.CRC_OFFSET));
         }
     }
 
-    boolean isTruncated()
+    boolean hasRecords()
     {
-        return fileLength < length;
+        return fileLength > SegmentDescriptor.HEADER_LENGTH;
     }
 
-    /** Maps the segment in read-only mode. If the file is truncated, only the remaining bytes are accessible. */
-    SegmentMemory mapReadOnly() throws IOException
+    long nextPosition()
     {
-        return SegmentMemory.map(path, length, (int)Math.min(length, fileLength), true);
+        return firstPosition + length;
     }
 
-    SegmentMemory map() throws IOException
+    SegmentInput open() throws IOException
     {
-        return SegmentMemory.map(path, length, length, false);
+        return SegmentInput.open(this);
     }
 }

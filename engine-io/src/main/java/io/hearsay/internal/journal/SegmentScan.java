@@ -1,6 +1,7 @@
 package io.hearsay.internal.journal;
 
-import org.agrona.concurrent.UnsafeBuffer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 
 /**
  * Validates all records of a segment during recovery or inspection, and reports any corruption. Not thread-safe.
@@ -20,53 +21,50 @@ final class SegmentScan
      * state of their streams. The possible results are:
      * <ul>
      * <li>{@link RecordCursor#END}: the segment is complete.</li>
-     * <li>{@link RecordCursor#OPEN}: only zeros follow the last record.</li>
-     * <li>{@link RecordCursor#TORN}: the last record is incomplete, and only zeros follow it.</li>
+     * <li>{@link RecordCursor#OPEN}: nothing, zeros or an incomplete record follow the last record.</li>
      * <li>{@link RecordCursor#BROKEN}: corruption prevents reading the rest of the segment.</li>
-     * <li>{@link RecordCursor#REMOVED}: the file was reused for another segment, so the scanned data must be
-     * discarded.</li>
      * </ul>
      *
-     * @return the result code.
+     * @param isLast true if the segment may still be growing.
      */
-    int scan(final SegmentMemory memory, final StoredSegment segment, final StreamTable<StreamState> history)
+    int scan(
+        final SegmentFile file,
+        final boolean isLast,
+        final StoredSegment segment,
+        final StreamTable<StreamState> history) throws IOException
     {
-        cursor.wrap(memory, segment.firstPosition, SegmentDescriptor.HEADER_LENGTH);
-        try
+        try (SegmentInput input = file.open())
         {
-            int result = walk(segment, history);
-            int garbage = garbageAfter(result);
-            int offset = -1;
-            while (garbage >= 0 && offset != cursor.offset())
-            {
-                // Nonzero bytes follow the last record. They may be newly appended records rather than corruption, so
-                // resume scanning.
-                offset = cursor.offset();
-                result = walk(segment, history);
-                garbage = garbageAfter(result);
-            }
-
-            if (result == RecordCursor.REMOVED || garbage >= 0 && cursor.isRemoved())
-            {
-                return RecordCursor.REMOVED;
-            }
+            cursor.wrap(input, SegmentDescriptor.HEADER_LENGTH);
+            final int result = walk(segment, history);
             if (result == RecordCursor.BROKEN)
             {
                 damage.onDamage(
                     segment.path, cursor.offset(), "Invalid record length. The rest of the segment is skipped.");
             }
-            else if (garbage >= 0)
-            {
-                damage.onDamage(segment.path, garbage, "Unexpected data after the last record at offset " +
-                    cursor.offset() + ". The rest of the segment is skipped.");
-                return RecordCursor.BROKEN;
-            }
-            return result;
+            return result == RecordCursor.OPEN && !isTailIntact(input, isLast) ? RecordCursor.BROKEN : result;
         }
-        finally
+        catch (final UncheckedIOException ex)
         {
-            cursor.release();
+            throw ex.getCause();
         }
+    }
+
+    private boolean isTailIntact(final SegmentInput input, final boolean isLast)
+    {
+        // Bytes beyond the length that the file had at first may have been appended since.
+        final int garbage = cursor.length() == 0 && cursor.offset() + Integer.BYTES <= input.segment.fileLength() ?
+            input.firstNotZero(cursor.offset()) : SegmentInput.MISSING;
+        if (garbage != SegmentInput.MISSING)
+        {
+            damage.onDamage(input.segment.path(), garbage, "Unexpected data after the last record at offset " +
+                cursor.offset() + ". The rest of the segment is skipped.");
+        }
+        else if (!isLast)
+        {
+            damage.onDamage(input.segment.path(), cursor.offset(), "The file is truncated. It has no end record.");
+        }
+        return garbage == SegmentInput.MISSING && isLast;
     }
 
     private int walk(final StoredSegment segment, final StreamTable<StreamState> history)
@@ -89,45 +87,9 @@ final class SegmentScan
         return result;
     }
 
-    private int garbageAfter(final int result)
-    {
-        return switch (result)
-        {
-            case RecordCursor.OPEN -> firstNotZero(cursor.segment(), cursor.offset());
-            case RecordCursor.TORN -> firstNotZero(
-                cursor.segment(), cursor.offset() + RecordDescriptor.align(-cursor.length()));
-            default -> -1;
-        };
-    }
-
     /** Returns the byte offset in the journal segment at which the most recent scan stopped. */
     int endOffset()
     {
         return cursor.offset();
-    }
-
-    /**
-     * Searches for nonzero data, starting at an offset that must be a multiple of 8. Returns the offset of the first
-     * nonzero 8-byte word, or -1 if only zeros remain. A partial word at the end is checked byte by byte.
-     */
-    static int firstNotZero(final UnsafeBuffer buffer, final int from)
-    {
-        int at = from;
-        for (; at <= buffer.capacity() - Long.BYTES; at += Long.BYTES)
-        {
-            if (buffer.getLong(at) != 0)
-            {
-                return at;
-            }
-        }
-        for (; at < buffer.capacity(); at++)
-        {
-            if (buffer.getByte(at) != 0)
-            {
-                return at;
-            }
-        }
-
-        return -1;
     }
 }

@@ -1,174 +1,256 @@
 package io.hearsay.internal.journal;
 
-import java.lang.invoke.VarHandle;
-import java.util.concurrent.atomic.AtomicReference;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
-import io.hearsay.internal.core.spi.MessageJournal;
-import org.agrona.DirectBuffer;
+import net.openhft.chronicle.bytes.BytesStore;
+import org.agrona.CloseHelper;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.ControlledMessageHandler;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Appends records to the active segment. An append fails if that segment is full and the next segment is not ready.
- * Methods are called on the agent thread unless documented otherwise.
+ * Encodes the queued records, appends them to the segment files, and syncs those files. A step that has failed can be
+ * repeated, because it writes the same bytes to the same offsets. Confined to the maintenance thread, except where
+ * noted.
  */
 final class SegmentWriter
 {
-    private final AtomicReference<ActiveSegment> next = new AtomicReference<>();
-    private final RecordImage image = new RecordImage();
-    private ActiveSegment active;
-    private long position;
-    private long recordPosition;
+    private static final int CHUNK_LENGTH = 256 * 1024;
+    private static final long NONE = -1;
 
-    /** Is true once a record did not fit. Accepting smaller ones would make a full disk appear to have recovered. */
-    private boolean isExhausted;
+    private final JournalContext context;
+    private final RecordQueue queue;
+    private final SegmentCatalog catalog;
+    private final StreamTable<StreamState> history;
+    private final DamageReport damage;
+    private final ControlledMessageHandler onEntry = this::onEntry;
+    private final RecordChecksum checksum = new RecordChecksum();
+    private final RecordCursor cursor = new RecordCursor();
 
-    /**
-     * Creates a writer that appends at the given journal position. The {@code active} argument is the segment to append
-     * to, or null if no segment exists yet.
-     */
-    SegmentWriter(final ActiveSegment active, final long position)
+    /** The encoded records that follow {@link #endOffset}, of which a failed write may have stored any part. */
+    private final ByteWindow chunk = new ByteWindow(CHUNK_LENGTH);
+    private int chunkLength;
+
+    /** The segment that is being written, its metadata and its file. All three are null between two segments. */
+    private SegmentInput segment;
+    private StoredSegment stored;
+    private RandomAccessFile file;
+    private int endOffset;
+    private boolean isTruncated;
+
+    /** The first position of the segment that has to be created once the chunk is written, or {@link #NONE}. */
+    private long nextFirst;
+    private volatile long writtenPosition;
+    private volatile long syncedPosition;
+
+    SegmentWriter(
+        final JournalContext context,
+        final Recovery recovery,
+        final RecordQueue queue,
+        final SegmentCatalog catalog,
+        final StreamTable<StreamState> history,
+        final DamageReport damage) throws IOException
     {
-        this.active = active;
-        this.position = position;
-    }
-
-    /**
-     * Gives the writer a preallocated journal segment to use when the current segment is full. Called on the
-     * maintenance thread.
-     */
-    void offer(final ActiveSegment segment)
-    {
-        next.set(segment);
-    }
-
-    /** Returns true if the writer needs another preallocated segment. Called on the maintenance thread. */
-    boolean wantsNext()
-    {
-        return next.get() == null;
-    }
-
-    /** Returns true if a segment is available for appending. Must be called before the agent thread starts. */
-    boolean hasSegment()
-    {
-        return active != null || next.get() != null;
-    }
-
-    /**
-     * Takes the spare, preallocated journal segment from this writer, or returns null if there is none. The journal's
-     * maintenance thread calls this method after appending has stopped.
-     */
-    ActiveSegment takeBack()
-    {
-        return next.getAndSet(null);
-    }
-
-    long position()
-    {
-        return position;
-    }
-
-    /**
-     * Appends a record, and returns the position after it or {@link MessageJournal#FULL}.
-     *
-     * @param messagePosition follows the body if the flags include {@link RecordDescriptor#FRAGMENTS}.
-     */
-    long append(
-        final byte kind,
-        final byte flags,
-        final long timeMs,
-        final DirectBuffer body,
-        final int bodyOffset,
-        final int bodyLength,
-        final long messagePosition)
-    {
-        final int bodyEnd = RecordDescriptor.BODY_OFFSET + bodyLength;
-        final int length = bodyEnd + ((flags & RecordDescriptor.FRAGMENTS) == 0 ? 0 : Long.BYTES);
-        final int alignedLength = RecordDescriptor.align(length);
-        if (active != null && active.isLost())
-        {
-            active.markFull();
-            active = null;
-        }
-        isExhausted = (isExhausted || active == null || active.length - active.endOffset() < alignedLength) &&
-            !roll(timeMs);
-        if (isExhausted)
-        {
-            return MessageJournal.FULL;
-        }
-
-        image.buffer.putBytes(RecordDescriptor.BODY_OFFSET, body, bodyOffset, bodyLength);
-        image.buffer.putLong(bodyEnd, messagePosition);
-        recordPosition = active.endPosition();
-        return commit(length, kind, flags, timeMs);
-    }
-
-    /** Returns the position at which the most recently appended record starts. */
-    long recordPosition()
-    {
-        return recordPosition;
-    }
-
-    /**
-     * Completes the buffered record by filling in its header, and copies the record to the segment. Returns the journal
-     * position after the record.
-     */
-    private long commit(final int length, final byte kind, final byte flags, final long timeMs)
-    {
-        final ActiveSegment segment = active;
-        final UnsafeBuffer record = image.buffer;
-        record.putLong(RecordDescriptor.TIME_OFFSET, timeMs);
-        record.putByte(RecordDescriptor.KIND_OFFSET, kind);
-        record.putByte(RecordDescriptor.FLAGS_OFFSET, flags);
-        record.putShort(RecordDescriptor.RESERVED_OFFSET, (short)0);
-        record.putInt(RecordDescriptor.CRC_OFFSET, image.crc(length, segment.crc));
-        store(segment.buffer, segment.endOffset(), record, length);
-        final int end = segment.endOffset() + RecordDescriptor.align(length);
-        segment.endOffset(end);
-        position = segment.firstPosition + end;
-        return position;
-    }
-
-    private static void store(final UnsafeBuffer segment, final int offset, final UnsafeBuffer record, final int length)
-    {
-        segment.putInt(offset + RecordDescriptor.LENGTH_OFFSET, -length);
-        // A negative length marks the record as incomplete. The fence ensures that this marker is stored before the
-        // contents, so that recovery can recognize a partially written record.
-        VarHandle.storeStoreFence();
-        segment.putBytes(
-            offset + RecordDescriptor.CRC_OFFSET,
-            record,
-            RecordDescriptor.CRC_OFFSET,
-            length - RecordDescriptor.CRC_OFFSET);
-        segment.putIntRelease(offset + RecordDescriptor.LENGTH_OFFSET, length);
-    }
-
-    private boolean roll(final long timeMs)
-    {
-        final ActiveSegment segment = next.get();
-        if (segment == null)
-        {
-            return false;
-        }
-
+        this.context = context;
+        this.queue = queue;
+        this.catalog = catalog;
+        this.history = history;
+        this.damage = damage;
+        writtenPosition = queue.position();
+        final SegmentFile active = recovery.active();
+        nextFirst = active == null ? recovery.nextFirst() : NONE;
+        syncedPosition = active == null ? writtenPosition : active.firstPosition();
         if (active != null)
         {
-            if (active.length - active.endOffset() >= RecordDescriptor.MIN_ALIGNED_LENGTH)
-            {
-                commit(RecordDescriptor.BODY_OFFSET, RecordDescriptor.END, (byte)0, timeMs);
-            }
-            active.markFull();
+            open(active);
+            stored = recovery.segments.getLast();
         }
-        next.set(null);
-        if (segment.isLost())
+    }
+
+    /** Returns the position up to which the files have the records. Thread-safe. */
+    long writtenPosition()
+    {
+        return writtenPosition;
+    }
+
+    /** Returns the position up to which the records survive a power failure. Thread-safe. */
+    long syncedPosition()
+    {
+        return syncedPosition;
+    }
+
+    boolean isSynced()
+    {
+        return stored == null || syncedPosition == writtenPosition;
+    }
+
+    /** Returns true if the files have every queued record. */
+    boolean isDrained()
+    {
+        return chunkLength == 0 && nextFirst == NONE && queue.ring.size() == 0;
+    }
+
+    /** Writes one chunk, and begins the next segment if that is due. Returns the number of bytes. */
+    int write() throws IOException
+    {
+        if (chunkLength == 0 && nextFirst == NONE)
         {
-            // The preallocated segment is unusable because its file was truncated. Mark it as full so that nothing is
-            // written to it.
-            segment.markFull();
-            active = null;
-            return false;
+            // A read stops where the ring wraps around.
+            queue.ring.controlledRead(onEntry);
+            queue.ring.controlledRead(onEntry);
         }
 
-        active = segment;
-        return true;
+        final int length = chunkLength;
+        if (length > 0)
+        {
+            writeChunk();
+        }
+        if (nextFirst == NONE)
+        {
+            return length;
+        }
+
+        if (stored != null)
+        {
+            complete();
+        }
+        create();
+        return length + SegmentDescriptor.HEADER_LENGTH;
+    }
+
+    private ControlledMessageHandler.Action onEntry(
+        final int kind, final MutableDirectBuffer buffer, final int index, final int entryLength)
+    {
+        final long position = buffer.getLong(index + RecordQueue.POSITION_OFFSET);
+        final long timeMs = buffer.getLong(index + RecordQueue.TIME_OFFSET);
+        if (nextFirst != NONE || CHUNK_LENGTH - chunkLength < RecordDescriptor.align(RecordDescriptor.MAX_LENGTH))
+        {
+            return ControlledMessageHandler.Action.ABORT;
+        }
+        if (position >= stored.nextPosition())
+        {
+            nextFirst = position - SegmentDescriptor.HEADER_LENGTH;
+            if (stored.length - endOffset - chunkLength >= RecordDescriptor.MIN_ALIGNED_LENGTH)
+            {
+                encode(RecordDescriptor.END, 0, timeMs, 0);
+            }
+            return ControlledMessageHandler.Action.ABORT;
+        }
+
+        final int bodyLength = entryLength - RecordQueue.BODY_OFFSET;
+        buffer.getBytes(
+            index + RecordQueue.BODY_OFFSET, chunk.array, chunkLength + RecordDescriptor.BODY_OFFSET, bodyLength);
+        encode(kind, buffer.getInt(index + RecordQueue.FLAGS_OFFSET), timeMs, bodyLength);
+        return ControlledMessageHandler.Action.CONTINUE;
+    }
+
+    /** Completes the record at the end of the chunk, whose body is in place. */
+    private void encode(final int kind, final int flags, final long timeMs, final int bodyLength)
+    {
+        final BytesStore<?, byte[]> bytes = chunk.store;
+        final int at = chunkLength;
+        final int length = RecordDescriptor.BODY_OFFSET + bodyLength;
+        chunkLength += RecordDescriptor.align(length);
+        bytes.writeInt(at + RecordDescriptor.LENGTH_OFFSET, length);
+        bytes.writeLong(at + RecordDescriptor.TIME_OFFSET, timeMs);
+        bytes.writeByte(at + RecordDescriptor.KIND_OFFSET, (byte)kind);
+        bytes.writeByte(at + RecordDescriptor.FLAGS_OFFSET, (byte)flags);
+        bytes.writeShort(at + RecordDescriptor.RESERVED_OFFSET, (short)0);
+        bytes.zeroOut(at + length, chunkLength);
+        bytes.writeInt(at + RecordDescriptor.CRC_OFFSET, checksum.of(chunk.array, at, length, segment.segment.crc()));
+    }
+
+    private void writeChunk() throws IOException
+    {
+        checkLength();
+        context.disk().beforeWrite(stored.path, endOffset, chunkLength);
+        file.seek(endOffset);
+        file.write(chunk.array, 0, chunkLength);
+
+        segment.onLoaded(endOffset, chunkLength);
+        cursor.wrap(segment, endOffset);
+        while (cursor.nextHeader() == RecordCursor.RECORD)
+        {
+            stored.onRecord(cursor, history);
+        }
+        endOffset += chunkLength;
+        chunkLength = 0;
+        writtenPosition = stored.endPosition();
+    }
+
+    /** Records that follow a hole could not be found, so the journal leaves a segment that has been truncated. */
+    void checkLength() throws IOException
+    {
+        if (file != null && !isTruncated && file.length() < endOffset)
+        {
+            isTruncated = true;
+            queue.abandon(segment.segment);
+            damage.onDamage(
+                stored.path, file.length(), "The file was truncated while the journal was writing to it. The " +
+                "records after this offset are lost.");
+        }
+    }
+
+    void sync() throws IOException
+    {
+        final long position = writtenPosition;
+        JournalDirectory.forceFile(context.disk(), stored.path);
+        syncedPosition = position;
+    }
+
+    /** The index is written before the next segment, so that its stream states cover no record that can be lost. */
+    private void complete() throws IOException
+    {
+        if (context.isForced())
+        {
+            sync();
+        }
+        stored.isActive(false);
+        close();
+        catalog.index();
+    }
+
+    private void create() throws IOException
+    {
+        final Path path = context.directory().resolve(SegmentDescriptor.segmentName(nextFirst));
+        final Path temporary = JournalDirectory.temporaryOf(path);
+        final int length = context.limits().segmentLength();
+        final UnsafeBuffer header = new UnsafeBuffer(new byte[SegmentDescriptor.HEADER_LENGTH]);
+        SegmentDescriptor.putHeader(header, nextFirst, length, context.timing().epochClock().time());
+        try (RandomAccessFile created = JournalDirectory.create(temporary))
+        {
+            context.disk().beforeWrite(temporary, 0, header.capacity());
+            created.write(header.byteArray());
+        }
+        catch (final IOException ex)
+        {
+            Files.deleteIfExists(temporary);
+            throw ex;
+        }
+        JournalDirectory.commit(context, path);
+
+        open(new SegmentFile(path, nextFirst, length, header.capacity(), header.getInt(SegmentDescriptor.CRC_OFFSET)));
+        stored = catalog.add(segment.segment);
+        nextFirst = NONE;
+    }
+
+    private void open(final SegmentFile opened) throws IOException
+    {
+        CloseHelper.quietClose(file);
+        segment = SegmentInput.of(opened, chunk);
+        file = new RandomAccessFile(opened.path().toFile(), "rw");
+        endOffset = (int)opened.fileLength();
+        isTruncated = false;
+    }
+
+    void close()
+    {
+        CloseHelper.quietClose(file);
+        file = null;
+        segment = null;
+        stored = null;
     }
 }

@@ -19,22 +19,12 @@ final class StoredSegment
     private StreamTable<StoredRange> ranges;
     /** The segment's index, or null until the segment is complete and indexed. */
     private SegmentIndex index;
-    /**
-     * The writable memory mapping of the segment file. It becomes null once the segment is full and all its records
-     * have been scanned to build the segment's index.
-     */
-    private ActiveSegment active;
+    /** True while the writer may append to the segment. */
+    private boolean isActive;
     /** True if the segment's header is valid. The records of a segment with an invalid header are ignored. */
     private boolean isReadable = true;
     /** The journal position after the last scanned record. */
     private long endPosition;
-    /**
-     * The end position of the data that was still waiting to be flushed to disk when this segment was unmapped, or 0 if
-     * no flush is needed.
-     */
-    private long unforcedEnd;
-    /** The offset up to which the segment's records have been scanned. */
-    private int scannedOffset = SegmentDescriptor.HEADER_LENGTH;
     private long firstMs;
     private long lastMs;
     private long recordCount;
@@ -59,14 +49,14 @@ final class StoredSegment
         return index;
     }
 
-    ActiveSegment active()
+    boolean isActive()
     {
-        return active;
+        return isActive;
     }
 
-    void active(final ActiveSegment value)
+    void isActive(final boolean value)
     {
-        active = value;
+        isActive = value;
     }
 
     boolean isReadable()
@@ -87,26 +77,6 @@ final class StoredSegment
     void endPosition(final long value)
     {
         endPosition = value;
-    }
-
-    long unforcedEnd()
-    {
-        return unforcedEnd;
-    }
-
-    void unforcedEnd(final long value)
-    {
-        unforcedEnd = value;
-    }
-
-    int scannedOffset()
-    {
-        return scannedOffset;
-    }
-
-    void scannedOffset(final int value)
-    {
-        scannedOffset = value;
     }
 
     long firstMs()
@@ -190,24 +160,6 @@ final class StoredSegment
         {
             index.forEach(handler);
         }
-    }
-
-    /**
-     * Unmaps this journal segment. The caller must have scanned all its records first.
-     *
-     * @param needsForce true if the segment's file still has to be synced to disk later.
-     */
-    void close(final boolean needsForce)
-    {
-        unforcedEnd = needsForce ? active.endPosition() : 0;
-        active.close();
-        active = null;
-    }
-
-    /** Returns true if all appended records have been scanned. Requires {@link #active} to be non-null. */
-    boolean isScanned()
-    {
-        return active.isLost() || scannedOffset >= active.endOffset();
     }
 
     /** Returns true if the segment has an index, or needs no index because it is unreadable. */

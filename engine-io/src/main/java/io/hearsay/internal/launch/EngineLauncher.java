@@ -2,7 +2,6 @@ package io.hearsay.internal.launch;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -323,14 +322,8 @@ public final class EngineLauncher
             new EngineErrors(file.errorLog(), counterReader, inputs.errorHandler) :
             new EngineErrors(file.errorLog(), counterReader, errorQueue, inputs.errorHandler == null));
         final Journal journal = inputs.journal == null ? null : undoable(journal(errors));
-        final Path tableDirectory = journal == null ? directory.path() : inputs.journal.directory();
-        final TableFile table = undoable(TableFile.open(
-            inputs.host.disk(tableDirectory),
-            tableDirectory,
-            inputs.settings.getInt(EngineOption.TABLE_LENGTH),
-            journal != null,
-            inputs.host.random(),
-            errors));
+        final TableFile table = undoable(TableFile.create(
+            disk, directory.path(), inputs.settings.getInt(EngineOption.TABLE_LENGTH), inputs.host.random()));
         return new EngineResources(
             directory,
             file,

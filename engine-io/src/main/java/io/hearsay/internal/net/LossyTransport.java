@@ -75,6 +75,12 @@ public final class LossyTransport implements PacketTransport
     }
 
     @Override
+    public void useNewPort(final int address, final boolean isNew)
+    {
+        delegate.useNewPort(address, isNew);
+    }
+
+    @Override
     public String describe(final int address)
     {
         return delegate.describe(address);

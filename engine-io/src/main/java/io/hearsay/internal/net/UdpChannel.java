@@ -71,8 +71,8 @@ final class UdpChannel
     }
 
     /**
-     * Opens a channel that shares the local port and is connected to a peer. Datagrams that the kernel routes to this
-     * socket between the bind and the connect are lost.
+     * Opens a channel that is connected to a peer, and shares the local port unless that is 0. Datagrams that the
+     * kernel routes to this socket between the bind and the connect are lost.
      */
     static UdpChannel connect(
         final InetSocketAddress local,
@@ -84,7 +84,7 @@ final class UdpChannel
     {
         return open(local, address, peer, bufferLength, (opened) ->
         {
-            opened.channel.setOption(SO_REUSEPORT, true).bind(local).connect(peer);
+            opened.channel.setOption(SO_REUSEPORT, local.getPort() != 0).bind(local).connect(peer);
             opened.register(selector);
         });
     }

@@ -160,18 +160,19 @@ final class UdpChannels
      * Opens a connected UDP channel to a peer. This method allocates memory. If it fails, the peer's traffic continues
      * to use the shared unconnected channel.
      */
-    void connect(final int address, final InetSocketAddress peer) throws IOException
+    void connect(final int address, final InetSocketAddress peer, final boolean usesNewPort) throws IOException
     {
         try
         {
-            byAddress[address] = UdpChannel.connect(local, peer, address, bufferLength, selector);
+            final InetSocketAddress source = usesNewPort ? new InetSocketAddress(local.getAddress(), 0) : local;
+            byAddress[address] = UdpChannel.connect(source, peer, address, bufferLength, selector);
             connectedCount++;
             failureCount = 0;
             updateReceiveBufferLength();
         }
         catch (final IOException ex)
         {
-            if (++failureCount == MAX_FAILURES)
+            if (!usesNewPort && ++failureCount == MAX_FAILURES)
             {
                 limit = 0;
             }

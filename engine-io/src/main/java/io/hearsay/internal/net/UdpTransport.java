@@ -230,6 +230,28 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
     }
 
     @Override
+    public void useNewPort(final int address, final boolean isNew)
+    {
+        if (hasMulticast())
+        {
+            return; // Peers accept multicast only from the port that they know, and multicast does not cross NAT.
+        }
+
+        disconnect(address);
+        if (isNew && !isClosed && !channels.isFull())
+        {
+            try
+            {
+                channels.connect(address, addresses.get(address), true);
+            }
+            catch (final IOException ex)
+            {
+                errorReporter.onSendFailed(ex, addresses.get(address));
+            }
+        }
+    }
+
+    @Override
     public String describe(final int address)
     {
         final InetSocketAddress known = addresses.get(address);
@@ -401,7 +423,7 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
 
         try
         {
-            channels.connect(best, addresses.get(best));
+            channels.connect(best, addresses.get(best), false);
             if (isGroEnabled)
             {
                 channels.get(best).enableGro();

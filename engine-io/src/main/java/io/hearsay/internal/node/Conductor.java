@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 
@@ -22,6 +21,7 @@ import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.client.MemberMap;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.engine.EngineResources;
 import io.hearsay.internal.host.HeapExhaustion;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
@@ -81,10 +81,14 @@ final class Conductor
     private final Reporter errors;
     private final Mailboxes mailboxes;
     private final TopicRates rates;
+    private final DurableTopics durableTopics;
     private final Diagnosis diagnosis;
     private final EndpointDirectory directory;
     private final long closeTimeoutNs;
     private volatile Thread thread;
+
+    /** The thread that has called {@link #close()} last. It may be a listener's. */
+    private volatile Thread closer;
 
     /** The engine that the node owns, or null if the node has not started or is attached to another engine. */
     private volatile EmbeddedEngine engine;
@@ -93,7 +97,6 @@ final class Conductor
     private final AtomicBoolean isClaimed = new AtomicBoolean();
     private long timerDeadlineNs;
     private boolean hasFailedSinceTimer;
-    private boolean hasJournal;
     private boolean isCaughtUp;
     private boolean isQueueFull;
     private boolean isSynced;
@@ -132,13 +135,14 @@ final class Conductor
         gaps = new GapListeners(registrations, this::onGap, errors, nowNs);
         states = new StateListeners(registrations);
         rates = new TopicRates(host, client);
-        subscriptions =
-            new Subscriptions(registrations, new TopicSubscription.Context(mailboxes, rates, gaps, errors));
+        durableTopics = new DurableTopics(host, client, members, gaps, errors);
+        subscriptions = new Subscriptions(
+            registrations, new TopicSubscription.Context(mailboxes, rates, gaps, errors), durableTopics);
         diagnosis = new Diagnosis(client, memberMap, rates);
         operations = new Operations(
             options, client, completions, new FutureLimit(completions, this::isCallbackThread), rates, diagnosis,
             errors);
-        directory = new EndpointDirectory(host, client, operations, completions);
+        directory = new EndpointDirectory(host, client, operations, completions, memberMap);
         responders = new Responders(host, client, operations, registrations, directory, mailboxes);
         requester = new Requester(host, client, operations, completions, directory, members);
         monitor = new HealthMonitor(client, () -> engine, mailboxes, completions, errors, nowNs);
@@ -196,18 +200,19 @@ final class Conductor
         {
             client.start(
                 new Attachment(options.attachedDirectory(), clientOptions(), memberMap, host, true, true), null);
+            durableTopics.start(null, host.time());
             return;
         }
 
         final Attachment[] attachment = new Attachment[1];
-        final AtomicLong[] generation = new AtomicLong[1];
+        final EngineResources[] launched = new EngineResources[1];
         try
         {
             engine = new EngineLauncher(options.engine(), errors, resources ->
             {
                 attachment[0] = new Attachment(
                     resources.directory().path(), clientOptions().connectTimeoutNs(0), memberMap, host, false, true);
-                generation[0] = resources.table().generation();
+                launched[0] = resources;
             }).launch();
         }
         catch (final RuntimeException | Error ex)
@@ -215,7 +220,8 @@ final class Conductor
             CloseHelper.quietClose(attachment[0]);
             throw ex;
         }
-        client.start(attachment[0], generation[0]);
+        client.start(attachment[0], launched[0].table().generation());
+        durableTopics.start(launched[0].journal(), host.time());
     }
 
     /** Returns the engine that the started node owns, or null if the node is attached to another engine. */
@@ -258,7 +264,7 @@ final class Conductor
         {
             return Hearsay.State.DEGRADED;
         }
-        return directory.isSynced() ? Hearsay.State.RUNNING : Hearsay.State.SYNCING;
+        return directory.isSynced() && !durableTopics.isResuming() ? Hearsay.State.RUNNING : Hearsay.State.SYNCING;
     }
 
     Health health()
@@ -279,7 +285,8 @@ final class Conductor
     /** Requests the node's shutdown and waits for it to finish. Any thread may call this method. */
     void close()
     {
-        operations.stopAccepting();
+        responders.onCloseCalled();
+        closer = Thread.currentThread();
         isCloseRequested = true;
         client.wakePoller();
         if (isClaimed.compareAndSet(false, true))
@@ -452,7 +459,8 @@ final class Conductor
     private void runTimers(final long nowNs)
     {
         client.maintain();
-        directory.doWork(nowNs, isCaughtUp);
+        directory.doWork(nowNs);
+        durableTopics.doWork();
         rates.doWork(nowNs);
         if (nowNs - timerDeadlineNs >= 0)
         {
@@ -471,13 +479,17 @@ final class Conductor
             {
                 monitor.update(nowNs, gaps.count(), hasFailedSinceTimer);
                 timerTasks.removeIf(task -> task.test(nowNs));
+                durableTopics.onTimer(nowNs, isSynced && isCaughtUp);
+                directory.ready(state() == Hearsay.State.RUNNING);
             }
             states.update(this::state);
             lastFailure = hasFailedSinceTimer ? lastFailure : null;
             hasFailedSinceTimer = false;
             callbacks.doWork(nowNs);
+            final boolean wasSynced = isSynced;
             isSynced = client.isConnected() && directory.isSynced();
-            isQuiet = isSynced && !monitor.hasDeliveryProblems() && mailboxes.isIdle() && errors.mailboxes.isIdle() &&
+            isQuiet = isSynced && wasSynced && !durableTopics.isResuming() && !monitor.hasDeliveryProblems() &&
+                mailboxes.isIdle() && errors.mailboxes.isIdle() &&
                 !subscriptions.hasBacklog() && !responders.hasDeferredRequests();
         }
     }
@@ -512,7 +524,6 @@ final class Conductor
     /** Shuts the node down. Each step is idempotent, because the shutdown is retried if it runs out of memory. */
     private void shutDown()
     {
-        operations.stopAccepting();
         if (!isShutdownIntended() && !hasFailed)
         {
             errors.onError(new IllegalStateException(
@@ -521,33 +532,36 @@ final class Conductor
         }
         states.update(this::state);
 
+        final ShutdownTimer timer = new ShutdownTimer(host, closeTimeoutNs - ENGINE_GRACE_NS);
+        if (operations.isAccepting() && !hasFailed && fatalError == null)
+        {
+            drain(timer);
+        }
+        operations.stopAccepting();
         operations.flush();
-        hasJournal |= engine != null && engine.counterReader().get(CounterDescriptor.JOURNAL_APPENDED) > 0;
         if (engine == null)
         {
-            CloseHelper.close(errors, directory::removeAll);
             poll();
-            pollUntil(
-                () -> !operations.hasBacklog() && !operations.hasPendingReceipts(), closeTimeoutNs - ENGINE_GRACE_NS);
+            pollUntil(() -> !operations.hasBacklog() && !operations.hasPendingReceipts(), timer);
         }
         else
         {
-            pollUntil(() -> !operations.hasBacklog() || !client.isConnected(), closeTimeoutNs - ENGINE_GRACE_NS);
+            pollUntil(() -> !operations.hasBacklog() || !client.isConnected(), timer);
+            engine.counterReader().set(CounterDescriptor.CLOSE_ABANDONED, operations.queuedBroadcastCount());
             engine.requestClose();
             pollUntil(engine::isClosed, closeTimeoutNs);
             pollUntil(client::isDrained, CALLBACK_GRACE_NS);
         }
-        final boolean isDrained = client.isDrained();
         directory.close();
         CloseHelper.close(errors, operations::close);
         registrations.close((future, failure) -> completions.submit(() -> future.completeExceptionally(failure)));
         pollUntil(completions::isIdleOrBlocked, closeTimeoutNs);
         areFuturesDone = true;
         pollUntil(() -> mailboxes.isIdle() && completions.isIdle(), CALLBACK_GRACE_NS);
-        if (hasJournal && !(isDrained && mailboxes.isEmpty()))
+        if (durableTopics.isJournalUnused() && !mailboxes.isEmpty())
         {
             errors.onError(new IllegalStateException("The node closed before its listeners had received all " +
-                "messages. The journal does not deliver them again after a restart, so replay it to read them."));
+                "messages. To receive them from the journal after a restart, subscribe before calling start()."));
         }
 
         CloseHelper.close(options.warmUp());
@@ -555,6 +569,26 @@ final class Conductor
         stopWorkers();
         CloseHelper.close(engine);
         isTerminated = true;
+    }
+
+    /** Lets the requests and the calls of durable listeners that are in progress finish. They can use the node. */
+    private void drain(final ShutdownTimer timer)
+    {
+        directory.withdraw();
+        requester.onDraining();
+        responders.drain(engine == null ? null : members.present());
+        pollUntil(() -> responders.isDrained() || !client.isConnected(), timer);
+        if (durableTopics.hasDurableTopics())
+        {
+            pollUntil(() -> isCaughtUp && mailboxes.isIdle() || timer.hasExpired(), CALLBACK_GRACE_NS);
+            durableTopics.stop();
+            pollUntil(() -> !durableTopics.isCalling(closer), timer);
+            durableTopics.store();
+        }
+        final ShutdownTimer grace = new ShutdownTimer(host, CALLBACK_GRACE_NS);
+        pollUntil(() -> requester.isDrained() || !client.isConnected() || timer.hasExpired(), grace);
+        operations.stopAccepting();
+        pollUntil(() -> !client.hasPendingRequests() || !client.isConnected() || timer.hasExpired(), grace);
     }
 
     private void stopWorkers()
@@ -591,7 +625,11 @@ final class Conductor
 
     private void pollUntil(final BooleanSupplier condition, final long timeoutNs)
     {
-        final ShutdownTimer timer = new ShutdownTimer(host, timeoutNs);
+        pollUntil(condition, new ShutdownTimer(host, timeoutNs));
+    }
+
+    private void pollUntil(final BooleanSupplier condition, final ShutdownTimer timer)
+    {
         while (!condition.getAsBoolean() && !timer.hasExpired())
         {
             Thread.interrupted();

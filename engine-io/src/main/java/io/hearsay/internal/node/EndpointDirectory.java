@@ -1,70 +1,54 @@
 package io.hearsay.internal.node;
 
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-import io.hearsay.Codec;
 import io.hearsay.Member;
-import io.hearsay.TableFullException;
-import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.SharedTable;
+import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.client.MemberMap;
+import io.hearsay.internal.core.table.MemberEndpoints;
+import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.table.TableLimits;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.host.Host;
-import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
+import io.hearsay.internal.member.MemberSnapshot;
+
+import static io.hearsay.internal.shm.ClientFileDescriptor.MAIN_RING;
 
 /**
- * Records which members serve which endpoints, as ephemeral entries of a reserved table. The key is the node ID in 16
- * hexadecimal digits followed by the endpoint's name, and the value is the ID of the client that serves it.
+ * Advertises this node's endpoints and readiness in its member record, and reads those of other members. A node is
+ * ready while it is <code>RUNNING</code>, which implies that no handler is blocked. See {@link MemberEndpoints}.
  * <p>
- * Nodes that share an engine all receive its requests. If several of them serve an endpoint, the client in the entry
- * executes the requests. The others are on <em>standby</em>, and take over once that client has gone.
- * <p>
- * The conductor periodically compares the table with the endpoints that this node serves. This restores an entry after
- * a rejected write, a change of the node ID, a restart of the engine, or its removal by another node that shares the
- * engine. An obsolete entry is harmless, because its member declines requests. Thread-safe.
+ * An outdated advertisement is harmless, because its member declines requests. Thread-safe.
  */
 final class EndpointDirectory
 {
-    private static final String TABLE_NAME = TableLimits.RESERVED_PREFIX + "endpoints";
-    private static final long CHECK_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final Codec<Long> CLIENT_ID = Codec.of(
-        id -> ByteBuffer.allocate(Long.BYTES).putLong(id).array(),
-        bytes -> bytes.length == Long.BYTES ? ByteBuffer.wrap(bytes).getLong() : 0);
-
     private final Host host;
     private final EngineClient client;
     private final Operations operations;
     private final CallbackPool completions;
-    private final TableReads<Long> reads;
-    private final Map<String, Advertisement> served = new LinkedHashMap<>();
-    private final Set<String> obsoleteKeys = new LinkedHashSet<>();
+    private final MemberMap members;
+    private final Set<TopicName> served = new LinkedHashSet<>();
+
+    /** Each receives null or the failure once the next advertisement has been settled. */
+    private final List<Consumer<Throwable>> unsettled = new ArrayList<>();
     private final List<Waiter> waiters = new ArrayList<>();
     private SharedTable table;
-    private long checkDeadlineNs;
     private boolean isClosed;
-    private volatile boolean isChanged;
+    private boolean isWithdrawn;
 
-    private static final class Advertisement
-    {
-        /** Receives null or the failure once the first write has been settled. Null after that write. */
-        private Consumer<Throwable> onSettled;
-        private String key;
-        private boolean isStandby;
-    }
+    /** The connection through which the engine has received the current advertisement, or 0. */
+    private volatile long advertisedClientId;
+    private volatile boolean isOutdated;
+    private volatile boolean hasWaiters;
+    private volatile boolean isReady;
 
     private record Waiter(long deadlineNs, CompletableFuture<Void> future)
     {
@@ -74,73 +58,90 @@ final class EndpointDirectory
         final Host host,
         final EngineClient client,
         final Operations operations,
-        final CallbackPool completions)
+        final CallbackPool completions,
+        final MemberMap members)
     {
         this.host = host;
         this.client = client;
         this.operations = operations;
         this.completions = completions;
-        reads = new TableReads<>(TABLE_NAME, new Encoding<>(CLIENT_ID, () -> "an advertisement"), client);
-        checkDeadlineNs = host.nanoTime();
+        this.members = members;
     }
 
-    synchronized void add(final String name, final Consumer<Throwable> onSettled)
+    synchronized void requireCapacity(final TopicName name)
     {
-        final Advertisement advertisement = new Advertisement();
-        advertisement.onSettled = onSettled;
-        served.put(name, advertisement);
-        isChanged = true;
-    }
-
-    synchronized void remove(final String name)
-    {
-        final Advertisement advertisement = served.remove(name);
-        if (advertisement != null && advertisement.key != null && !advertisement.isStandby)
+        if (served.size() >= MemberEndpoints.MAX_COUNT)
         {
-            obsoleteKeys.add(advertisement.key);
-            isChanged = true;
+            throw new IllegalStateException("Cannot serve endpoint \"" + name + "\", because this node already " +
+                "serves " + served.size() + " endpoints. Select the operation by a field of the request instead.");
         }
     }
 
-    /** Removes all advertisements, which would otherwise last as long as an engine that this node does not own. */
-    synchronized void removeAll()
+    synchronized void add(final TopicName name, final Consumer<Throwable> onSettled)
     {
-        List.copyOf(served.keySet()).forEach(this::remove);
-        update(false);
+        served.add(name);
+        unsettled.add(onSettled);
+        isOutdated = true;
     }
 
-    /** Returns true if another node that shares the engine executes the requests to an endpoint of this node. */
-    synchronized boolean isStandby(final String name)
+    synchronized void remove(final TopicName name)
     {
-        final Advertisement advertisement = served.get(name);
-        if (advertisement == null)
-        {
-            return false;
-        }
-        advertisement.isStandby |= advertisement.key != null && isServedByOther(reads.get(advertisement.key));
-        return advertisement.isStandby;
+        isOutdated |= served.remove(name);
     }
 
-    private boolean isServedByOther(final Long clientId)
+    /** Stops advertising any endpoint. */
+    synchronized void withdraw()
     {
-        return clientId != null && clientId != client.id() && client.isAttached(clientId);
+        isOutdated |= !isWithdrawn && !served.isEmpty();
+        isWithdrawn = true;
+    }
+
+    /**
+     * Returns true if another node that shares the engine executes the requests to an endpoint. All these nodes agree,
+     * because they read the changes of the member record and the requests in the same order. Only the
+     * {@link Conductor} thread may call this method.
+     */
+    boolean isStandby(final TopicName name)
+    {
+        final String server = MemberEndpoints.serverOf(members.entryOf(client.nodeId()), name.number());
+        return !server.equals(MemberEndpoints.NO_SERVER) && !server.equals(Long.toString(client.id()));
     }
 
     /** Returns true if a member advertises an endpoint. The local member does so as soon as it has a handler. */
-    boolean isServedBy(final String name, final Member member)
+    boolean isServedBy(final TopicName name, final Member member)
     {
         return member.nodeId() == client.nodeId() && isServedLocally(name) ||
-            reads.contains(key(member.nodeId(), name));
+            !MemberEndpoints.serverOf(entryOf(member), name.number()).equals(MemberEndpoints.NO_SERVER);
     }
 
-    private synchronized boolean isServedLocally(final String name)
+    /** Returns false if a member's latest record asks requesters to prefer other servers. */
+    boolean isReady(final Member member)
     {
-        return served.containsKey(name);
+        final String state = entryOf(member).get(MemberEntry.STATE);
+        return state.isEmpty() ? isReady : state.equals(MemberEntry.RUNNING);
+    }
+
+    private static MemberEntry entryOf(final Member member)
+    {
+        return ((MemberSnapshot)member).entry();
+    }
+
+    /** Sets whether this node is ready. */
+    synchronized void ready(final boolean value)
+    {
+        isOutdated |= value != isReady && !served.isEmpty() && !isWithdrawn;
+        isReady = value;
+    }
+
+    private synchronized boolean isServedLocally(final TopicName name)
+    {
+        return served.contains(name) && !isWithdrawn;
     }
 
     synchronized boolean isSynced()
     {
-        return table().awaitInitialSync(0);
+        table = table == null ? client.reservedTable(TableLimits.RESERVED_PREFIX) : table;
+        return table.awaitInitialSync(0);
     }
 
     /** Returns a future that completes once the initial sync has finished, at the deadline, or when the node closes. */
@@ -154,37 +155,37 @@ final class EndpointDirectory
         else
         {
             waiters.add(new Waiter(deadlineNs, future));
-            isChanged = true;
+            hasWaiters = true;
             client.wakePoller();
         }
         return future;
     }
 
-    /**
-     * Writes the missing advertisements and releases the waiters that are due. Never blocks.
-     *
-     * @param isCaughtUp true if the node has read all requests so far, some of which another node may have executed.
-     */
-    void doWork(final long nowNs, final boolean isCaughtUp)
+    /** Replaces an outdated advertisement, and releases the waiters that are due. Never blocks. */
+    void doWork(final long nowNs)
     {
-        if (isChanged || nowNs - checkDeadlineNs >= 0)
+        if (advertisedClientId != 0 && advertisedClientId != client.id())
+        {
+            isOutdated = true;
+        }
+        if (isChanged())
         {
             synchronized (this)
             {
-                isChanged = false;
-                checkDeadlineNs = nowNs + CHECK_INTERVAL_NS;
-                update(isCaughtUp);
-                final boolean isSynced = !waiters.isEmpty() && isSynced();
+                if (isOutdated && !isClosed && client.isConnected())
+                {
+                    advertise();
+                }
+                final boolean isSynced = hasWaiters && isSynced();
                 releaseIf(waiter -> isSynced || nowNs - waiter.deadlineNs >= 0);
-                isChanged |= !waiters.isEmpty();
             }
         }
     }
 
-    /** Returns true if {@link #doWork} has more to do than its periodic check. */
+    /** Returns true if {@link #doWork} has something to do. */
     boolean isChanged()
     {
-        return isChanged;
+        return isOutdated || hasWaiters;
     }
 
     synchronized void close()
@@ -198,75 +199,28 @@ final class EndpointDirectory
     {
         waiters.stream().filter(condition).forEach(waiter -> completions.submit(() -> waiter.future.complete(null)));
         waiters.removeIf(condition);
+        hasWaiters = !waiters.isEmpty();
     }
 
-    private void update(final boolean mayTakeOver)
+    private void advertise()
     {
-        if (isClosed || !client.isConnected())
+        final long clientId = client.id();
+        final List<Integer> topics = isWithdrawn ? List.of() : served.stream().map(TopicName::number).toList();
+        final long result = client.offer(
+            MAIN_RING, MemberEndpoints.encode(isReady, topics), BatchFlyweight.MEMBER_TOPIC);
+        if (result < 0)
         {
             return;
         }
 
-        if (obsoleteKeys.removeIf(key -> isServedByOther(reads.get(key)) || table().remove(key) > 0))
+        isOutdated = false;
+        advertisedClientId = topics.isEmpty() ? 0 : clientId;
+        if (!unsettled.isEmpty())
         {
-            client.onTableWrite();
+            final List<Consumer<Throwable>> handlers = List.copyOf(unsettled);
+            unsettled.clear();
+            operations.track(result)
+                .whenComplete((receipt, failure) -> handlers.forEach(handler -> handler.accept(failure)));
         }
-        final long nodeId = client.nodeId();
-        served.forEach((name, advertisement) ->
-        {
-            final String key = key(nodeId, name);
-            if (advertisement.key != null && !advertisement.key.equals(key))
-            {
-                obsoleteKeys.add(advertisement.key);
-            }
-            advertisement.key = key;
-            obsoleteKeys.remove(key);
-            final Long clientId = reads.get(key);
-            advertisement.isStandby = isServedByOther(clientId) || advertisement.isStandby && !mayTakeOver;
-            if (advertisement.isStandby && advertisement.onSettled != null)
-            {
-                advertisement.onSettled.accept(null);
-                advertisement.onSettled = null;
-            }
-            else if (!advertisement.isStandby &&
-                (advertisement.onSettled != null || clientId == null || clientId != client.id()))
-            {
-                advertise(advertisement);
-            }
-        });
-    }
-
-    private void advertise(final Advertisement advertisement)
-    {
-        final DirectBuffer key = new UnsafeBuffer(advertisement.key.getBytes(StandardCharsets.UTF_8));
-        final UnsafeBuffer value = new UnsafeBuffer(new byte[Long.BYTES]);
-        value.putLong(0, client.id(), ByteOrder.BIG_ENDIAN);
-        final long result = table().putEphemeral(key, 0, key.capacity(), value, 0, Long.BYTES);
-        client.onTableWrite();
-        final Consumer<Throwable> onSettled = advertisement.onSettled;
-        if (onSettled != null && result > 0)
-        {
-            advertisement.onSettled = null;
-            operations.track(result).whenComplete((receipt, failure) -> onSettled.accept(failure));
-        }
-        else if (onSettled != null && result == GossipClient.TABLE_FULL)
-        {
-            advertisement.onSettled = null;
-            final Throwable failure = new TableFullException("Cannot advertise an endpoint, because the tables are " +
-                "full. Only requests that name this member will reach it until entries are removed.");
-            operations.report(failure);
-            onSettled.accept(failure);
-        }
-    }
-
-    private SharedTable table()
-    {
-        table = table == null ? client.reservedTable(TABLE_NAME) : table;
-        return table;
-    }
-
-    private static String key(final long nodeId, final String name)
-    {
-        return HexFormat.of().toHexDigits(nodeId) + name;
     }
 }

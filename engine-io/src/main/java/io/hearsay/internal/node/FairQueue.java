@@ -172,6 +172,12 @@ final class FairQueue
         return queuedLength > 0;
     }
 
+    /** Returns the number of queued messages. */
+    synchronized int size()
+    {
+        return turns.stream().mapToInt(flow -> flow.entries.size()).sum();
+    }
+
     /** Moves messages to the ring and expires those that are overdue. Returns the number that were moved. */
     int doWork(final long nowNs)
     {

@@ -58,7 +58,8 @@ final class HealthMonitor
     {
         isPollFailing = hasPollFailed;
         isEngineStuck = !engineProgress.isAlive(counter(CounterDescriptor.DUTY_CYCLES), nowNs);
-        isReceiving = !isPollFailing && !isEngineStuck && !mailboxes.pool.isSaturated();
+        isReceiving = !isPollFailing && !isEngineStuck && !mailboxes.pool.isSaturated() &&
+            counter(CounterDescriptor.CATCHING_UP) == 0;
 
         final List<String> problems = deliveryProblems();
         final EmbeddedEngine engine = ownedEngine.get();
@@ -78,16 +79,16 @@ final class HealthMonitor
         reported = problems;
     }
 
-    /** Returns true if messages currently reach the listeners that are not blocked. */
+    /** Returns true if messages reach the listeners that are not blocked, and are not long delayed. */
     boolean isReceiving()
     {
         return isReceiving && mailboxes.excess() < 0 && client.isConnected();
     }
 
-    /** Returns true if the latest update has found a problem with delivery. */
+    /** Returns true if the latest update has found a problem with delivery, or a delay. */
     boolean hasDeliveryProblems()
     {
-        return !reported.isEmpty();
+        return !reported.isEmpty() || !isReceiving;
     }
 
     Health health()

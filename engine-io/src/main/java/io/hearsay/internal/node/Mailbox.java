@@ -7,6 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
+import org.agrona.CloseHelper;
+
 /**
  * Runs the calls to one listener in order and one at a time, on the shared pool or on the listener's executor. The
  * queue has no limit of its own, so its user must observe {@link #load()}. Thread-safe. The lock is never held during a
@@ -59,7 +61,18 @@ final class Mailbox
     }
 
     /** Queues a call whose payload has a length in bytes. It may not start before the pool is flushed. */
-    synchronized void submit(final int length, final Runnable callback)
+    void submit(final int length, final Runnable callback)
+    {
+        submit(length, callback, false);
+    }
+
+    /** Queues a call before all others. */
+    void submitFirst(final int length, final Runnable callback)
+    {
+        submit(length, callback, true);
+    }
+
+    private synchronized void submit(final int length, final Runnable callback, final boolean isFirst)
     {
         if (isEnded)
         {
@@ -67,12 +80,33 @@ final class Mailbox
         }
         else if (!owner.isClosed())
         {
-            calls.add(new Call(CALL_OVERHEAD + length, owner.clockNs(), callback));
+            final Call call = new Call(CALL_OVERHEAD + length, owner.clockNs(), callback);
+            if (isFirst)
+            {
+                calls.addFirst(call);
+            }
+            else
+            {
+                calls.addLast(call);
+            }
             account(CALL_OVERHEAD + length);
             if (!isScheduled)
             {
                 schedule();
             }
+        }
+        else
+        {
+            discard(callback);
+        }
+    }
+
+    /** Releases the resources of a call that will never run. */
+    static void discard(final Runnable callback)
+    {
+        if (callback instanceof AutoCloseable resource)
+        {
+            CloseHelper.quietClose(resource);
         }
     }
 
@@ -149,6 +183,16 @@ final class Mailbox
         return calls.removeLast().callback;
     }
 
+    /** Removes and returns the matching calls that have not started. */
+    synchronized List<Runnable> removeIf(final Predicate<Runnable> condition)
+    {
+        final List<Call> kept = calls.stream().filter(call -> !condition.test(call.callback)).toList();
+        final List<Runnable> removed = clear().stream().filter(condition).toList();
+        calls.addAll(kept);
+        kept.forEach(call -> account(call.length));
+        return removed;
+    }
+
     /** Removes and returns the calls that have not started. */
     synchronized List<Runnable> clear()
     {
@@ -170,11 +214,6 @@ final class Mailbox
         {
             owner.pool.submit(() -> remaining.forEach(Runnable::run));
         }
-    }
-
-    synchronized boolean isEmpty()
-    {
-        return calls.isEmpty();
     }
 
     synchronized boolean isIdleOrBlocked()
@@ -203,7 +242,12 @@ final class Mailbox
         return isActive;
     }
 
-    private boolean isBusy()
+    synchronized boolean isEmpty()
+    {
+        return calls.isEmpty();
+    }
+
+    synchronized boolean isBusy()
     {
         return running != null || !calls.isEmpty();
     }

@@ -134,23 +134,23 @@ final class Mailboxes
             active.stream().map(Mailbox::problem).filter(Objects::nonNull).distinct().limit(MAX_PROBLEMS).toList();
     }
 
-    /** Returns true if no call is queued or running, ignoring the listeners that are blocked. */
-    boolean isIdle()
-    {
-        return active.stream().allMatch(Mailbox::isIdleOrBlocked);
-    }
-
     /** Returns true if no call is queued, not even for a blocked listener. */
     boolean isEmpty()
     {
         return active.stream().allMatch(Mailbox::isEmpty);
     }
 
+    /** Returns true if no call is queued or running, ignoring the listeners that are blocked. */
+    boolean isIdle()
+    {
+        return active.stream().allMatch(Mailbox::isIdleOrBlocked);
+    }
+
     /** Discards all queued calls, and any that are submitted later. */
     void close()
     {
         isClosed = true;
-        active.forEach(Mailbox::clear);
+        active.forEach(mailbox -> mailbox.clear().forEach(Mailbox::discard));
     }
 
     boolean isClosed()

@@ -213,7 +213,7 @@ final class Operations
         return future;
     }
 
-    /** Returns the future of the receipt for a table write that the node itself has just made. */
+    /** Returns the future of the receipt for a message that the node itself has just written to the main ring. */
     CompletableFuture<Receipt> track(final long position)
     {
         final CompletableFuture<Receipt> future = host.newFuture();
@@ -528,6 +528,11 @@ final class Operations
     boolean hasBacklog()
     {
         return topics.hasBacklog() || destinations.hasBacklog();
+    }
+
+    int queuedBroadcastCount()
+    {
+        return topics.size();
     }
 
     /** Returns the time until an operation may time out, or {@link Long#MAX_VALUE} if none is pending. */

@@ -10,9 +10,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 
 import io.hearsay.Member;
 import io.hearsay.MemberUnreachableException;
@@ -39,12 +40,14 @@ final class Requester
     private final CallbackPool completions;
     private final EndpointDirectory directory;
     private final MemberListeners members;
-
-    /** The number of requests for any server that each member has not answered yet. */
-    private final Map<Long, Integer> pendingCounts = new ConcurrentHashMap<>();
+    private final ServerLoads loads = new ServerLoads();
 
     /** Is seeded by the host, so that simulations are reproducible. */
     private final Random random;
+
+    /** The number of incomplete requests for any server that began before this node started to close. */
+    private final AtomicInteger unfinishedCount = new AtomicInteger();
+    private volatile boolean isDraining;
 
     /** An encoded request, which may be sent to several members. */
     record Request<R>(TopicName name, DirectBuffer payload, Encoding<R> responses, long startNs, long timeoutNs)
@@ -59,6 +62,9 @@ final class Requester
         private final Request<R> request;
         private FutureLimit.Permit permit;
         private long queuedNs;
+
+        /** Is true if the member has certainly not executed the request, so that another member may. */
+        private boolean isDeclined;
 
         Call(final Member member, final Request<R> request)
         {
@@ -126,6 +132,7 @@ final class Requester
         private void fail(final Outcome outcome, final String reason)
         {
             operations.futureLimit.release(permit);
+            isDeclined = outcome == Outcome.NO_RESPONDER || outcome == Outcome.UNDELIVERABLE && !reason.isEmpty();
             completions.submit(() -> future.completeExceptionally(failure(outcome, reason)));
         }
 
@@ -135,7 +142,8 @@ final class Requester
             return switch (outcome)
             {
                 case TIMED_OUT -> new TimeoutException(prefix + explainTimeout());
-                case UNDELIVERABLE -> new MemberUnreachableException(prefix + "the member has left or is unreachable.");
+                case UNDELIVERABLE -> new MemberUnreachableException(
+                    (prefix + "the member has left or is unreachable. " + reason).strip());
                 case NO_RESPONDER -> new NoResponderException(
                     prefix + (reason.isEmpty() ? "the member has no responder for this endpoint" : reason) + ".");
                 case DISCONNECTED -> operations.isAccepting() ?
@@ -187,11 +195,34 @@ final class Requester
     List<Member> servers(final TopicName name)
     {
         return client.members().stream()
-            .filter(member -> member.isPresent() && directory.isServedBy(name.toString(), member))
+            .filter(member -> member.isPresent() && isServer(name, member))
             .sorted(MemberSnapshot.OLDEST_FIRST).toList();
     }
 
+    private boolean isServer(final TopicName name, final Member member)
+    {
+        return directory.isServedBy(name, member) &&
+            !(member.nodeId() == client.nodeId() ? isDraining : client.isClosing(member.nodeId()));
+    }
+
+    /** Stops selecting this node as a server. */
+    void onDraining()
+    {
+        isDraining = true;
+    }
+
+    /** Returns true if no request from before {@link #onDraining()} may have to be sent to another server. */
+    boolean isDrained()
+    {
+        return unfinishedCount.get() == 0;
+    }
+
     <R> CompletableFuture<R> send(final Member member, final Request<R> request)
+    {
+        return start(member, request).future;
+    }
+
+    private <R> Call<R> start(final Member member, final Request<R> request)
     {
         final Call<R> call = new Call<>(member, request);
         final long result = operations.offer(
@@ -203,7 +234,7 @@ final class Requester
                 call.failure(ResponseHandler.Outcome.DISCONNECTED, "") :
                 operations.rejection(result, member.nodeId(), () -> "The request is too long for the new engine."));
         }
-        return call.future;
+        return call;
     }
 
     <R> Map<Member, CompletableFuture<R>> sendToAll(final Request<R> request)
@@ -222,6 +253,11 @@ final class Requester
     <R> CompletableFuture<R> sendToAny(final Request<R> request)
     {
         final CompletableFuture<R> result = host.newFuture();
+        if (!isDraining)
+        {
+            unfinishedCount.incrementAndGet();
+            result.whenComplete((response, failure) -> unfinishedCount.decrementAndGet());
+        }
         sendToAny(request, new LinkedHashMap<>(), result);
         return result;
     }
@@ -236,15 +272,18 @@ final class Requester
             final Member server = operations.isAccepting() ? select(request.name, declined.keySet()) : null;
             if (server != null)
             {
-                pendingCounts.merge(server.nodeId(), 1, Integer::sum);
-                send(server, request).whenComplete((response, failure) ->
+                final ServerLoads.Server key = new ServerLoads.Server(server.nodeId(), request.name);
+                final long startNs = host.nanoTime();
+                final Call<R> call = start(server, request);
+                loads.onSent(key, startNs);
+                call.future.whenComplete((response, failure) ->
                 {
-                    pendingCounts.compute(server.nodeId(), (nodeId, count) -> count == 1 ? null : count - 1);
+                    loads.onCompleted(key, startNs, failure instanceof TimeoutException, host.nanoTime());
                     if (failure == null)
                     {
                         result.complete(response);
                     }
-                    else if (failure instanceof NoResponderException && remainingNs(request) > 0)
+                    else if (call.isDeclined && remainingNs(request) > 0)
                     {
                         declined.put(server, failure);
                         sendToAny(request, declined, result);
@@ -279,22 +318,24 @@ final class Requester
 
     /**
      * Returns the less busy of two random servers (Mitzenmacher, "The power of two choices in randomized load
-     * balancing", 2001), or null. The engine's member list is slower to read, but can be more recent.
+     * balancing", 2001), or null. A server that is not ready is chosen only if there is no other. The engine's member
+     * list is slower to read, but can be more recent.
      */
     private Member select(final TopicName name, final Set<Member> excluded)
     {
         final List<Member> candidates = members.present();
         Collections.shuffle(candidates, random);
+        final long nowNs = host.nanoTime();
+        final Predicate<Member> isPreferred = member ->
+            directory.isReady(member) && !loads.isAvoided(new ServerLoads.Server(member.nodeId(), name), nowNs);
+        final Comparator<Member> byLoad = Comparator.comparingLong(member -> operations.isQueueFull(member.nodeId()) ?
+            Long.MAX_VALUE : loads.loadNs(new ServerLoads.Server(member.nodeId(), name), nowNs));
         return candidates.stream()
-            .filter(member -> !excluded.contains(member) && directory.isServedBy(name.toString(), member))
-            .limit(2).min(Comparator.comparingInt(this::load))
-            .or(() -> servers(name).stream().filter(member -> !excluded.contains(member)).findFirst()).orElse(null);
-    }
-
-    private int load(final Member member)
-    {
-        return operations.isQueueFull(member.nodeId()) ?
-            Integer.MAX_VALUE : pendingCounts.getOrDefault(member.nodeId(), 0);
+            .filter(member -> !excluded.contains(member) && isServer(name, member) && isPreferred.test(member))
+            .limit(2).min(byLoad)
+            .or(() -> servers(name).stream().filter(member -> !excluded.contains(member))
+            .min(Comparator.comparing(isPreferred.negate()::test).thenComparing(byLoad)))
+            .orElse(null);
     }
 
     private long remainingNs(final Request<?> request)

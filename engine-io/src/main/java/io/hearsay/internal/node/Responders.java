@@ -1,15 +1,20 @@
 package io.hearsay.internal.node;
 
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
+import io.hearsay.Member;
 import io.hearsay.Message;
 import io.hearsay.Subscription;
 import io.hearsay.engine.GossipClient;
@@ -31,6 +36,7 @@ final class Responders implements MessageHandler
 {
     private static final int RESUMED_PER_CALL = 256;
     private static final String OVERLOADED = "the member declined the request, because its handler is overloaded";
+    private static final String CLOSING = "the member declined the request, because it is closing";
     private static final String CONGESTED =
         "the member declined the request, because this node is not receiving its responses fast enough";
 
@@ -45,8 +51,25 @@ final class Responders implements MessageHandler
     /** The responders that have deferred requests, and no call queued that will resume them. */
     private final Queue<Responder<?, ?>> deferring = new ConcurrentLinkedQueue<>();
 
-    private record Request(MessageHeader header, ReceivedMessage<byte[]> message, long deadlineNs)
+    /** The nodes that have been told that this node is closing, or null if they need not be told. */
+    private Set<Long> notified;
+    private boolean isDraining;
+
+    private record Request(MessageHeader header, ReceivedMessage<byte[]> message, long deadlineNs, Accepted accepted)
     {
+    }
+
+    /** The requests that one handler has accepted but not answered. */
+    private static final class Accepted
+    {
+        private final AtomicInteger count = new AtomicInteger();
+        private long latestDeadlineNs;
+
+        /** The thread that is calling the handler, or null. */
+        private volatile Thread caller;
+
+        /** Is true if the handler itself is waiting for the node to close. */
+        private volatile boolean isCloser;
     }
 
     /** The flag is set while the responder is in {@link #deferring}, or has a call queued that resumes it. */
@@ -56,7 +79,8 @@ final class Responders implements MessageHandler
         Encoding<R> responses,
         Function<? super Message<Q>, ? extends CompletionStage<? extends R>> handler,
         DeferredRequests<Request> deferred,
-        AtomicBoolean isDeferring)
+        AtomicBoolean isDeferring,
+        Accepted accepted)
     {
     }
 
@@ -89,20 +113,22 @@ final class Responders implements MessageHandler
                 "This node already serves endpoint \"" + name + "\". Close the other subscription first.");
         }
 
+        final TopicName topic = TopicName.of(name);
+        directory.requireCapacity(topic);
         final Registration registration =
             registrations.create("the handler of endpoint \"" + name + "\"", executor).deferReady();
         final DeferredRequests<Request> deferred = new DeferredRequests<>(
             operations::isQueueFull, request -> Mailbox.CALL_OVERHEAD + request.message.value().length);
-        responders.put(
-            name, new Responder<>(registration, requests, responses, handler, deferred, new AtomicBoolean()));
-        directory.add(name, registration::completeReady);
+        responders.put(name, new Responder<>(
+            registration, requests, responses, handler, deferred, new AtomicBoolean(), new Accepted()));
+        directory.add(topic, registration::completeReady);
         return registration.onClose(() -> remove(name));
     }
 
     private synchronized void remove(final String name)
     {
         responders.remove(name);
-        directory.remove(name);
+        directory.remove(TopicName.of(name));
     }
 
     @Override
@@ -110,9 +136,14 @@ final class Responders implements MessageHandler
     {
         final TopicName name = TopicName.read(header.topic(), buffer, offset, length);
         final Responder<?, ?> responder = name == null ? null : responders.get(name.toString());
-        if (responder == null || directory.isStandby(name.toString()))
+        if (responder == null || directory.isStandby(name))
         {
             decline(header.copy(), "");
+        }
+        else if (isDraining)
+        {
+            notifyClosing(header.nodeId());
+            decline(header.copy(), CLOSING);
         }
         else if (isOverloaded(responder.registration.mailbox(), header.requestTimeoutNs()))
         {
@@ -122,7 +153,12 @@ final class Responders implements MessageHandler
         {
             final Request request = new Request(
                 header.copy(), ReceivedMessage.copyOf(name, buffer, offset, length, header),
-                host.nanoTime() + header.requestTimeoutNs());
+                host.nanoTime() + header.requestTimeoutNs(), responder.accepted);
+            if (responder.accepted.count.getAndIncrement() == 0 ||
+                request.deadlineNs - responder.accepted.latestDeadlineNs > 0)
+            {
+                responder.accepted.latestDeadlineNs = request.deadlineNs;
+            }
             responder.registration.mailbox().submit(length, () -> callOrDefer(responder, request));
         }
     }
@@ -152,6 +188,43 @@ final class Responders implements MessageHandler
         return !deferring.isEmpty();
     }
 
+    /** Records that the calling thread will wait for the node to close. Any thread may call this method. */
+    void onCloseCalled()
+    {
+        responders.values().stream().filter(responder -> responder.accepted.caller == Thread.currentThread())
+            .forEach(responder -> responder.accepted.isCloser = true);
+    }
+
+    /**
+     * Declines all further requests.
+     *
+     * @param peers the members that must be told because the engine will leave, or null if the engine stays.
+     */
+    void drain(final List<Member> peers)
+    {
+        isDraining = true;
+        if (peers != null && notified == null && !responders.isEmpty())
+        {
+            notified = new HashSet<>();
+            peers.forEach(peer -> notifyClosing(peer.nodeId()));
+        }
+    }
+
+    private void notifyClosing(final long nodeId)
+    {
+        if (notified != null && nodeId != client.nodeId() && notified.add(nodeId))
+        {
+            operations.offerTo(nodeId, 0, operations.noDeadlineNs(), true, client.closingNotice(nodeId)::getAsLong);
+        }
+    }
+
+    /** Returns true if no requester is waiting for a handler that can still respond. */
+    boolean isDrained()
+    {
+        return responders.values().stream().map(Responder::accepted).allMatch(accepted ->
+            accepted.count.get() == 0 || accepted.isCloser || host.nanoTime() - accepted.latestDeadlineNs > 0);
+    }
+
     void clear()
     {
         responders.clear();
@@ -177,7 +250,7 @@ final class Responders implements MessageHandler
         }
         else
         {
-            decline(request.header, CONGESTED);
+            decline(request, CONGESTED);
         }
     }
 
@@ -194,7 +267,7 @@ final class Responders implements MessageHandler
     {
         if (responder.registration.isEnded())
         {
-            responder.deferred.clear().forEach(request -> decline(request.header, ""));
+            responder.deferred.clear().forEach(request -> decline(request, ""));
         }
 
         int count = 0;
@@ -215,22 +288,24 @@ final class Responders implements MessageHandler
     {
         if (responder.registration.isEnded())
         {
-            decline(request.header, "");
+            decline(request, "");
             return;
         }
         if (host.nanoTime() - request.deadlineNs > 0)
         {
             fail(request.header, "the request expired before its handler was called");
+            request.accepted.count.decrementAndGet();
             return;
         }
 
         try
         {
+            responder.accepted.caller = Thread.currentThread();
             final CompletionStage<? extends R> stage =
                 responder.handler.apply(ReceivedMessage.decode(request.message, responder.requests));
             if (stage == null)
             {
-                fail(request.header, "the handler returned null");
+                onResult(request, responder.responses, null, null);
                 return;
             }
             stage.whenComplete((response, failure) -> onResult(request, responder.responses, response, failure));
@@ -238,6 +313,11 @@ final class Responders implements MessageHandler
         catch (final Throwable ex)
         {
             onFailure(request.header, ex);
+            request.accepted.count.decrementAndGet();
+        }
+        finally
+        {
+            responder.accepted.caller = null;
         }
     }
 
@@ -264,6 +344,10 @@ final class Responders implements MessageHandler
         catch (final Throwable ex) // The stage would swallow the exception.
         {
             onFailure(request.header, ex);
+        }
+        finally
+        {
+            request.accepted.count.decrementAndGet();
         }
     }
 
@@ -304,6 +388,12 @@ final class Responders implements MessageHandler
     {
         fail(request, "the handler failed with " + ErrorLogger.describe(failure));
         mailboxes.callbackErrors.onError(failure);
+    }
+
+    private void decline(final Request request, final String reason)
+    {
+        decline(request.header, reason);
+        request.accepted.count.decrementAndGet();
     }
 
     private void decline(final MessageHeader request, final String reason)

@@ -17,6 +17,7 @@ import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.SharedTable;
 import io.hearsay.engine.TopicName;
+import io.hearsay.internal.client.DeliveredHeader;
 import io.hearsay.internal.node.Registrations.Registration;
 import org.agrona.DirectBuffer;
 
@@ -30,14 +31,17 @@ final class Subscriptions implements MessageHandler
 
     private final Registrations registrations;
     private final TopicSubscription.Context context;
+    private final DurableTopics journal;
 
     /** The subscribers by topic number. The lists are immutable, and can contain subscribers to different names. */
     private final Map<Integer, List<TopicSubscription>> subscribers = new ConcurrentHashMap<>();
     private final List<TableSubscription<?>> watchers = new CopyOnWriteArrayList<>();
     private final List<TopicSubscription> backlogged = new ArrayList<>();
 
-    Subscriptions(final Registrations registrations, final TopicSubscription.Context context)
+    Subscriptions(
+        final Registrations registrations, final TopicSubscription.Context context, final DurableTopics journal)
     {
+        this.journal = journal;
         this.registrations = registrations;
         this.context = context;
     }
@@ -48,8 +52,8 @@ final class Subscriptions implements MessageHandler
         final Registration registration =
             registrations.create("a listener for topic \"" + name + "\"", options.executor());
         final TopicSubscription subscriber = new TopicSubscription(name, registration, options, handler, context);
-        subscribers.merge(
-            name.number(), List.of(subscriber), (old, added) -> Stream.concat(old.stream(), added.stream()).toList());
+        journal.add(subscriber, () -> subscribers.merge(
+            name.number(), List.of(subscriber), (old, added) -> Stream.concat(old.stream(), added.stream()).toList()));
         return registration.onClose(() -> subscribers.computeIfPresent(name.number(), (number, old) ->
             old.equals(List.of(subscriber)) ? null : old.stream().filter(other -> other != subscriber).toList()));
     }
@@ -74,7 +78,8 @@ final class Subscriptions implements MessageHandler
         for (final TopicSubscription subscriber : subscribers.getOrDefault(header.topic(), List.of()))
         {
             if (subscriber.name.matches(header.topic(), buffer, offset, length) && subscriber.onMessage(
-                ReceivedMessage.copyOf(subscriber.name, buffer, offset, length, header), header.nodeId(), length))
+                ReceivedMessage.copyOf(subscriber.name, buffer, offset, length, header), (DeliveredHeader)header,
+                length, journal))
             {
                 backlogged.add(subscriber);
             }

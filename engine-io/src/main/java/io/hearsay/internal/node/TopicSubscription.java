@@ -7,13 +7,15 @@ import java.util.function.Consumer;
 
 import io.hearsay.GapCause;
 import io.hearsay.SubscriptionOptions;
+import io.hearsay.engine.History;
 import io.hearsay.engine.TopicName;
+import io.hearsay.internal.client.DeliveredHeader;
 import io.hearsay.internal.node.Registrations.Registration;
 import org.agrona.ErrorHandler;
 
 /**
- * Queues the messages and gaps of one topic for one listener, and applies the stall rule. Only the {@link Conductor}
- * thread uses it.
+ * Queues the messages and gaps of one topic for one listener, and applies the stall rule. Once it is in use, only
+ * the {@link Conductor} thread may call it, except for the methods that a {@link Replay} needs.
  * <p>
  * A full mailbox slows the topic's publishers down. The listener <em>stalls</em> if it does so for five seconds without
  * returning, or if the node cannot receive for five seconds in which the listener frees too little space. Until its
@@ -27,11 +29,17 @@ final class TopicSubscription
     private static final long NONE = -1;
 
     final TopicName name;
+    final Mailbox mailbox;
+    final SubscriptionOptions options;
     private final Registration registration;
-    private final Mailbox mailbox;
-    private final SubscriptionOptions options;
     private final Consumer<ReceivedMessage<byte[]>> handler;
     private final Context context;
+
+    /** Is null unless the subscription is durable. */
+    private Progress progress;
+
+    /** Is null unless the subscription began with messages from the journal. */
+    private Replay replay;
 
     /** Is null unless the listener has a considerable backlog. */
     private Throttle throttle;
@@ -53,10 +61,7 @@ final class TopicSubscription
         @Override
         public void run()
         {
-            if (!subscription.registration.isEnded())
-            {
-                subscription.options.gapListener().accept(gap);
-            }
+            subscription.callGapListener(gap);
         }
     }
 
@@ -75,15 +80,97 @@ final class TopicSubscription
         mailbox = registration.mailbox();
     }
 
-    /** Queues a message. Returns true if {@link #onTimer} must be called from now on. */
-    boolean onMessage(final ReceivedMessage<byte[]> message, final long publisherId, final int length)
+    void makeDurable(final Progress newProgress)
     {
+        progress = newProgress;
+    }
+
+    /** Queues a replay. No live message may have been queued. */
+    Replay replay(final Replay.Source source, final History start, final long endPosition)
+    {
+        replay = new Replay(source, this, start, endPosition);
+        mailbox.submit(0, replay);
+        return replay;
+    }
+
+    /** Returns true if the listener is not to be called again. */
+    boolean isStopped()
+    {
+        return registration.isEnded() || context.mailboxes.isClosed() || progress != null && progress.isStopped();
+    }
+
+    /** Returns the call that delivers a message of the replay. */
+    Runnable replayed(
+        final ReceivedMessage<byte[]> message, final long position, final long publisherId, final long sequence)
+    {
+        if (progress == null)
+        {
+            return () -> handler.accept(message);
+        }
+        return progress.wasProcessed(publisherId, sequence) ? () -> {} : () -> progress.call(
+            position, publisherId, sequence, false,
+            () -> handler.accept(message.redelivered(!progress.restored.isExact())));
+    }
+
+    void onReplayed()
+    {
+        if (progress != null)
+        {
+            progress.onReplayed();
+        }
+    }
+
+    void callGapListener(final MessageGap gap)
+    {
+        if (options.gapListener() != null && !isStopped())
+        {
+            options.gapListener().accept(gap);
+        }
+    }
+
+    /**
+     * Queues a message. Returns true if {@link #onTimer} must be called from now on.
+     *
+     * @param journal decides whether the message is a redelivery, and where the journal has it.
+     */
+    boolean onMessage(
+        final ReceivedMessage<byte[]> message,
+        final DeliveredHeader header,
+        final int length,
+        final DurableTopics journal)
+    {
+        final long publisherId = header.nodeId();
+        final long sequence = header.lastSequence();
+        final boolean isDurable = progress != null && !header.isPointToPoint();
+        if (isDurable && (progress.isStopped() || progress.wasProcessed(publisherId, sequence)))
+        {
+            return false;
+        }
+        if (replay != null && !header.isPointToPoint())
+        {
+            replay.onLiveMessage(publisherId, sequence);
+        }
+
         final double load = mailbox.pressure();
         if (mailbox.isFull() && !mayLimit())
         {
             skip();
         }
-        registration.submit(length, () -> handler.accept(message));
+        if (isDurable)
+        {
+            final long mark = journal.mark();
+            final boolean isRepeat = !progress.restored.isExact() && journal.mayPrecedeStart(message.publishedMs());
+            if (isRepeat)
+            {
+                progress.onRedeliveryQueued();
+            }
+            registration.submit(length, () -> progress.call(
+                mark, publisherId, sequence, isRepeat, () -> handler.accept(message.redelivered(isRepeat))));
+        }
+        else
+        {
+            registration.submit(length, () -> handler.accept(message));
+        }
         if (throttle == null && (load < Throttle.MEASURED_LOAD || options.skipsWhenSlow()))
         {
             return false;
@@ -156,7 +243,7 @@ final class TopicSubscription
 
     private void skip()
     {
-        final List<Runnable> skipped = mailbox.clear();
+        final List<Runnable> skipped = mailbox.removeIf(call -> call != replay);
         final List<MessageGap> earlier =
             skipped.stream().filter(GapCall.class::isInstance).map(call -> ((GapCall)call).gap).toList();
         final MessageGap gap =

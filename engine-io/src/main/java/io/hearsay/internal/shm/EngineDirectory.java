@@ -14,8 +14,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
 
 import io.hearsay.internal.crypto.keys.PathCheck;
+import org.agrona.CloseHelper;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
@@ -30,6 +32,8 @@ public final class EngineDirectory implements AutoCloseable
     private static final String LOCK_FILE_NAME = "engine.lock";
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
     private static final int LOCK_ATTEMPTS = 100;
+    private static final int RECLAIM_ATTEMPTS = 50;
+    private static final long RECLAIM_PAUSE_NS = 5_000_000;
 
     private final Path path;
     private final DirectoryLock lock;
@@ -49,15 +53,24 @@ public final class EngineDirectory implements AutoCloseable
     /** Returns an engine's default directory, which is in /dev/shm if available, or else in the temporary directory. */
     public static Path defaultPath(final String nodeName)
     {
+        return defaultParent().resolve(nodeName);
+    }
+
+    private static Path defaultParent()
+    {
         final Path base = Files.isDirectory(SHARED_MEMORY) && Files.isWritable(SHARED_MEMORY) ?
             SHARED_MEMORY : Path.of(System.getProperty("java.io.tmpdir"));
-        return base.resolve("hearsay-" + PathCheck.ofProcess().userName()).resolve(nodeName);
+        return base.resolve("hearsay-" + PathCheck.ofProcess().userName());
     }
 
     /** Creates the directory if necessary, locks it exclusively, and deletes any files left by a crashed engine. */
     public static EngineDirectory claim(final Path path) throws IOException
     {
         PathCheck.ofProcess().createDirectory(path);
+        if (path.toAbsolutePath().getParent() != null && path.toAbsolutePath().getParent().equals(defaultParent()))
+        {
+            reclaimSiblings(path.toAbsolutePath());
+        }
         final EngineDirectory directory = new EngineDirectory(path, lock(path));
         try
         {
@@ -69,6 +82,43 @@ public final class EngineDirectory implements AutoCloseable
         {
             directory.lock.close();
             throw ex;
+        }
+    }
+
+    /**
+     * Deletes the directories of dead engines beside a directory. Their names may never be used again, and their files
+     * occupy memory. An engine holds its lock before it creates its other files.
+     */
+    static void reclaimSiblings(final Path own) throws IOException
+    {
+        try (DirectoryStream<Path> siblings = Files.newDirectoryStream(own.getParent()))
+        {
+            for (final Path sibling : siblings)
+            {
+                if (!sibling.equals(own) && Files.isDirectory(sibling, NOFOLLOW_LINKS) &&
+                    Files.exists(sibling.resolve(EngineFileDescriptor.FILE_NAME), NOFOLLOW_LINKS))
+                {
+                    reclaim(sibling);
+                }
+            }
+        }
+    }
+
+    private static void reclaim(final Path path)
+    {
+        try
+        {
+            final DirectoryLock lock = DirectoryLock.tryAcquire(path, LOCK_FILE_NAME);
+            if (lock != null && lock.isLinked())
+            {
+                markOldClosed(path);
+                new EngineDirectory(path, lock).close();
+            }
+            CloseHelper.close(lock);
+        }
+        catch (final IOException ignore)
+        {
+            // Another process has deleted the directory first, or it is not this user's.
         }
     }
 
@@ -94,6 +144,11 @@ public final class EngineDirectory implements AutoCloseable
             try
             {
                 final DirectoryLock lock = DirectoryLock.tryAcquire(path, LOCK_FILE_NAME);
+                if (lock == null && i < RECLAIM_ATTEMPTS)
+                {
+                    LockSupport.parkNanos(RECLAIM_PAUSE_NS); // Another starting engine may be reclaiming the directory.
+                    continue;
+                }
                 if (lock == null)
                 {
                     throw inUse(path);

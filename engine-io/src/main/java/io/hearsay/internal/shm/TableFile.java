@@ -8,20 +8,16 @@ import java.nio.ByteOrder;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.spi.TableMemory;
-import io.hearsay.internal.core.table.TableClock;
 import io.hearsay.internal.core.table.TableLayout;
 import io.hearsay.internal.core.table.TableReader;
-import io.hearsay.internal.core.table.TableReplica;
 import io.hearsay.internal.host.Disk;
 import org.agrona.CloseHelper;
-import org.agrona.ErrorHandler;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -29,10 +25,9 @@ import static java.nio.channels.FileChannel.MapMode.READ_ONLY;
 import static java.nio.channels.FileChannel.MapMode.READ_WRITE;
 
 /**
- * A mapping of <code>table.dat</code>, which contains the replicated table that the engine writes and clients read. If
- * journaling is enabled, the file is in the journal directory and survives restarts. Otherwise it is in the engine
- * directory. The file is sparse: it has its maximum length from the start, so that clients map it only once, but blocks
- * are allocated as the table grows. The header uses native byte order.
+ * A mapping of <code>table.dat</code>, which contains the replicated table that the engine writes and clients read. The
+ * file is in the engine directory. It is sparse: it has its maximum length from the start, so that clients map it only
+ * once, but blocks are allocated as the table grows. The header uses native byte order.
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
@@ -56,7 +51,7 @@ public final class TableFile implements TableMemory, AutoCloseable
 
     // The magic number that identifies a table file: the ASCII bytes of "HEARSAYT" as a big-endian long.
     private static final long MAGIC = 0x4845_4152_5341_5954L;
-    private static final int LAYOUT_VERSION = 2;
+    private static final int LAYOUT_VERSION = 3;
     private static final int MAGIC_OFFSET = 0;
     private static final int VERSION_OFFSET = MAGIC_OFFSET + Long.BYTES;
     private static final int LENGTH_OFFSET = VERSION_OFFSET + Integer.BYTES;
@@ -78,8 +73,7 @@ public final class TableFile implements TableMemory, AutoCloseable
      * The state of a file that is open for writing. It uses a <code>RandomAccessFile</code>, because interrupting the
      * agent thread would close a channel.
      */
-    private record Writing(
-        Disk disk, File path, RandomAccessFile file, byte[] block, boolean isPersistent, long hashSeed)
+    private record Writing(Disk disk, File path, RandomAccessFile file, byte[] block, long hashSeed)
     {
     }
 
@@ -89,83 +83,18 @@ public final class TableFile implements TableMemory, AutoCloseable
         this.tableLength = tableLength;
         this.writing = writing;
         memory = new UnsafeBuffer(mapped, MEMORY_OFFSET, new TableLayout(tableLength).memoryLength());
-        if (writing != null)
-        {
-            final TableReader reader = newReader();
-            writing.disk.onMapped(() -> isClosed ? -1 : reader.version());
-        }
     }
 
     /**
-     * Opens the table file that was persisted before a restart, or creates a new file. If <code>tableLength</code> has
-     * increased, the existing entries are copied to a larger file.
+     * Creates an empty table file. It is written under a temporary name, so that no reader sees a partial header.
      *
-     * @param isPersistent true if the directory is kept across restarts.
      * @param hashSeed a secret random number.
      */
-    public static TableFile open(
-        final Disk disk,
-        final Path directory,
-        final int tableLength,
-        final boolean isPersistent,
-        final long hashSeed,
-        final ErrorHandler errorHandler) throws IOException
+    public static TableFile create(final Disk disk, final Path directory, final int tableLength, final long hashSeed)
+        throws IOException
     {
         final Path path = directory.resolve(FILE_NAME);
-        if (Files.exists(path, LinkOption.NOFOLLOW_LINKS))
-        {
-            final TableFile existing = openToWrite(disk, path, isPersistent, hashSeed);
-            if (existing.tableLength == tableLength)
-            {
-                return existing;
-            }
-            try (existing)
-            {
-                if (existing.tableLength > tableLength)
-                {
-                    throw new InvalidFileException(path + " was created with a larger hearsay.tableLength. Set it to " +
-                        existing.tableLength + ", or delete the file if another node has a copy of the table.");
-                }
-                create(disk, path, tableLength, existing, errorHandler);
-            }
-        }
-        else
-        {
-            create(disk, path, tableLength, null, errorHandler);
-        }
-        return openToWrite(disk, path, isPersistent, hashSeed);
-    }
-
-    private static TableFile openToWrite(
-        final Disk disk, final Path path, final boolean isPersistent, final long hashSeed) throws IOException
-    {
-        try (FileChannel channel = MappedFiles.open(path))
-        {
-            final RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");
-            try
-            {
-                return wrap(
-                    path, map(path, channel, READ_WRITE),
-                    new Writing(disk, path.toFile(), file, new byte[BLOCK_LENGTH], isPersistent, hashSeed));
-            }
-            catch (final IOException ex)
-            {
-                file.close();
-                throw ex;
-            }
-        }
-    }
-
-    /** Writes the file under a temporary name and then renames it, so that a crash cannot leave a partial file. */
-    private static void create(
-        final Disk disk,
-        final Path path,
-        final int tableLength,
-        final TableFile existing,
-        final ErrorHandler errorHandler) throws IOException
-    {
         final Path temporary = path.resolveSibling(FILE_NAME + ".new");
-        Files.deleteIfExists(temporary);
         final int initialLength = MEMORY_OFFSET + new TableLayout(tableLength).initialLength();
         try (FileChannel channel = MappedFiles.create(disk, temporary, initialLength, fileLength(tableLength)))
         {
@@ -174,28 +103,23 @@ public final class TableFile implements TableMemory, AutoCloseable
             header.putInt(LENGTH_OFFSET, tableLength);
             channel.write(header, 0);
         }
-        if (existing != null)
+        Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
+
+        try (FileChannel channel = MappedFiles.open(path))
         {
-            try (TableFile file = openToWrite(disk, temporary, true, existing.hashSeed()))
+            final RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw");
+            try
             {
-                // The copy does not advance table time, so the clock needs no real readings.
-                final TableClock clock = new TableClock(0, 0);
-                final TableReplica source = new TableReplica(existing.tableLength, existing, clock, errorHandler);
-                new TableReplica(tableLength, file, clock, errorHandler).copyFrom(source);
-                disk.force(temporary, file.mapped, 0, file.mapped.capacity());
+                return wrap(
+                    path, map(path, channel, READ_WRITE),
+                    new Writing(disk, path.toFile(), file, new byte[BLOCK_LENGTH], hashSeed));
+            }
+            catch (final IOException ex)
+            {
+                file.close();
+                throw ex;
             }
         }
-        Files.move(temporary, path, StandardCopyOption.ATOMIC_MOVE);
-    }
-
-    /**
-     * Opens an engine's <code>table.dat</code> in read-only mode, given the engine's directory. If the engine has a
-     * journal, the file is read from the journal directory.
-     */
-    public static TableFile ofEngine(final Path directory) throws IOException
-    {
-        final Path journal = EngineDirectory.journalOf(directory);
-        return openReadOnly(journal == null ? directory : journal);
     }
 
     /** Opens the table file in the given directory in read-only mode. */
@@ -231,10 +155,7 @@ public final class TableFile implements TableMemory, AutoCloseable
             if (Integer.bitCount(length) != 1 || length < EngineOption.TABLE_LENGTH.min() ||
                 fileLength(length) != mapped.capacity())
             {
-                throw new InvalidFileException(
-                    path +
-                    " is truncated or corrupt. If another node has a copy of the table, delete the file and restart " +
-                    "the engine.");
+                throw new InvalidFileException(path + " is truncated or corrupt. Restart the engine.");
             }
 
             return new TableFile(mapped, length, writing);
@@ -277,7 +198,7 @@ public final class TableFile implements TableMemory, AutoCloseable
     public boolean reserve(final int offset, final int length)
     {
         // Leave space for another client, such as the command-line tool with which an operator removes keys.
-        if (!writing.isPersistent && offset > 0 && writing.path.getUsableSpace() < Math.min(offset, CLIENT_HEADROOM))
+        if (offset > 0 && writing.path.getUsableSpace() < Math.min(offset, CLIENT_HEADROOM))
         {
             return false;
         }
@@ -299,12 +220,6 @@ public final class TableFile implements TableMemory, AutoCloseable
         {
             return false;
         }
-    }
-
-    @Override
-    public boolean isPersistent()
-    {
-        return writing.isPersistent;
     }
 
     @Override

@@ -23,7 +23,8 @@ public final class HealthLine
         CounterDescriptor.DIRECTORY_LOST, "the engine directory was deleted or replaced",
         CounterDescriptor.TABLE_DEGRADED, "the table has no space for some entries",
         CounterDescriptor.JOURNAL_FAILED, "the journal has failed",
-        CounterDescriptor.JOURNAL_DISK_FULL, "the journal's disk is full"));
+        CounterDescriptor.JOURNAL_DISK_FULL, "the journal's disk is full",
+        CounterDescriptor.JOURNAL_DISK_HUNG, "the journal's disk does not respond"));
 
     private HealthLine()
     {

@@ -38,7 +38,7 @@ public record TableSizes(List<Size> tables, long unlistedKeyCount, boolean isCom
     {
         final Map<String, Size> sizes = new TreeMap<>();
         long unlistedKeyCount = 0;
-        try (TableFile file = TableFile.ofEngine(directory))
+        try (TableFile file = TableFile.openReadOnly(directory))
         {
             final TableReader reader = file.newReader();
             final boolean isComplete = reader.isComplete();

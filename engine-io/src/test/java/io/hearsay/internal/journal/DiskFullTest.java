@@ -9,9 +9,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 import io.hearsay.internal.core.spi.MessageJournal;
-import org.agrona.IoUtil;
+import io.hearsay.internal.host.Disk;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,7 @@ class DiskFullTest
     private JournalFixture fixture;
     private boolean isFull;
     private int attempts;
-    private long failingOffset;
+    private long volumeLength = Long.MAX_VALUE;
 
     @BeforeEach
     void start()
@@ -46,20 +47,27 @@ class DiskFullTest
         fixture.close();
     }
 
-    private Journal open(final int segmentLength)
+    private Journal open(final UnaryOperator<JournalBuilder> options)
     {
-        return fixture.open(context -> context.segmentLength(segmentLength).retryIntervalNs(RETRY_NS).blockWriter(
-            (channel, block, position) ->
+        return fixture.open(context -> options.apply(context.retryIntervalNs(RETRY_NS).disk(new Disk()
+        {
+            @Override
+            public void beforeWrite(final Path file, final long position, final long length) throws IOException
             {
-                if (isFull && position >= failingOffset)
+                if (isFull)
                 {
                     attempts++;
-                    block.limit(block.limit() / 2);
-                    BlockWriter.writeFully(channel, block, position);
+                    JournalFixture.write(file, position, new byte[(int)length / 2]);
                     throw new IOException("No space left on device");
                 }
-                BlockWriter.writeFully(channel, block, position);
-            }));
+            }
+
+            @Override
+            public long usableSpace(final Path path)
+            {
+                return volumeLength - fixture.names(".journal").size() * (long)JournalFixture.SEGMENT_LENGTH;
+            }
+        })));
     }
 
     private long fillUp(final long firstSequence)
@@ -76,64 +84,71 @@ class DiskFullTest
     @Test
     void shouldReportFullDiskOnceAndResumeWhenSpaceIsFreed()
     {
-        for (final long offset : new long[]{0, 1 << 20})
+        final Journal journal = open(context -> context);
+        long sequence = 1;
+        for (int episode = 1; episode <= 3; episode++)
         {
-            failingOffset = offset;
-            fixture.errors.clear();
-            attempts = 0;
-            final Journal journal = open(2 << 20);
-            long sequence = 1;
-            for (int episode = 1; episode <= 3; episode++)
-            {
-                fixture.runMaintenance();
-                assertFalse(journal.isDiskFull());
-                isFull = true;
-                sequence = fillUp(sequence);
-                assertTrue(journal.isDiskFull());
-                assertEquals(episode, fixture.errors.size());
-                final String message = fixture.errors.get(episode - 1).getMessage();
-                assertTrue(message.startsWith("Journal " + fixture.directory + " cannot create "), message);
-                assertTrue(message.contains(": No space left on device. "), message);
-                assertEquals(List.of(), fixture.names(".tmp"));
-                final int before = attempts;
-                fixture.nowNs += RETRY_NS - 1;
-                fixture.runMaintenance();
-                assertEquals(before, attempts);
-                fixture.nowNs += 1;
-                fixture.runMaintenance();
-                assertEquals(before + 1, attempts);
-                assertEquals(episode, fixture.errors.size());
-                assertEquals(MessageJournal.FULL, fixture.tryAppend(2, sequence, 1, 8_000));
+            isFull = true;
+            sequence = fillUp(sequence);
+            assertTrue(journal.isDiskFull());
+            assertEquals(episode, fixture.errors.size());
+            final String message = fixture.errors.get(episode - 1).getMessage();
+            assertTrue(message.startsWith("Journal " + fixture.directory + " cannot be written "), message);
+            assertTrue(message.contains(": No space left on device. "), message);
+            final int before = attempts;
+            fixture.nowNs += RETRY_NS - 1;
+            fixture.runMaintenance();
+            assertEquals(before, attempts);
+            fixture.nowNs += 1;
+            fixture.runMaintenance();
+            assertEquals(before + 1, attempts);
+            assertEquals(episode, fixture.errors.size());
+            assertEquals(MessageJournal.FULL, journal.appendGap(1, 1), "A short record must not seem a recovery");
 
-                isFull = false;
-                fixture.runMaintenance();
-                assertTrue(journal.isDiskFull());
-                fixture.nowNs += RETRY_NS;
-                fixture.runMaintenance();
-                assertFalse(journal.isDiskFull());
-                assertTrue(journal.appendGap(3, 5) > 0);
-            }
-            assertEquals("2:1-" + (sequence - 1), fixture.restored());
-            assertEquals(sequence - 1 + 3, fixture.readAll().size());
-            fixture.reopen();
-            assertEquals("2:1-" + (sequence - 1), fixture.restored());
-            fixture.close();
-            IoUtil.delete(fixture.directory.toFile(), false);
+            isFull = false;
+            fixture.nowNs += RETRY_NS;
+            fixture.runMaintenance();
+            assertFalse(journal.isDiskFull());
+            assertTrue(journal.appendGap(3, 5) > 0);
+            fixture.runMaintenance();
         }
+        assertEquals(sequence - 1 + 3, fixture.readAll().size());
+        fixture.reopen();
+        assertEquals("2:1-" + (sequence - 1), fixture.restored());
+        assertEquals(3, fixture.errors.size());
+    }
+
+    @Test
+    void shouldLeaveAQuarterOfASmallVolumeFree()
+    {
+        volumeLength = 12L * JournalFixture.SEGMENT_LENGTH;
+        open(context -> context.segmentLength(64 << 20));
+
+        for (int sequence = 1; sequence < 3_000; sequence += 100)
+        {
+            fixture.fill(2, sequence, sequence + 99);
+            fixture.nowNs += RETRY_NS;
+            fixture.runMaintenance();
+        }
+
+        assertEquals(9, fixture.names(".journal").size());
+        assertEquals(1, fixture.errors.size());
+        assertTrue(fixture.errors.get(0).getMessage().contains("volume is nearly full"));
     }
 
     @Test
     void shouldOpenAndServeReadsOnFullDisk()
     {
-        open(1 << 20);
+        open(context -> context);
         fixture.fill(2, 1, 200);
         fixture.close();
         isFull = true;
-        final Journal journal = open(1 << 20);
-        assertTrue(journal.isDiskFull());
+        final Journal journal = open(context -> context);
         assertEquals("2:1-200", fixture.restored());
         assertEquals(200, fixture.readRange(2, 1, 200).size());
-        assertTrue(fixture.tryAppend(2, 201, 1, 8_000) > 0);
+        fixture.fill(2, 201, 201);
+        assertTrue(journal.isDiskFull());
+        assertEquals(200, fixture.readRange(2, 1, 201).size());
     }
 
     @Test
@@ -157,7 +172,7 @@ class DiskFullTest
         fixture.nowNs += 10 * RETRY_NS;
         fixture.runMaintenance();
         assertFalse(Files.exists(fixture.segment(0)));
-        assertEquals(2, fixture.names(".journal").size());
+        assertEquals(1, fixture.names(".journal").size());
         fixture.reopen();
         assertEquals("2:1-300", fixture.restored());
     }
@@ -198,20 +213,12 @@ class DiskFullTest
     }
 
     @Test
-    void shouldIndexAndExpireSegmentsWhileDiskIsFull()
+    void shouldExpireSegmentsWhileDiskIsFull()
     {
-        fixture.open(context -> context.retryIntervalNs(RETRY_NS).retainedMs(1_000).blockWriter(
-            (channel, block, position) ->
-            {
-                if (isFull)
-                {
-                    throw new IOException("No space left on device");
-                }
-                BlockWriter.writeFully(channel, block, position);
-            }));
-        fixture.fill(2, 1, 10);
+        open(context -> context.retainedMs(1_000));
+        fixture.fill(2, 1, 200);
         isFull = true;
-        fixture.fill(2, 11, 200);
+        fixture.fill(2, 201, 210);
         assertTrue(fixture.journal.isDiskFull());
         for (int i = 0; i < 3; i++)
         {

@@ -26,7 +26,7 @@ public final class JournalBuilder
     private EpochClock epochClock = SystemEpochClock.INSTANCE;
     private NanoClock nanoClock = SystemNanoClock.INSTANCE;
     private ErrorHandler errorHandler = Throwable::printStackTrace;
-    private BlockWriter blockWriter = BlockWriter::writeFully;
+    private Disk disk = Disk.REAL;
     private boolean manualMaintenance;
 
     public JournalBuilder(final Path directory)
@@ -42,7 +42,7 @@ public final class JournalBuilder
             new JournalContext.Timing(syncPolicy, syncIntervalNs, retryIntervalNs, epochClock, nanoClock),
             Host.REAL,
             errorHandler,
-            blockWriter,
+            disk,
             manualMaintenance));
     }
 
@@ -106,9 +106,9 @@ public final class JournalBuilder
         return this;
     }
 
-    JournalBuilder blockWriter(final BlockWriter value)
+    JournalBuilder disk(final Disk value)
     {
-        blockWriter = value;
+        disk = value;
         return this;
     }
 

@@ -40,6 +40,9 @@ final class JournalFixture implements AutoCloseable
     long busyCycles;
     Journal journal;
 
+    /** Is true while the journal is open and the test has to run its maintenance. */
+    private boolean isManual;
+
     JournalFixture(final Path directory)
     {
         this.directory = directory;
@@ -65,6 +68,7 @@ final class JournalFixture implements AutoCloseable
         try
         {
             journal = options.apply(context()).open();
+            isManual = true;
             runMaintenance();
             return journal;
         }
@@ -156,6 +160,7 @@ final class JournalFixture implements AutoCloseable
     /** Closes the journal, so that the test can modify its files to simulate a crash. */
     void abandon()
     {
+        isManual = false;
         journal.close();
     }
 
@@ -308,8 +313,19 @@ final class JournalFixture implements AutoCloseable
         return found;
     }
 
+    /** Writes the queued records, and reads them. */
+    List<String> readWritten(final JournalReader reader)
+    {
+        runMaintenance();
+        return read(reader);
+    }
+
     List<String> readAll()
     {
+        if (isManual)
+        {
+            runMaintenance();
+        }
         try (JournalReader reader = JournalReader.open(directory))
         {
             return read(reader);
@@ -381,6 +397,7 @@ final class JournalFixture implements AutoCloseable
     @Override
     public void close()
     {
+        isManual = false;
         if (journal != null)
         {
             journal.close();

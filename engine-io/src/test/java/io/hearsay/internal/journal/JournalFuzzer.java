@@ -234,6 +234,7 @@ class JournalFuzzer
                 assertTrue(fixture.append(1, sequence, 1, LARGE) > position);
                 expected.add("1/" + sequence + "+1 local");
             }
+            fixture.runMaintenance();
             final List<String> after = readAll(directory);
             after.removeIf(each -> each.contains(" ") && !each.endsWith("local"));
             expected.removeIf(each -> each.contains(" ") && !each.endsWith("local"));

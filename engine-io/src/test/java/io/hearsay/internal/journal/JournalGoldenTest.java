@@ -7,18 +7,23 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
+import io.hearsay.internal.core.spi.TableArchive;
 import io.hearsay.internal.formats.GoldenFiles;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** Compares the segment and index formats of the journal with golden files. */
+/** Compares the file formats of the journal with golden files. */
 class JournalGoldenTest
 {
     private static final String FORMAT = "journal";
+    private static final Map<String, TopicPosition> POSITIONS =
+        Map.of("orders", new TopicPosition(64, Map.of(1L, 2L), true));
 
     @TempDir
     Path directory;
@@ -45,6 +50,12 @@ class JournalGoldenTest
             fixture.fill(3, 1, 131); // This fills the first segment.
             fixture.appendFragment(5, 1, 0, 0, 3);
             fixture.appendFragment(5, 2, 1, 1, 3);
+            fixture.journal.rememberMembers(Map.of(2L, "address=10.0.0.2:7400\n\n".getBytes(US_ASCII)));
+            fixture.journal.storePositions(POSITIONS);
+            final TableArchive tables = fixture.journal.tables();
+            tables.begin();
+            tables.append((byte)3, new UnsafeBuffer("frame".getBytes(US_ASCII)), 0, 5);
+            tables.commit();
         }
 
         GoldenFiles.check(FORMAT, GoldenFiles.filesOf(directory));
@@ -63,8 +74,11 @@ class JournalGoldenTest
             fixture.open();
             assertEquals("1:1-2 2:10-9 3:1-131 4:1-3 5:1-2", fixture.restored());
             assertEquals(1, fixture.restored(5).incompleteFrom());
+            assertEquals(List.of("10.0.0.2:7400"), fixture.journal.rememberedAddresses());
+            assertEquals(POSITIONS, fixture.journal.restorePositions());
             assertEquals(131, fixture.readRange(3, 1, 200).size());
             fixture.append(1, 3, 1, 5);
+            fixture.runMaintenance();
 
             final List<String> found = readAll();
             assertEquals(List.of("1/1+2 local", "2/7+1", "gap of 3", "lost 2/8-9", "3/1+1"), found.subList(0, 5));

@@ -50,13 +50,13 @@ class JournalReaderTest
     {
         try (JournalReader reader = JournalReader.open(fixture.directory))
         {
-            assertEquals(List.of(), JournalFixture.read(reader));
+            assertEquals(List.of(), fixture.readWritten(reader));
             for (int sequence = 1; sequence <= 400; sequence++)
             {
                 final long position = fixture.append(2, sequence, 1, 8_000);
-                assertEquals(messages(sequence, sequence), JournalFixture.read(reader));
+                assertEquals(messages(sequence, sequence), fixture.readWritten(reader));
                 assertEquals(position, reader.position());
-                assertEquals(List.of(), JournalFixture.read(reader));
+                assertEquals(List.of(), fixture.readWritten(reader));
                 if (sequence % 100 == 30)
                 {
                     fixture.reopen();
@@ -80,21 +80,21 @@ class JournalReaderTest
             for (int sequence = 3; sequence < positions.length; sequence++)
             {
                 reader.seek(positions[sequence]);
-                assertEquals(messages(sequence + 1, 199), JournalFixture.read(reader));
+                assertEquals(messages(sequence + 1, 199), fixture.readWritten(reader));
             }
             for (int delta = 0; delta <= 16; delta += 8)
             {
                 reader.seek(first + delta);
-                assertEquals(messages(delta == 0 ? 3 : 4, 199), JournalFixture.read(reader));
+                assertEquals(messages(delta == 0 ? 3 : 4, 199), fixture.readWritten(reader));
             }
             reader.seek(0);
-            assertEquals(messages(1, 199), JournalFixture.read(reader));
+            assertEquals(messages(1, 199), fixture.readWritten(reader));
             reader.seek(-5);
-            assertEquals(messages(1, 199), JournalFixture.read(reader));
+            assertEquals(messages(1, 199), fixture.readWritten(reader));
             reader.seek(Long.MAX_VALUE);
-            assertEquals(List.of(), JournalFixture.read(reader));
+            assertEquals(List.of(), fixture.readWritten(reader));
             reader.seekToBeginning();
-            assertEquals(199, JournalFixture.read(reader).size());
+            assertEquals(199, fixture.readWritten(reader).size());
         }
     }
 
@@ -113,22 +113,22 @@ class JournalReaderTest
             for (int sequence = 301 - oldest; sequence <= 300; sequence += 7)
             {
                 reader.seekToTime(1_000 + 10 * sequence);
-                assertEquals(messages(sequence, 300), JournalFixture.read(reader));
+                assertEquals(messages(sequence, 300), fixture.readWritten(reader));
                 reader.seekToTime(1_001 + 10 * sequence);
-                assertEquals(messages(sequence + 1, 300), JournalFixture.read(reader));
+                assertEquals(messages(sequence + 1, 300), fixture.readWritten(reader));
             }
             reader.seekToTime(0);
-            assertEquals(messages(301 - oldest, 300), JournalFixture.read(reader));
+            assertEquals(messages(301 - oldest, 300), fixture.readWritten(reader));
             reader.seekToTime(5_000);
-            assertEquals(List.of(), JournalFixture.read(reader));
+            assertEquals(List.of(), fixture.readWritten(reader));
             fixture.nowMs = 4_999;
             fixture.append(2, 301, 1, 0);
-            assertEquals(List.of(), JournalFixture.read(reader));
+            assertEquals(List.of(), fixture.readWritten(reader));
             fixture.nowMs = 5_000;
             fixture.append(2, 302, 1, 0);
             fixture.nowMs = 4_000;
             fixture.append(2, 303, 1, 0);
-            assertEquals(messages(302, 303), JournalFixture.read(reader));
+            assertEquals(messages(302, 303), fixture.readWritten(reader));
         }
     }
 
@@ -139,18 +139,17 @@ class JournalReaderTest
         try (JournalReader reader = JournalReader.open(fixture.directory);
             JournalReader late = JournalReader.open(fixture.directory))
         {
-            assertEquals(100, JournalFixture.read(reader).size());
-            final long position = reader.position();
+            assertEquals(100, fixture.readWritten(reader).size());
             fixture.fill(2, 101, 600);
             assertEquals(3, fixture.names(".journal").size());
-            final List<String> found = JournalFixture.read(reader);
-            assertEquals("REMOVED " + position + "-1048576", found.get(0));
-            assertEquals("REMOVED 1048576-3145728", found.get(1));
-            assertEquals(messages(391, 600), found.subList(2, found.size()));
+            final List<String> found = fixture.readWritten(reader);
+            assertEquals(messages(101, 130), found.subList(0, 30), "An open segment stays readable");
+            assertEquals("REMOVED 1048576-2097152", found.get(30));
+            assertEquals(messages(261, 600), found.subList(31, found.size()));
 
             final List<String> foundLate = JournalFixture.read(late);
-            assertEquals("REMOVED 0-3145728", foundLate.get(0));
-            assertEquals(messages(391, 600), foundLate.subList(1, foundLate.size()));
+            assertEquals("REMOVED 0-2097152", foundLate.get(0));
+            assertEquals(messages(261, 600), foundLate.subList(1, foundLate.size()));
         }
     }
 

@@ -77,8 +77,9 @@ class JournalStartTest
     {
         fixture.open();
         start(2, 50);
+        fixture.runMaintenance();
 
-        // Copy the segment before any maintenance or shutdown work, to get the state that a killed process leaves.
+        // Copy the segment before any shutdown work, to get the state that a killed process leaves.
         try (JournalFixture restarted = new JournalFixture(directory.resolve("copy")))
         {
             JournalDirectory.claim(restarted.directory).close();

@@ -12,7 +12,6 @@ import java.util.stream.LongStream;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.testing.Await;
-import net.openhft.chronicle.core.io.BackgroundResourceReleaser;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,7 +45,6 @@ class JournalTest
     {
         fixture.close();
         assertEquals(List.of(), fixture.errors);
-        BackgroundResourceReleaser.releasePendingResources();
         TestEngines.assertNoMapping(parent);
         assertEquals(List.of(), fixture.names(".tmp"));
     }
@@ -60,13 +58,13 @@ class JournalTest
     void shouldBeEmptyAtFirstAndAfterARestart()
     {
         fixture.open();
-        assertEquals(0, fixture.journal.position());
+        assertEquals(SegmentDescriptor.HEADER_LENGTH, fixture.journal.position());
         assertEquals("", fixture.restored());
         assertEquals(Long.MAX_VALUE, fixture.journal.storedFrom(1));
         assertEquals(List.of(), fixture.readAll());
         assertEquals(new TreeSet<>(), fixture.readRange(1, 1, 10));
         fixture.reopen();
-        assertEquals(0, fixture.journal.position());
+        assertEquals(SegmentDescriptor.HEADER_LENGTH, fixture.journal.position());
         assertEquals(List.of("0000000000000000.journal"), fixture.names(".journal"));
     }
 
@@ -111,7 +109,7 @@ class JournalTest
             assertEquals(1, fixture.journal.storedFrom(5));
         }
         assertEquals(750, fixture.readAll().size());
-        assertEquals(7, fixture.names(".journal").size());
+        assertEquals(6, fixture.names(".journal").size());
         assertEquals(5, fixture.names(".index").size());
     }
 
@@ -232,24 +230,22 @@ class JournalTest
     }
 
     @Test
-    void shouldRejectAppendsUntilSegmentIsPreallocated() throws Exception
+    void shouldRejectAppendsWhileTheQueueIsFull() throws Exception
     {
         fixture.journal = fixture.context().open();
-        assertEquals(MessageJournal.FULL, fixture.tryAppend(1, 1, 1, 10));
-        assertEquals(MessageJournal.FULL, fixture.journal.appendGap(1, 1));
-        assertEquals(Long.MAX_VALUE, fixture.journal.storedFrom(1));
-        fixture.runMaintenance();
         long sequence = 1;
         while (fixture.tryAppend(1, sequence, 1, 8_000) != MessageJournal.FULL)
         {
             sequence++;
         }
-        // Only one segment is available, because the maintenance agent has not run to preallocate the next segment.
-        assertEquals(131, sequence);
         final long position = fixture.journal.position();
+        assertEquals(SegmentDescriptor.HEADER_LENGTH, fixture.journal.writtenPosition());
+
         fixture.runMaintenance();
+
+        assertEquals(position, fixture.journal.writtenPosition());
         assertTrue(fixture.tryAppend(1, sequence, 1, 8_000) > position);
-        assertEquals(sequence, fixture.readAll().size());
+        assertEquals(sequence - 1, fixture.readAll().size());
     }
 
     /** The engine would otherwise take a small record for the end of the outage, and wait for the journal again. */
@@ -290,9 +286,9 @@ class JournalTest
         fixture.fill(5, 1, 1_000);
         assertEquals(4, fixture.names(".journal").size());
         assertEquals(4L * JournalFixture.SEGMENT_LENGTH, fixture.journal.totalLength());
-        assertEquals(3, fixture.names(".index").size());
+        assertEquals(4, fixture.names(".index").size());
         final long storedFrom = fixture.journal.storedFrom(5);
-        assertEquals(5 * 130 + 1, storedFrom);
+        assertEquals(4 * 130 + 1, storedFrom);
         assertEquals(range(storedFrom, 1_000), fixture.readRange(5, 1, 1_000));
         assertEquals(Long.MAX_VALUE, fixture.journal.storedFrom(4));
 
@@ -306,7 +302,7 @@ class JournalTest
     @Test
     void shouldReportOriginAsNotStoredAfterSegmentRemoval()
     {
-        fixture.open(context -> context.retainedLength(3 * JournalFixture.SEGMENT_LENGTH));
+        fixture.open(context -> context.retainedLength(2 * JournalFixture.SEGMENT_LENGTH));
         fixture.append(9, 1, 5, 10);
         fixture.append(8, 10, 1, 10);
         fixture.fill(5, 1, 150);
@@ -329,13 +325,13 @@ class JournalTest
         fixture.fill(5, 1, 150);
         fixture.nowMs += 6_000;
         fixture.fill(5, 151, 300);
-        assertEquals(4, fixture.names(".journal").size());
+        assertEquals(3, fixture.names(".journal").size());
         fixture.nowMs += 5_000;
         fixture.runMaintenance();
-        assertEquals(3, fixture.names(".journal").size());
+        assertEquals(2, fixture.names(".journal").size());
         fixture.nowMs += 100_000;
         fixture.runMaintenance();
-        assertEquals(2, fixture.names(".journal").size());
+        assertEquals(1, fixture.names(".journal").size());
         assertEquals(1, fixture.names(".index").size());
         fixture.reopen();
         assertEquals("5:1-300", fixture.restored());
@@ -479,6 +475,7 @@ class JournalTest
                 return fixture.nowNs;
             }).open();
         assertTrue(fixture.tryAppend(1, 1, 1, 100) > 0);
+        Await.until(() -> fixture.journal.writtenPosition() == fixture.journal.position(), "the write");
         fault.set(new AssertionError("Injected failure."));
         Await.until(() -> Thread.getAllStackTraces().keySet().stream()
             .noneMatch(thread -> thread.getName().equals("hearsay-journal")), "the maintenance thread to terminate");
@@ -491,7 +488,6 @@ class JournalTest
         fixture.errors.clear();
         fault.set(null);
         fixture.journal.close();
-        assertEquals(fixture.journal.position(), fixture.journal.syncedPosition());
         assertEquals(1, fixture.readAll().size());
     }
 

@@ -26,7 +26,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Timeout(120)
 class RecoveryTest
 {
-    private static final byte[] NEGATIVE = {(byte)0x9C, -1, -1, -1}; // This is -100 as a little-endian int.
     private static final int LAST_OF_THREE = 64 + 2 * 56;
 
     @TempDir
@@ -76,14 +75,14 @@ class RecoveryTest
         final long position = writeThreeRecords();
         for (final int length : new int[]{20, 28, 100, 8_000, RecordDescriptor.MAX_LENGTH})
         {
-            JournalFixture.write(fixture.segment(0), position,
-                (byte)-length, (byte)(-length >> 8), (byte)-1, (byte)-1, (byte)1, (byte)2, (byte)3);
-            JournalFixture.write(fixture.segment(0), position + length - 1, (byte)length);
+            JournalFixture.write(fixture.segment(0), position, (byte)length, (byte)(length >> 8), (byte)0, (byte)0);
+            JournalFixture.write(fixture.segment(0), position + length - 2, (byte)1);
             fixture.open();
             assertEquals(position, fixture.journal.position());
             assertEquals(3, fixture.readAll().size());
             fixture.abandon();
         }
+        JournalFixture.write(fixture.segment(0), position, new byte[5_000]); // A power failure can leave zeros.
         fixture.open();
         fixture.append(2, 4, 1, 0);
         assertEquals(List.of("2/1+1", "2/2+1", "2/3+1", "2/4+1"), fixture.readAll());
@@ -134,7 +133,7 @@ class RecoveryTest
             fixture.open();
             assertEquals("2:1-1", fixture.restored());
             assertReported(1, "at offset 120", "rest of the segment is skipped");
-            assertEquals(1 << 20, fixture.journal.position());
+            assertEquals((1 << 20) + 64, fixture.journal.position());
             fixture.append(2, 9, 1, 4);
             assertEquals(List.of("2/1+1", "CORRUPT 120-1048576", "2/9+1"), fixture.readAll());
             assertEquals(new TreeSet<>(List.of(1L, 9L)), fixture.readRange(2, 1, 10));
@@ -166,45 +165,26 @@ class RecoveryTest
         JournalFixture.write(fixture.segment(0), 500_001, (byte)1);
         fixture.open();
         assertEquals("2:1-3", fixture.restored());
-        assertReported(1, "at offset 500000", "after the last record");
+        assertReported(1, "at offset 500001", "after the last record");
         fixture.append(2, 4, 1, 4);
-        assertEquals(4, fixture.readAll().size());
-        assertTrue(fixture.journal.position() > 1 << 20);
+        assertEquals(List.of("2/1+1", "2/2+1", "2/3+1", "CORRUPT 232-1048576", "2/4+1"), fixture.readAll());
         assertEquals(1, bytes(0, 500_001, 1)[0]);
         assertEquals(0, bytes(0, (int)position, 1)[0]);
-
-        fixture.abandon();
-        fixture.errors.clear();
-        JournalFixture.write(fixture.segment(1 << 20), 64 + 56, NEGATIVE);
-        JournalFixture.write(fixture.segment(1 << 20), 64 + 56 + 104, (byte)1);
-        fixture.open();
-        assertReported(1, "at offset 224");
-        assertEquals(2 << 20, fixture.journal.position());
-        assertEquals(4, fixture.readAll().size());
     }
 
     @Test
-    void shouldNotAppendToTruncatedSegment()
+    void shouldReportATruncatedSegmentThatIsNotTheLast() throws IOException
     {
-        writeThreeRecords();
-        for (final int length : new int[]{900_000, 232, 231, 64 + 58, 64})
-        {
-            fixture.errors.clear();
-            final byte[] before = bytes(0, 0, 1 << 20);
-            JournalFixture.truncate(fixture.segment(0), length);
-            fixture.open();
-            final int whole = length >= 232 ? 3 : length >= 120 ? length >= 176 ? 2 : 1 : 0;
-            assertEquals(whole == 0 ? "" : "2:1-" + whole, fixture.restored(), "length " + length);
-            assertTrue(fixture.errors.toString().contains("The file is truncated"), () -> fixture.errors.toString());
-            fixture.append(2, 9, 1, 4);
-            final List<String> found = fixture.readAll();
-            assertEquals("2/9+1", found.get(found.size() - 1));
-            assertEquals(1, found.stream().filter(each -> each.startsWith("CORRUPT")).count(), found.toString());
-            fixture.abandon();
-            JournalFixture.write(fixture.segment(0), 0, before);
-            assertTrue(fixture.segment(1 << 20).toFile().delete());
-            fixture.directory.resolve(SegmentDescriptor.indexName(0)).toFile().delete();
-        }
+        fixture.open();
+        fixture.fill(2, 1, 131);
+        fixture.abandon();
+        JournalFixture.truncate(fixture.segment(0), 64 + 8_056 + 100);
+        Files.delete(fixture.directory.resolve(SegmentDescriptor.indexName(0)));
+
+        fixture.open();
+
+        assertReported(1, "The file is truncated");
+        assertEquals(List.of("2/1+1", "CORRUPT 8120-1048576", "2/131+1"), fixture.readAll());
     }
 
     @Test
@@ -305,7 +285,7 @@ class RecoveryTest
         fixture.open();
         final List<String> found = fixture.readAll();
         assertEquals(171, found.size());
-        assertEquals("REMOVED 1048576-2097152", found.get(130));
+        assertEquals("CORRUPT 1048640-2097152", found.get(130));
         assertEquals("2/261+1", found.get(131));
         assertEquals(170, fixture.readRange(2, 1, 300).size());
     }
@@ -321,7 +301,7 @@ class RecoveryTest
         Files.createDirectory(fixture.segment(8L << 20));
         fixture.open();
         assertEquals("2:1-3", fixture.restored());
-        assertEquals(2, fixture.errors.size(), fixture.errors.toString());
+        assertEquals(3, fixture.errors.size(), fixture.errors.toString());
         assertEquals("mine", Files.readString(other));
         assertFalse(Files.exists(fixture.directory.resolve("0000000000500000.journal.tmp")));
         fixture.append(2, 4, 1, 0);

@@ -1,6 +1,7 @@
 package io.hearsay.internal.journal;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,6 +113,7 @@ class SegmentBoundaryTest
         {
             fixture.open();
             fill(fixture, 0);
+            fixture.runMaintenance();
             try (JournalReader reader = JournalReader.open(fixture.directory))
             {
                 final CountingHandler handler = new CountingHandler();
@@ -120,7 +122,7 @@ class SegmentBoundaryTest
                     reader.poll(handler, 1);
                 }
                 assertEquals(FIRST_END, reader.position());
-                JournalFixture.write(fixture.segment(0), 0, new byte[SegmentDescriptor.HEADER_LENGTH]);
+                Files.delete(fixture.segment(0));
                 assertEquals(List.of(), JournalFixture.read(reader));
                 assertEquals(FIRST_END, reader.position());
             }

@@ -79,9 +79,9 @@ class SegmentFormatTest
         }
 
         final byte[] bytes = Files.readAllBytes(directory.resolve("0000000000000000.journal"));
-        assertEquals(1 << 20, bytes.length);
+        assertEquals(192, bytes.length);
         assertEquals(
-            "4a59415352414548" + "07000000" + "00001000" + "0000000000000000" + "0504030201000000" +
+            "4a59415352414548" + "08000000" + "00001000" + "0000000000000000" + "0504030201000000" +
             crc(bytes, 0, 32) + "00".repeat(28),
             hex(bytes, 0, 64));
         assertEquals(
@@ -97,7 +97,6 @@ class SegmentFormatTest
             "24000000" + recordCrc(bytes, 160, 188) + "0700000000000000" + "04" + "00" + "0000" + "0200000000000000" +
             "3300000000000000" + "00000000",
             hex(bytes, 152, 192));
-        assertEquals("00".repeat(8), hex(bytes, 192, 200));
     }
 
     @Test

@@ -41,7 +41,7 @@ class TruncatedSegmentTest
     }
 
     @ParameterizedTest
-    @CsvSource({"NONE,0", "NONE,4096", "NONE,500000", "INTERVAL,0", "INTERVAL,500000", "EACH_BATCH,4096"})
+    @CsvSource({"NONE,0", "NONE,4096", "NONE,200000", "INTERVAL,0", "INTERVAL,200000", "EACH_BATCH,4096"})
     void shouldContinueInNextSegment(final SyncPolicy policy, final long length) throws IOException
     {
         fixture.open(context -> context.syncPolicy(policy));
@@ -60,28 +60,10 @@ class TruncatedSegmentTest
         assertEquals(1, fixture.errors.size(), fixture.errors.toString());
         assertTrue(fixture.errors.get(0).getMessage().contains("was truncated"), fixture.errors.toString());
         assertEquals(100, fixture.readRange(5, 201, 300).size());
-        assertEquals(length, Files.size(fixture.segment(0)));
 
         fixture.reopen();
         assertTrue(fixture.restored().endsWith("-300"), fixture.restored());
         assertEquals(100, fixture.readRange(5, 201, 300).size());
-    }
-
-    @Test
-    void shouldSkipTruncatedPreallocatedSegment()
-    {
-        fixture.open();
-        fixture.fill(5, 1, 10);
-        JournalFixture.truncate(fixture.segment(JournalFixture.SEGMENT_LENGTH), 0);
-        fixture.runMaintenance();
-        fixture.fill(5, 11, 600);
-        assertEquals(1, fixture.journal.damageCount());
-        assertEquals(600, fixture.readRange(5, 1, 600).size());
-        fixture.nowNs += 1_000_000_000L;
-        fixture.runMaintenance();
-        assertEquals(fixture.journal.position(), fixture.journal.syncedPosition());
-        fixture.reopen();
-        assertEquals("5:1-600", fixture.restored());
     }
 
     @Test
@@ -92,6 +74,7 @@ class TruncatedSegmentTest
         {
             fixture.append(5, sequence, 1, 8_000);
         }
+        fixture.runMaintenance();
         JournalFixture.truncate(fixture.segment(0), 4_096);
         fixture.journal.close();
         assertEquals(1, fixture.journal.damageCount());

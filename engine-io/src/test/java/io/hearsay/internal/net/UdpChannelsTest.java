@@ -46,7 +46,7 @@ class UdpChannelsTest
         {
             peers[i] = NetFixture.openSocket(NetFixture.V4);
             peers[i].connect(channels.localAddress());
-            channels.connect(i, (InetSocketAddress)peers[i].getLocalAddress());
+            channels.connect(i, (InetSocketAddress)peers[i].getLocalAddress(), false);
         }
     }
 

@@ -10,6 +10,8 @@ import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,5 +127,22 @@ class EngineDirectoryTest
     private static String permissions(final Path path) throws IOException
     {
         return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
+    }
+
+    @Test
+    void shouldReclaimOnlyTheDirectoriesOfDeadEngines(@TempDir final Path root) throws IOException
+    {
+        final Path dead = Files.createDirectory(root.resolve("dead"));
+        final Path unrelated = Files.createDirectory(root.resolve("unrelated"));
+        Files.createFile(dead.resolve(EngineFileDescriptor.FILE_NAME));
+        Files.createFile(dead.resolve(TableFile.FILE_NAME));
+        try (EngineDirectory running = EngineDirectory.claim(root.resolve("running")))
+        {
+            final Path file = Files.createFile(running.path().resolve(EngineFileDescriptor.FILE_NAME));
+
+            EngineDirectory.reclaimSiblings(root.resolve("starting"));
+
+            assertEquals(List.of(false, true, true), Stream.of(dead, unrelated, file).map(Files::exists).toList());
+        }
     }
 }

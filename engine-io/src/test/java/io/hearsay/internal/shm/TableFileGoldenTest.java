@@ -10,17 +10,13 @@ import io.hearsay.internal.core.table.TableClock;
 import io.hearsay.internal.core.table.TableReplica;
 import io.hearsay.internal.formats.GoldenFiles;
 import io.hearsay.internal.host.Disk;
-import org.agrona.LangUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Compares the format of <code>table.dat</code> with a golden file that contains one entry. */
@@ -47,27 +43,24 @@ class TableFileGoldenTest
     void shouldWriteGoldenFile() throws IOException
     {
         final int length = valueOffset + entry.putStringWithoutLengthAscii(valueOffset, "100");
-        try (TableFile file = TableFile.open(Disk.REAL, directory, TABLE_LENGTH, true, 1, LangUtil::rethrowUnchecked))
+        try (TableFile file = TableFile.create(Disk.REAL, directory, TABLE_LENGTH, 1))
         {
             final TableReplica replica = replicaOf(file);
             EntryFlyweight.stamp(entry, 0, NOW_US, 42, 1);
             replica.apply(entry, 0, length);
-            replica.checkpoint(true);
         }
 
         GoldenFiles.check(FORMAT, GoldenFiles.filesOf(directory));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {TABLE_LENGTH, 4 * TABLE_LENGTH})
-    void shouldRecoverGoldenFile(final int tableLength) throws IOException
+    @Test
+    void shouldReadGoldenFile() throws IOException
     {
         final Path path = directory.resolve(TableFile.FILE_NAME);
         Files.createFile(path, MappedFiles.ownerOnly(path, "rw-------"));
         Files.write(path, GoldenFiles.read(FORMAT).get(TableFile.FILE_NAME));
-        try (TableFile file = TableFile.open(Disk.REAL, directory, tableLength, true, 2, LangUtil::rethrowUnchecked))
+        try (TableFile file = TableFile.openReadOnly(directory))
         {
-            assertTrue(replicaOf(file).covers(42, 1));
             final UnsafeBuffer value = new UnsafeBuffer(new byte[8]);
             final int length = file.newReader().get(entry, 0, value, 0);
             assertEquals("100", value.getStringWithoutLengthAscii(0, length));
@@ -76,6 +69,6 @@ class TableFileGoldenTest
 
     private static TableReplica replicaOf(final TableFile file)
     {
-        return new TableReplica(file.tableLength(), file, new TableClock(0, NOW_US), LangUtil::rethrowUnchecked);
+        return new TableReplica(file.tableLength(), file, new TableClock(0, NOW_US));
     }
 }

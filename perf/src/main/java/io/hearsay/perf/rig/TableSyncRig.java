@@ -14,7 +14,6 @@ import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
 import io.hearsay.Table;
 import io.hearsay.engine.GossipEngine;
-import io.hearsay.internal.shm.TableFile;
 import io.hearsay.perf.baselines.MemoryDirectory;
 import org.agrona.IoUtil;
 
@@ -72,7 +71,7 @@ public final class TableSyncRig implements Rig
     {
         try (Stream<Path> files = Files.list(journal))
         {
-            files.filter(file -> !file.endsWith(TableFile.FILE_NAME))
+            files.filter(file -> !file.endsWith("table.checkpoint"))
                 .forEach(file -> IoUtil.delete(file.toFile(), false));
         }
     }

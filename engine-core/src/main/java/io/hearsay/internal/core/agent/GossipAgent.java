@@ -60,6 +60,7 @@ public final class GossipAgent implements Agent
      */
     private final JournalCursor journalCursor;
     private final Gauges gauges;
+    private final Readiness readiness;
     private final DutyStep[] steps;
 
     private boolean isClosed;
@@ -104,7 +105,8 @@ public final class GossipAgent implements Agent
             new JournalCursor(node.env, node.store);
         clients = new ClientSessions(
             node.env, node.localNode, node.topology, node.store, push.publisher, journalCursor, members.list());
-        departure = new Departure(node.env, node.peers, node.sender, clients, push.streams, pull.ackSender);
+        departure = new Departure(
+            node.env, node.peers, node.sender, clients, push.streams, pull.ackSender, pull.syncWriter);
 
         gauges = newGauges();
         steps = dutyCycle();
@@ -115,6 +117,7 @@ public final class GossipAgent implements Agent
             periodicSync.onPeersChanged();
             timers.wakeAll();
         });
+        readiness = membership.readiness;
         restoreFromJournal();
     }
 
@@ -161,10 +164,16 @@ public final class GossipAgent implements Agent
 
     private void restoreFromJournal()
     {
-        if (node.store.journal() != null &&
-            new JournalRestore(node.localNode, node.store, node.counters).restore(epochClock.microTime() / 1_000))
+        if (node.store.journal() == null)
+        {
+            return;
+        }
+
+        addressBook.remember(node.store.journal().rememberedAddresses());
+        if (new JournalRestore(node.localNode, node.store, node.counters).restore(epochClock.microTime() / 1_000))
         {
             pull.startPositions.onRestored();
+            readiness.onRestored();
         }
     }
 
@@ -240,6 +249,7 @@ public final class GossipAgent implements Agent
         departure.begin();
         // A node that is leaving no longer synchronizes its table.
         timers.get(TimerId.TABLE_SYNC).stop();
+        timers.get(TimerId.READINESS).stop();
     }
 
     /**
@@ -340,7 +350,6 @@ public final class GossipAgent implements Agent
                 clients.close();
                 push.signer.close();
                 drainToJournal();
-                node.table.checkpoint(true);
                 reportAbandoned();
             }
             finally

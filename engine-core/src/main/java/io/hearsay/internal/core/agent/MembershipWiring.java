@@ -6,6 +6,7 @@ import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.membership.Members;
 import io.hearsay.internal.core.node.Timer;
 import io.hearsay.internal.core.node.TimerId;
+import io.hearsay.internal.core.peer.SeedRetry;
 import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.MemberEntry;
@@ -20,6 +21,8 @@ final class MembershipWiring
     final Members members;
     final MemberSync memberSync;
     final AddressBook addressBook;
+    final SeedRetry seedRetry;
+    final Readiness readiness;
 
     MembershipWiring(
         final NodeComponents node,
@@ -44,7 +47,10 @@ final class MembershipWiring
             push.publisher.newBroadcastOutbox(BatchFlyweight.MEMBER_TOPIC), node.store, self);
         memberSync = new MemberSync(node.env, node.topology, node.sender, members, push.publisher, probes.security);
         pull.syncWriter.memberDigestWriter(memberSync::putDigest);
+        pull.startPositions.hasLeft(members::hasLeft);
         addressBook = new AddressBook(node.env, node.localNode, node.peers, transport, members);
+        seedRetry = new SeedRetry(node.env, node.peers, transport);
+        readiness = new Readiness(node, pull.requester, new JournalCheckpoints(node, members));
         if (probes.security instanceof CertificatePolicy certificates)
         {
             certificates.bind(node.env, node.peers, probes, members);

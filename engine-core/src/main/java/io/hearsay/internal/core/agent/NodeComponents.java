@@ -71,8 +71,7 @@ public final class NodeComponents
         table = new TableReplica(
             settings.getInt(EngineOption.TABLE_LENGTH),
             context.tableMemory() == null ? new PrivateTableMemory(nodeId) : context.tableMemory(),
-            tableClock,
-            errorHandler);
+            tableClock);
         tableHealth = new TableHealth(table, counters, errorHandler);
         entryReceiver = new EntryReceiver(table, tableHealth, store.origins(), clock::nowNs);
 

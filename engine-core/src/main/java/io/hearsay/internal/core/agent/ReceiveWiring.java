@@ -84,7 +84,8 @@ final class ReceiveWiring
         final RequestReceiver requestReceiver =
             new RequestReceiver(node.counters, node.localNode, pull.responder, membership.memberSync);
 
-        final StreamLeases leases = new StreamLeases(node.clock, node.settings.get(EngineOption.PEER_TIMEOUT));
+        final StreamLeases leases = new StreamLeases(
+            node.clock, node.settings.get(EngineOption.PEER_TIMEOUT), membership.readiness::onContact);
         final SyncReplier replier =
             new SyncReplier(node.clock, node.rtt, node.store.origins(), node.sender, node.table, pull.syncWriter);
         final StatusReceiver statusReceiver = new StatusReceiver(

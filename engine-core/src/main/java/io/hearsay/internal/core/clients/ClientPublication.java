@@ -33,6 +33,7 @@ final class ClientPublication implements ControlledMessageHandler
     private final Topology topology;
     private final EngineCounters counters;
     private final Publisher publisher;
+    private final EndpointRegistry endpoints;
     private final CycleClock clock;
     private final long clientId;
     private final OpenClaim claim;
@@ -58,6 +59,8 @@ final class ClientPublication implements ControlledMessageHandler
     private boolean areTableWrites;
     private boolean hasRead;
     private boolean isKindChanged;
+    private boolean isAdvertising;
+    private long numberBeforeAdvertisement;
 
     /** True once the client is known to have left a record incomplete. Later records are then ignored. */
     private boolean isAbandoned;
@@ -68,6 +71,7 @@ final class ClientPublication implements ControlledMessageHandler
         final LocalNode localNode,
         final Topology topology,
         final Publisher publisher,
+        final EndpointRegistry endpoints,
         final long clientId,
         final PublicationPort port)
     {
@@ -75,6 +79,7 @@ final class ClientPublication implements ControlledMessageHandler
         this.topology = topology;
         counters = env.counters();
         this.publisher = publisher;
+        this.endpoints = endpoints;
         this.clientId = clientId;
         clock = env.clock();
         reader = new RingReader(port.publication());
@@ -98,7 +103,7 @@ final class ClientPublication implements ControlledMessageHandler
         int total = 0;
         do
         {
-            final long before = fragmented.numberBefore();
+            final long before = isAdvertising ? numberBeforeAdvertisement : fragmented.numberBefore();
             isReceiptFailed = false;
             hasRead = false;
             isKindChanged = false;
@@ -151,6 +156,12 @@ final class ClientPublication implements ControlledMessageHandler
     boolean isDrained()
     {
         return reader.unread() == 0 || isAbandoned && reader.position() - abandonedEnd >= 0;
+    }
+
+    /** Returns true if broadcasts may remain. A ring that avoids congestion has only point-to-point messages. */
+    boolean hasUnpublished()
+    {
+        return congested == null && !isDrained() && reader.isRecordCommitted();
     }
 
     void restartClaimTimeout()
@@ -224,6 +235,10 @@ final class ClientPublication implements ControlledMessageHandler
         }
 
         topic = buffer.getInt(index + PublicationDescriptor.TOPIC_OFFSET);
+        if (topic == BatchFlyweight.MEMBER_TOPIC && flags == PublicationDescriptor.RELIABLE)
+        {
+            return onAdvertisement(buffer, payload, payloadLength);
+        }
         if (BatchFlyweight.isInternalTopic(topic) && (topic != BatchFlyweight.TABLE_TOPIC || isPointToPoint))
         {
             return reject();
@@ -258,6 +273,28 @@ final class ClientPublication implements ControlledMessageHandler
         final boolean isBestEffort = !isPointToPoint && (flags & PublicationDescriptor.BEST_EFFORT) != 0;
         return append(stream, buffer, payload, payloadLength, isBestEffort) ?
             onAppended(payloadLength) : onBackPressure(isBestEffort);
+    }
+
+    /** An advertisement stays in the ring until it is in the stream, so that its receipt covers the member record. */
+    private Action onAdvertisement(final MutableDirectBuffer buffer, final int payload, final int length)
+    {
+        if (hasRead)
+        {
+            isKindChanged = true;
+            return Action.ABORT;
+        }
+        if (!isAdvertising)
+        {
+            if (!endpoints.advertise(clientId, buffer, payload, length))
+            {
+                return reject();
+            }
+            numberBeforeAdvertisement = publisher.lastNumber();
+        }
+
+        isAdvertising = endpoints.isAnnouncing();
+        areTableWrites = false;
+        return isAdvertising ? Action.ABORT : Action.BREAK;
     }
 
     private Action onFragment(

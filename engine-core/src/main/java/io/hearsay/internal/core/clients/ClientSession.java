@@ -51,7 +51,6 @@ final class ClientSession
 
     /** The publication rings, of which the one that has waited longest for its turn is the first. */
     private final ArrayList<ClientPublication> publications = new ArrayList<>();
-    private final JournalCursor journalCursor;
     private final StallDetector stall;
     private final ArrayList<ClientSession> predecessors = new ArrayList<>();
 
@@ -73,6 +72,9 @@ final class ClientSession
     private int row = CounterTable.NO_ROW;
     private long delivered;
 
+    /** The end of the journal's files that a client that follows them has been told at least. */
+    private long announcedPosition;
+
     /** The bytes of the log that the client has read, which excludes those that were evicted first. */
     private long readLength;
 
@@ -93,16 +95,16 @@ final class ClientSession
         counters = env.counters();
         errorHandler = env.errorHandler();
         this.port = port;
-        this.journalCursor = journalCursor;
         claimTimeoutNs = env.settings().get(EngineOption.CLIENT_LIVENESS_TIMEOUT);
         stall = new StallDetector(log.capacity());
         broadcast = publisher.streams().broadcast();
-        port.publications().forEach((publication) ->
-            publications.add(new ClientPublication(env, localNode, topology, publisher, port.id(), publication)));
+        port.publications().forEach((publication) -> publications.add(
+            new ClientPublication(env, localNode, topology, publisher, members.endpoints(), port.id(), publication)));
         final TopicFilter topics = new TopicFilter(port.topics());
         followsJournal = port.replays() && !topics.isEmpty();
         ring = topics.isEmpty() ? null : new DeliveryRing(port.delivery());
-        delivery = ring == null ? null : new Delivery(env, log, port, ring, members, topics);
+        delivery = ring == null ? null : new Delivery(env, log, port, ring, members, topics,
+            journalCursor != null && port.tracksJournal() ? new JournalMarks(clock, journalCursor, ring) : null);
     }
 
     long id()
@@ -182,7 +184,6 @@ final class ClientSession
         {
             publications.get(i).report();
         }
-        final long end = journalCursor == null ? log.head() : journalCursor.deliveryLimit();
         if (finalDelivery != null && !finalDelivery.onCycle())
         {
             detach(detachReason);
@@ -200,9 +201,9 @@ final class ClientSession
             return 0;
         }
         final long position = delivery.cursor().position();
-        final int count = delivery.onCycle(RECORDS_PER_CYCLE, end);
+        final int count = delivery.onCycle(RECORDS_PER_CYCLE);
         readLength += delivery.cursor().position() - position;
-        applyStallRule(end);
+        applyStallRule();
         if (ring.isCorrupt())
         {
             onCorrupt();
@@ -222,6 +223,7 @@ final class ClientSession
     /** Wakes the client if it is waiting for anything that this cycle has done. */
     void flush()
     {
+        announcedPosition = followsJournal ? journal.writtenPosition() : 0;
         port.flush();
     }
 
@@ -247,7 +249,11 @@ final class ClientSession
         {
             return CycleClock.NEVER;
         }
-        return ring.isBlocked() ? stall.deadlineNs() : delivery.isIdle() ? CycleClock.NEVER : clock.retryNs();
+        if (followsJournal && announcedPosition < journal.position() && !journal.isDiskUnavailable())
+        {
+            return clock.retryNs();
+        }
+        return ring.isBlocked() ? stall.deadlineNs() : delivery.isIdle() ? delivery.deadlineNs() : clock.retryNs();
     }
 
     /**
@@ -300,6 +306,11 @@ final class ClientSession
     boolean isPublished()
     {
         return isPublished;
+    }
+
+    boolean hasUnpublished()
+    {
+        return publications.stream().anyMatch(ClientPublication::hasUnpublished);
     }
 
     int readAheadLength()
@@ -390,13 +401,12 @@ final class ClientSession
         }
     }
 
-    /** A client that has processed everything up to {@code end} is not slow. */
-    private void applyStallRule(final long end)
+    private void applyStallRule()
     {
         final int readAhead = Math.max(0, port.readAheadLength());
         final boolean isBlocking = store.isBlockedBy(delivery.cursor()) ||
             store.isShort() && readAheadLength() > log.capacity() / 4;
-        final boolean isCaughtUp = delivery.cursor().position() >= end && readAhead == 0;
+        final boolean isCaughtUp = delivery.cursor().position() >= log.head() && readAhead == 0;
         if (stall.onCycle(isBlocking, readLength - readAhead, isCaughtUp, clock.nowNs()))
         {
             counters.increment(CounterDescriptor.CLIENT_STALLS);

@@ -66,10 +66,17 @@ public final class ClientSessions
         return sessions.stream().allMatch(ClientSession::isPublished) && publisher.streams().isSent();
     }
 
-    /** Returns true unless a client is still reading the messages that the journal of a leaving node contains. */
+    /** Returns true if a ring that can contain broadcasts has not been read completely. */
+    public boolean hasUnpublished()
+    {
+        return sessions.stream().anyMatch(ClientSession::hasUnpublished);
+    }
+
+    /** Returns true unless the journal or a client of a leaving node is still reading its last messages. */
     public boolean isDelivered()
     {
-        return sessions.stream().noneMatch(ClientSession::hasFinalBacklog);
+        return sessions.stream().noneMatch(ClientSession::hasFinalBacklog) &&
+            (journalCursor == null || journalCursor.isDrained());
     }
 
     public boolean attach(final ClientPort port)
@@ -163,6 +170,7 @@ public final class ClientSessions
             if (session.closeReason() >= 0)
             {
                 sessions.remove(i);
+                members.endpoints().withdraw(session.id());
                 session.closeFragments();
                 session.close(session.closeReason());
             }

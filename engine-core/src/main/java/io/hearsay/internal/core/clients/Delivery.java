@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import io.hearsay.internal.core.log.LogCursor;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
@@ -25,6 +26,9 @@ final class Delivery
     private final DeliveryRing ring;
     private final MemberSource members;
     private final TopicFilter topics;
+
+    /** Is null unless the client tracks the journal. */
+    private final JournalMarks marks;
     private final long clientId;
     private final boolean deliversLocal;
     private final boolean followsJournal;
@@ -49,8 +53,10 @@ final class Delivery
         final ClientPort port,
         final DeliveryRing ring,
         final MemberSource members,
-        final TopicFilter topics)
+        final TopicFilter topics,
+        final JournalMarks marks)
     {
+        this.marks = marks;
         this.log = log;
         this.ring = ring;
         this.members = members;
@@ -87,12 +93,14 @@ final class Delivery
         log.remove(cursor);
     }
 
-    /**
-     * Copies up to {@code limit} records to the ring. Returns the number of messages, or {@link #BACK_PRESSURED}.
-     *
-     * @param end the log position from which records must not be delivered yet.
-     */
-    int onCycle(final int limit, final long end)
+    /** Returns the time at which an idle delivery has something to write. */
+    long deadlineNs()
+    {
+        return marks == null ? CycleClock.NEVER : marks.deadlineNs();
+    }
+
+    /** Copies up to {@code limit} records to the ring. Returns the number of messages, or {@link #BACK_PRESSURED}. */
+    int onCycle(final int limit)
     {
         if (!missed.report() || !writeSnapshot())
         {
@@ -100,7 +108,7 @@ final class Delivery
         }
 
         deliveredCount = 0;
-        for (int i = 0; i < limit && cursor.position() < end; i++)
+        for (int i = 0; i < limit && writeMark() && cursor.position() < log.head(); i++)
         {
             if (!write(log.offset(cursor.position())))
             {
@@ -109,6 +117,12 @@ final class Delivery
             cursor.position(log.next(cursor.position()));
         }
         return deliveredCount;
+    }
+
+    /** A mark cannot be placed inside a batch. */
+    private boolean writeMark()
+    {
+        return marks == null || passedCount > 0 || marks.write(cursor.position());
     }
 
     private boolean writeSnapshot()

@@ -23,16 +23,12 @@ import static io.hearsay.internal.core.config.ProtocolParameters.ORIGIN_TOMBSTON
  * are skipped until the journal has capacity again. Skipped messages are counted in {@code journal-skipped} and
  * recorded in the journal as a gap. If the journal has failed, all messages are skipped.
  * <p>
- * Clients receive a record only after it has been journaled or skipped, so that a restart does not deliver it again.
- * While the journal is stalled, for example by a full disk, availability takes precedence and delivery does not wait.
+ * Delivery does not wait for the journal. A message that was not written before a crash is fetched from peers again.
  */
 public final class JournalCursor
 {
     private static final int RECORDS_PER_CYCLE = 256;
     private static final int SKIPPED_PER_CYCLE = 4_096;
-
-    /** The journal is stalled once it has accepted none of the waiting records for this long. */
-    private static final long MAX_DELIVERY_DELAY_NS = 1_000 * CycleClock.MS_NS;
 
     private final CycleClock clock;
     private final Timer timer;
@@ -43,8 +39,6 @@ public final class JournalCursor
     private final LogCursor cursor = new LogCursor();
     private final StallDetector stall;
     private final SkippedStreams skippedStreams;
-    private long stalledFromNs = CycleClock.NEVER;
-    private boolean isStalled;
     private boolean isSuspended;
     private long skippedCount;
 
@@ -61,37 +55,24 @@ public final class JournalCursor
         log.add(cursor, log.head());
     }
 
+    /** Returns the log position up to which the records have been journaled or skipped. */
+    long logPosition()
+    {
+        return cursor.position();
+    }
+
+    long journalPosition()
+    {
+        return journal.position();
+    }
+
+    /** Returns true if no record is waiting for a journal that can take it. */
+    boolean isDrained()
+    {
+        return lag() == 0 || journal.isDiskUnavailable();
+    }
+
     public int onCycle()
-    {
-        final long position = cursor.position();
-        final int work = advance();
-        if (cursor.position() != position || lag() == 0)
-        {
-            stalledFromNs = CycleClock.NEVER;
-            isStalled = false;
-        }
-        else if (journal.isDiskFull())
-        {
-            isStalled = true;
-        }
-        else if (stalledFromNs == CycleClock.NEVER)
-        {
-            stalledFromNs = clock.nowNs() + MAX_DELIVERY_DELAY_NS;
-        }
-        else if (!isStalled && clock.nowNs() >= stalledFromNs)
-        {
-            isStalled = true;
-        }
-        return work;
-    }
-
-    /** Returns the log position up to which records may be delivered to clients. */
-    long deliveryLimit()
-    {
-        return isStalled ? log.head() : cursor.position();
-    }
-
-    private int advance()
     {
         if (journal.isFailed() || isSuspended && !resume())
         {
@@ -103,8 +84,8 @@ public final class JournalCursor
         stall.onCycle(isBlocking, cursor.position(), lag() == 0, clock.nowNs());
         // Suspend journaling only if the log is still full because of messages that are waiting to be journaled. Check
         // this separately, because the stall detector can still report a stall after the journal has started to catch
-        // up. On a full disk, the journal never holds anybody back.
-        if (stall.isStalled() && isBlocking || isStalled && journal.isDiskFull() && lag() > log.capacity() / 4)
+        // up. If its disk is unavailable, the journal never holds anybody back.
+        if (stall.isStalled() && isBlocking || journal.isDiskUnavailable() && lag() > log.capacity() / 4)
         {
             isSuspended = true;
             return work + skip();

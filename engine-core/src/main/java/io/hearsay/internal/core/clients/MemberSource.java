@@ -2,7 +2,7 @@ package io.hearsay.internal.core.clients;
 
 import java.util.List;
 
-/** The member list, as far as the delivery to a client needs more than the events in the log. */
+/** The member list, as far as a client needs more than the events in the log. */
 public interface MemberSource
 {
     /** Returns the events that describe the current list, enclosed by the events that begin and end a snapshot. */
@@ -13,4 +13,7 @@ public interface MemberSource
      * expected to arrive.
      */
     MemberChange completeJoin(long nodeId);
+
+    /** Returns the registry of the local member's endpoints. */
+    EndpointRegistry endpoints();
 }

@@ -2,6 +2,7 @@ package io.hearsay.internal.core.membership;
 
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -66,6 +67,8 @@ public final class AddressBook
     private final Object2IntHashMap<String> handleByMemberAddress =
         new Object2IntHashMap<>(PacketTransport.NULL_ADDRESS);
     private Set<String> reported = Set.of();
+    private List<String> formerAddresses = List.of();
+    private boolean isFormerChanged;
     /** The number of addresses in the latest list for which the peer table had no space. */
     private int rejectedCount;
     private volatile String[] latestSubmitted;
@@ -105,6 +108,13 @@ public final class AddressBook
         }
     }
 
+    /** Probes the addresses of the members from before a restart, until this node knows another member. */
+    public void remember(final List<String> rawAddresses)
+    {
+        formerAddresses = rawAddresses;
+        isFormerChanged = !rawAddresses.isEmpty();
+    }
+
     /** Returns the address in a member's entry, or {@link PacketTransport#NULL_ADDRESS} if the member has left. */
     public int addressOf(final long memberId)
     {
@@ -136,10 +146,12 @@ public final class AddressBook
         timer.arm(rotationNs);
 
         final boolean isChangeDue = members.addresses().isChanged() && timer.await(batchEndNs);
-        if (update == null && !isChangeDue && !(isRotationDue && rejectedCount > 0))
+        if (update == null && !isChangeDue && !isFormerChanged && !(isRotationDue && rejectedCount > 0))
         {
             return 0;
         }
+        isFormerChanged = false;
+        formerAddresses = members.registry().currentCount() > 1 ? List.of() : formerAddresses;
         batchEndNs = clock.nowNs() +
             Math.max(0, members.registry().currentCount() - Topology.MAX_DIRECT_MEMBERS) * BATCH_NS_PER_MEMBER;
         final String[] seeds = discoveryResult == null ? new String[0] : discoveryResult;
@@ -209,6 +221,7 @@ public final class AddressBook
         }
 
         selection.remembered().forEach(this::remember);
+        formerAddresses.forEach(this::remember);
         return changes + peers.discovery().endUpdate(isConclusive);
     }
 

@@ -2,6 +2,8 @@ package io.hearsay.internal.core.membership;
 
 import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
@@ -9,6 +11,7 @@ import io.hearsay.internal.core.node.Timer;
 import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.pull.SyncWriter;
 import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -17,8 +20,8 @@ import static io.hearsay.internal.core.config.ProtocolParameters.ACK_TIMEOUT_NS;
 
 /**
  * Performs a graceful shutdown over several duty cycles. It stops clients from offering messages, publishes their
- * remaining messages, waits for ACKs, and then notifies the peers. The shutdown takes at most
- * <code>closeTimeout</code>.
+ * remaining messages, waits for ACKs, and then notifies the peers of its final sequence number. The shutdown takes
+ * at most <code>closeTimeout</code>.
  */
 public final class Departure
 {
@@ -46,12 +49,15 @@ public final class Departure
     private final ClientSessions clients;
     private final OutboundStreams streams;
     private final AckSender ackSender;
+    private final SyncWriter syncWriter;
+    private final EngineCounters counters;
     private final long closeTimeoutNs;
     private int phase = RUNNING;
     private long expiryNs;
     private long roundNs;
     private int roundCount;
     private int nextAddress;
+    private boolean hasAbandoned;
 
     public Departure(
         final Env env,
@@ -59,7 +65,8 @@ public final class Departure
         final PacketSender sender,
         final ClientSessions clients,
         final OutboundStreams streams,
-        final AckSender ackSender)
+        final AckSender ackSender,
+        final SyncWriter syncWriter)
     {
         clock = env.clock();
         timer = env.timer(TimerId.DEPARTURE).handler(this::onCycle);
@@ -69,6 +76,8 @@ public final class Departure
         this.clients = clients;
         this.streams = streams;
         this.ackSender = ackSender;
+        this.syncWriter = syncWriter;
+        counters = env.counters();
         closeTimeoutNs = env.settings().get(EngineOption.CLOSE_TIMEOUT);
     }
 
@@ -127,6 +136,7 @@ public final class Departure
         }
         if (isPublished && (!streams.hasUnsettled() || hasNoRecipient) || isExpired())
         {
+            hasAbandoned = clients.hasUnpublished() || counters.get(CounterDescriptor.CLOSE_ABANDONED) > 0;
             sender.leave();
             repairTimer.stop(); // Until now, the receipts of the other members have needed this node's ACKs.
             phase = NOTIFYING;
@@ -203,23 +213,22 @@ public final class Departure
 
     /**
      * Probes the next few addresses in the peer table, and returns the number of probes sent. In the last phase of a
-     * shutdown, probes carry the LEAVING flag, and an ACK confirms that the peer knows that this node is leaving.
+     * shutdown, a peer gets the final sequence number instead, and its ACK confirms that it knows of the departure.
      */
     private int probeNext()
     {
-        if (!sender.isReady(clock.nowNs()))
-        {
-            return 0;
-        }
-
         int sent = 0;
-        long packetNumber = 0;
         for (; nextAddress < peers.addressLimit() && sent < ADDRESSES_PER_CYCLE; nextAddress++)
         {
             if (peers.isCandidate(nextAddress))
             {
-                packetNumber = sent == 0 ?
-                    sender.seal(PacketFlyweight.PUSH_MESSAGE, 0, clock.nowUs()) : packetNumber;
+                if (!sender.isReady(clock.nowNs()))
+                {
+                    break;
+                }
+                final long packetNumber = sender.isLeaving() && peers.at(nextAddress) != null ?
+                    syncWriter.sealDeparture(finalSequence()) :
+                    sender.seal(PacketFlyweight.PUSH_MESSAGE, 0, clock.nowUs());
                 sender.sendTo(nextAddress, clock.nowNs());
                 peers.onProbeSent(nextAddress, null, packetNumber, clock.nowNs());
                 sent++;
@@ -227,6 +236,12 @@ public final class Departure
         }
 
         return sent;
+    }
+
+    /** Abandoned messages count as one more message, which peers report as a gap because nobody has it. */
+    private long finalSequence()
+    {
+        return streams.broadcast().origin().window.highest() + (hasAbandoned ? 1 : 0);
     }
 
     public boolean isExpired()

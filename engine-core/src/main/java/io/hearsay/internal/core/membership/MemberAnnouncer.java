@@ -1,18 +1,22 @@
 package io.hearsay.internal.core.membership;
 
+import io.hearsay.internal.core.clients.EndpointRegistry;
 import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.Timer;
 import io.hearsay.internal.core.node.TimerId;
+import io.hearsay.internal.core.push.Admission;
 import io.hearsay.internal.core.push.Outbox;
+import io.hearsay.internal.core.table.MemberEndpoints;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.wire.MemberRecordFlyweight;
+import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 
 /** Versions this node's member record, and broadcasts it whenever the description or the node ID changes. */
-final class MemberAnnouncer
+final class MemberAnnouncer implements EndpointRegistry
 {
     private static final long MIN_INTERVAL_NS = CycleClock.MS_NS;
     private static final int MAX_QUEUED_LENGTH = 256 * 1024;
@@ -23,6 +27,7 @@ final class MemberAnnouncer
     private final Outbox outbox;
     private final SecurityPolicy security;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
+    private final MemberEndpoints endpoints = new MemberEndpoints();
     private MemberEntry entry;
     private byte[] description;
 
@@ -31,6 +36,9 @@ final class MemberAnnouncer
     private long version;
     private boolean isDue = true;
     private boolean isLeaving;
+
+    /** Is true until the record with a client's latest advertisement has entered the stream. */
+    private boolean needsReceipt;
     private long announcedNs;
 
     MemberAnnouncer(
@@ -82,6 +90,33 @@ final class MemberAnnouncer
         timer.wake();
     }
 
+    @Override
+    public boolean advertise(final long clientId, final DirectBuffer advertisement, final int offset, final int length)
+    {
+        final boolean isValid = endpoints.put(clientId, advertisement, offset, length);
+        if (isValid)
+        {
+            needsReceipt = true;
+            replace(entry);
+        }
+        return isValid;
+    }
+
+    @Override
+    public void withdraw(final long clientId)
+    {
+        if (endpoints.remove(clientId))
+        {
+            replace(entry);
+        }
+    }
+
+    @Override
+    public boolean isAnnouncing()
+    {
+        return needsReceipt && !isLeaving;
+    }
+
     /** Stops announcing changes. */
     void onLeaving()
     {
@@ -104,7 +139,7 @@ final class MemberAnnouncer
         version = Math.max(clock.nowUs(), announcedId == localNode.id() ? version + 1 : 1);
         announcedId = localNode.id();
         announcedNs = clock.nowNs();
-        description = security.describe(announcedId, version, entry);
+        description = security.describe(announcedId, version, endpoints.addTo(entry));
         outbox.add(buffer, MemberRecordFlyweight.put(buffer, announcedId, version, 0, 0, description));
         isDue = false;
         return true;
@@ -117,6 +152,8 @@ final class MemberAnnouncer
         {
             timer.retry();
         }
-        return outbox.flush();
+        final int count = outbox.flush(needsReceipt ? Admission.RELIABLE : Admission.BEST_EFFORT);
+        needsReceipt &= isDue || !outbox.isEmpty();
+        return count;
     }
 }

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 
+import io.hearsay.internal.core.clients.EndpointRegistry;
 import io.hearsay.internal.core.clients.MemberChange;
 import io.hearsay.internal.core.clients.MemberSource;
 import io.hearsay.internal.core.config.EngineOption;
@@ -166,7 +167,10 @@ public final class MemberList implements MemberSource
     private void presume(final Listed member, final Origin origin, final int source)
     {
         final long firstMessageNs = clock.nowNs() - (origin.retainedCount() == 0 ? 0 : origin.ageNs(clock.nowNs()));
-        if (firstMessageNs + peerTimeoutNs > clock.nowNs() && member.id != localNode.id() &&
+        final KnownMember known = members.registry().find(member.id);
+        final boolean hasFailed = known != null && !known.isCurrent() &&
+            origin.latestNs() + peerTimeoutNs <= clock.nowNs();
+        if (firstMessageNs + peerTimeoutNs > clock.nowNs() && member.id != localNode.id() && !hasFailed &&
             peers.find(member.id) == null && !members.hasLeft(member.id))
         {
             peers.expected().add(member.id, firstMessageNs + peerTimeoutNs);
@@ -204,6 +208,12 @@ public final class MemberList implements MemberSource
             return new MemberChange(nodeId, DeliveryDescriptor.MEMBER_JOINED, MemberEntry.UNKNOWN, 0);
         }
         return awaitsEntry(member) ? null : joinOf(member);
+    }
+
+    @Override
+    public EndpointRegistry endpoints()
+    {
+        return members.endpoints();
     }
 
     private MemberChange joinOf(final Listed member)

@@ -9,7 +9,9 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 import static io.hearsay.internal.core.wire.RangeFlyweight.MEMBER_BUCKET_COUNT;
 
@@ -44,6 +46,15 @@ final class MemberRegistry
     List<KnownMember> all()
     {
         return members;
+    }
+
+    /** Returns the descriptions by node ID, with those of the current members last. */
+    Map<Long, byte[]> descriptions()
+    {
+        final Map<Long, byte[]> descriptions = new LinkedHashMap<>();
+        members.stream().filter(member -> member.version() > 0).sorted(Comparator.comparing(KnownMember::isCurrent))
+            .forEach(member -> descriptions.put(member.id(), member.description()));
+        return descriptions;
     }
 
     int currentCount()

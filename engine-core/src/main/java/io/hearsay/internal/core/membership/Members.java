@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 
+import io.hearsay.internal.core.clients.EndpointRegistry;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -65,6 +66,7 @@ public final class Members
     private final SecurityPolicy security;
     private final EngineCounters counters;
     private final SharedOptions sharedOptions;
+    private final MemberConflicts conflicts;
     private final PacketTransport transport;
     private final MemberAnnouncer announcer;
     private final MemberList list;
@@ -107,6 +109,7 @@ public final class Members
         this.security = security;
         counters = env.counters();
         this.sharedOptions = new SharedOptions(env.settings(), env.errorHandler());
+        conflicts = new MemberConflicts(env);
         this.transport = transport;
         list = new MemberList(env, localNode, store, peers, this);
         peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
@@ -118,6 +121,18 @@ public final class Members
         peers.departureListener(this::onDeparted);
     }
 
+    /** Returns a number that changes with the records of the current members. */
+    public long digest()
+    {
+        return registry.digest();
+    }
+
+    /** Returns the encoded entries of the known members by node ID, with the current members last. */
+    public Map<Long, byte[]> descriptions()
+    {
+        return registry.descriptions();
+    }
+
     /** Replaces the entry that describes this node, effective in the next duty cycle. Any thread may call this. */
     public void describe(final MemberEntry entry)
     {
@@ -127,6 +142,11 @@ public final class Members
     public MemberList list()
     {
         return list;
+    }
+
+    EndpointRegistry endpoints()
+    {
+        return announcer;
     }
 
     MemberRegistry registry()
@@ -246,6 +266,11 @@ public final class Members
 
         merge(id, version, description, absenceNs, hasLeft);
         compareVerdicts(peers.find(id), hasLeft || absenceNs >= peerTimeoutNs, absenceNs);
+        final KnownMember member = registry.find(id);
+        if (absenceNs == 0 && !hasLeft(member) && !member.wasPresent() && peers.find(id) == null)
+        {
+            conflicts.onLiveElsewhere(member, announcer.entry().get(MemberEntry.ADDRESS));
+        }
         return true;
     }
 
@@ -458,6 +483,7 @@ public final class Members
             report(member, isPresent);
         }
         classify(member);
+        conflicts.check(member);
         if (peers.expected().contains(member.id()) && hasActiveSuccessor(member))
         {
             peers.expected().add(member.id(), clock.nowNs()); // Expires the presumption that the member is live.
@@ -516,7 +542,8 @@ public final class Members
         return member.hasLeft() || security.isRevoked(member.id());
     }
 
-    boolean hasLeft(final long id)
+    /** Returns true if a node is known to have left gracefully. */
+    public boolean hasLeft(final long id)
     {
         final Peer peer = peers.find(id);
         final KnownMember member = registry.find(id);
@@ -581,6 +608,7 @@ public final class Members
         else if (!isPresent)
         {
             presentByAddress.remove(member.address(), member);
+            conflicts.onGone(member);
         }
         member.onReported(isPresent);
         list.update(member.id(), event);
@@ -589,6 +617,7 @@ public final class Members
     private void onJoined(final KnownMember member)
     {
         presentByAddress.put(member.address(), member);
+        conflicts.onJoined(member);
         if (member.wasPresent())
         {
             recoveryCount++;

@@ -55,6 +55,7 @@ public final class PacketSender
     private long firstLeavingPacketNumber = LAST_PACKET_NUMBER;
     private boolean isHalted;
     private boolean isNew = true;
+    private boolean isResumed;
     private int routeLength;
     private Runnable notReadyListener = () -> {};
 
@@ -240,6 +241,12 @@ public final class PacketSender
         isNew = false;
     }
 
+    /** Sets whether ACKs have the RESUMED flag. */
+    public void isResumed(final boolean value)
+    {
+        isResumed = value;
+    }
+
     /** Returns true if the packet with the given number carries the LEAVING flag. */
     public boolean hasLeavingFlag(final long packetNumber)
     {
@@ -331,7 +338,8 @@ public final class PacketSender
     public void sealAck(final int bodyLength, final boolean isOverloaded, final long nowUs)
     {
         final long id = packet.getLong(PacketFlyweight.BODY_OFFSET, BIG_ENDIAN);
-        seal(PacketFlyweight.PUSH_ACK, id, bodyLength, 0, isOverloaded ? PacketFlyweight.OVERLOADED : 0, nowUs);
+        final int flags = (isOverloaded ? PacketFlyweight.OVERLOADED : 0) | (isResumed ? PacketFlyweight.RESUMED : 0);
+        seal(PacketFlyweight.PUSH_ACK, id, bodyLength, 0, flags, nowUs);
     }
 
     /**

@@ -5,6 +5,8 @@ public enum TimerId
 {
     /** Warns if no other node has responded soon after the start. */
     FIRST_CONTACT,
+    /** Tries to reach silent seeds from a new port. */
+    SEED_RETRY,
     /** Applies discovered and learned addresses. It runs first, so that even the first messages are kept for them. */
     ADDRESSES,
     /** Publishes this node's member record, which must precede the clients' messages. */
@@ -60,11 +62,17 @@ public enum TimerId
     MEMBER_SYNC,
     /** Continues the sync sessions of the tables. */
     TABLE_SYNC,
-    /** Expires table entries and writes checkpoints. */
+    /** Expires table entries. */
     TABLE_MAINTENANCE,
+
+    /** Copies the tables and the member list to the journal directory. */
+    CHECKPOINT,
+
+    /** Decides when the initial sync has finished. */
+    READINESS,
     /** Advertises messages that peers may be missing. */
     ADVERTISEMENT,
-    /** Appends messages to the journal, before they are delivered. */
+    /** Appends messages to the journal. */
     JOURNAL,
 
     /** Sends ACKs. It runs after delivery, so that the system call does not delay the clients. */

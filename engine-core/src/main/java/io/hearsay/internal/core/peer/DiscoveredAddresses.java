@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.peer;
 
 import java.util.BitSet;
+import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -161,6 +162,29 @@ public final class DiscoveredAddresses
             registry.release(address);
             counters.increment(CounterDescriptor.PEERS_EVICTED);
         }
+    }
+
+    /** Returns true if the configured discovery lists this node itself. */
+    public boolean isSeed()
+    {
+        return localAddresses.wasAnyLocal(addresses.configured);
+    }
+
+    public boolean hasSilentSeed()
+    {
+        return silentSeeds().findAny().isPresent();
+    }
+
+    /** Returns the addresses from the configured discovery at which no node has responded. */
+    IntStream silentSeeds()
+    {
+        return seeds().filter(address -> addresses.peer(address) == null && !addresses.aliases.containsKey(address));
+    }
+
+    /** Returns the addresses from the configured discovery, except for this node's. */
+    IntStream seeds()
+    {
+        return addresses.configured.stream().filter(address -> !localAddresses.wasLocal(address));
     }
 
     /** Returns true if discovery has returned an address list and all addresses in the latest list are valid. */

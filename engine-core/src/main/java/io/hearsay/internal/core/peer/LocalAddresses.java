@@ -31,6 +31,11 @@ final class LocalAddresses
         return everLocal.get(address);
     }
 
+    boolean wasAnyLocal(final BitSet candidates)
+    {
+        return everLocal.intersects(candidates);
+    }
+
     boolean contains(final int address)
     {
         return addresses.containsInt(address);

@@ -6,6 +6,8 @@ package io.hearsay.internal.core.peer;
  * <ul>
  * <li>{@link #acked()} never decreases, and only the member's own ACKs raise it.</li>
  * <li>{@link #start()} is set once, when this node first considers the member live.</li>
+ * <li>A member is <em>in sync</em> unless it is missing messages that have settled without it, because it has resumed
+ * from a journal or returned after a failure. This follows Kafka's in-sync replicas.</li>
  * </ul>
  */
 public final class PeerProgress
@@ -18,11 +20,16 @@ public final class PeerProgress
     private long highestRefused;
     private long waitingSinceNs;
     private boolean needsStart = true;
+    private boolean hasStartedAsAssigned;
     private boolean isCatchingUp;
     private long lagMark;
     private long received;
     private long receivedNs;
     private int retransmitted;
+
+    /** The position that the member must reach to be in sync, or {@link #UNKNOWN} if it is in sync. */
+    private long syncTarget = UNKNOWN;
+    private long syncTargetNs;
 
     /** Discards the member's progress, because the stream has been replaced. */
     public void reset()
@@ -33,7 +40,33 @@ public final class PeerProgress
         highestRefused = 0;
         received = 0;
         needsStart = true;
+        hasStartedAsAssigned = false;
         isCatchingUp = false;
+        syncTarget = UNKNOWN;
+    }
+
+    public boolean isInSync()
+    {
+        return syncTarget == UNKNOWN;
+    }
+
+    /** Takes the member out of sync if it needs messages up to a position that has already settled. */
+    public void onResumed(final long settled, final long nowNs)
+    {
+        syncTarget = acked != UNKNOWN && acked < settled ? settled : UNKNOWN;
+        syncTargetNs = nowNs;
+    }
+
+    /**
+     * Returns the member to sync once it has acknowledged what had settled a short time earlier. It cannot be required
+     * to reach the current position, which faster members keep advancing.
+     */
+    public void updateSync(final long settled, final long maxLagNs, final long nowNs)
+    {
+        if (!isInSync() && acked >= syncTarget)
+        {
+            onResumed(nowNs - syncTargetNs <= maxLagNs ? acked : settled, nowNs);
+        }
     }
 
     /**
@@ -126,13 +159,21 @@ public final class PeerProgress
         {
             return false;
         }
-        highestSkipped = skipped > acked ? Math.min(skipped, contiguous) : highestSkipped;
+        hasStartedAsAssigned |= acked == UNKNOWN && skipped == start;
+        highestSkipped = skipped > acked && !(hasStartedAsAssigned && skipped == start) ?
+            Math.min(skipped, contiguous) : highestSkipped;
         acked = contiguous;
         waitingSinceNs = nowNs;
         return true;
     }
 
-    /** Returns the highest sequence number that the member has acknowledged without having received the message. */
+    /** Returns true if the member has acknowledged a range of messages, and has certainly received all of them. */
+    public boolean hasReceived(final long first, final long last)
+    {
+        return acked >= last && highestSkipped < first && !(hasStartedAsAssigned && start >= first);
+    }
+
+    /** Returns the highest sequence number after its start that the member has acknowledged but not received. */
     public long highestSkipped()
     {
         return highestSkipped;

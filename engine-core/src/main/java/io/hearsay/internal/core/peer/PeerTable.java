@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.congestion.SentPackets;
@@ -38,7 +39,9 @@ public final class PeerTable
 
     private static final int PACKETS_PER_ACK_WINDOW = 4;
     private static final int MIN_PACKETS = 512;
+    private static final int MAX_LISTED_SEEDS = 16;
 
+    private final PacketTransport transport;
     private final RandomGenerator random;
     private final EngineCounters counters;
     private final KnownAddresses addresses = new KnownAddresses();
@@ -65,6 +68,7 @@ public final class PeerTable
         final RandomGenerator random,
         final EngineCounters counters)
     {
+        this.transport = transport;
         this.random = random;
         this.counters = counters;
         maxPeers = settings.getInt(MAX_PEERS);
@@ -86,6 +90,13 @@ public final class PeerTable
     public DiscoveredAddresses discovery()
     {
         return discovery;
+    }
+
+    /** Lists the first few addresses from the configured discovery at which no node has responded. */
+    public String describeSilentSeeds()
+    {
+        return discovery.silentSeeds().limit(MAX_LISTED_SEEDS).mapToObj(transport::describe)
+            .collect(Collectors.joining(", "));
     }
 
     public MemberRing ring()

@@ -143,7 +143,7 @@ public final class PathMtuProber
         {
             return 0;
         }
-        if (!path.isSearching() && path.ageNs(clock.nowNs()) >= RAISE_INTERVAL_NS)
+        if (!path.isSearching() && timer.await(clock.nowNs() - path.ageNs(clock.nowNs()) + RAISE_INTERVAL_NS))
         {
             path.begin(clock.nowNs());
         }

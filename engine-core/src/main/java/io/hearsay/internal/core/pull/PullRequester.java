@@ -119,6 +119,12 @@ public final class PullRequester implements OriginHandler
         activateIfNeeded(origin);
     }
 
+    /** Returns the highest sequence number of a stream that this node is trying to obtain. */
+    public long wanted(final Origin origin)
+    {
+        return repairAt(origin.index()).wanted(origin);
+    }
+
     private void activateIfNeeded(final Origin origin)
     {
         final StreamRepair repair = repairAt(origin.index());

@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.pull;
 
+import java.util.function.LongPredicate;
+
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -23,7 +25,7 @@ import org.agrona.collections.Int2ObjectHashMap;
  * <li>If peers advertise new messages but the publisher makes no contact for {@code peerTimeout}, the stream starts
  * after the messages that were first advertised by a peer in contact with the publisher, or else by any peer.</li>
  * </ol>
- * A stream that ended before this node started matches no rule, and none of its messages are received. If a start skips
+ * A stream that ended before this node joined matches no rule, and none of its messages are received. If a start skips
  * messages that may have been published while this node was a member, clients are notified of a gap. A stream that
  * began after this node started has no history to exclude, so it starts at its first message instead of with that gap.
  */
@@ -38,6 +40,7 @@ public final class StartPositions implements OriginHandler
 
     /** The streams that have no start position yet, by origin index. */
     private final Int2ObjectHashMap<Pending> pendingByIndex = new Int2ObjectHashMap<>();
+    private LongPredicate hasLeft = (id) -> false;
     private boolean isRestored;
 
     public StartPositions(final Env env, final MessageStore store, final PeerTable peers, final AckSender ackSender)
@@ -48,6 +51,12 @@ public final class StartPositions implements OriginHandler
         counters = env.counters();
         this.ackSender = ackSender;
         peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
+    }
+
+    /** Sets the function that tells whether a node is known to have left gracefully. */
+    public void hasLeft(final LongPredicate predicate)
+    {
+        hasLeft = predicate;
     }
 
     /** Records that this node has restored its positions from a journal. */
@@ -95,7 +104,7 @@ public final class StartPositions implements OriginHandler
         {
             if (pending == null)
             {
-                pending = new Pending(highest);
+                pending = new Pending(highest, nowNs - peers.firstContactNs() <= peerTimeoutNs);
                 pendingByIndex.put(origin.index(), pending);
                 journal(origin, highest);
             }
@@ -104,7 +113,8 @@ public final class StartPositions implements OriginHandler
                 pending.isCurrent = start != StatusFlyweight.NO_START;
                 pending.position = Math.max(pending.position, highest);
             }
-            if (latestNs < Math.max(tombstoneEvictedNs, CycleClock.START_NS) && highest > pending.predating)
+            final long wantedSinceNs = hasBegunSinceStartup(origin) ? tombstoneEvictedNs : joinedNs;
+            if (latestNs < Math.max(wantedSinceNs, CycleClock.START_NS) && highest > pending.predating)
             {
                 pending.predating = highest;
                 pending.position = Math.max(pending.position, highest);
@@ -113,7 +123,9 @@ public final class StartPositions implements OriginHandler
                 Long.MAX_VALUE : Math.min(pending.newerSinceNs, nowNs);
             if (nowNs - peerTimeoutNs >= pending.newerSinceNs)
             {
-                start(origin, pending.position, pending.predating);
+                // The publisher would have assigned at least this position if it had made contact before it left.
+                final boolean isAssigned = pending.isFromJoining && hasLeft.test(origin.publisher());
+                start(origin, pending.position, isAssigned ? pending.position : pending.predating);
             }
         }
     }
@@ -179,12 +191,16 @@ public final class StartPositions implements OriginHandler
         /** True if the position is from a peer that was in contact with the publisher. */
         private boolean isCurrent;
 
-        /** The highest sequence number that is known to have been published before this node started. */
+        /** The highest sequence number that is known to have been published before this node joined. */
         private long predating;
         private long newerSinceNs = Long.MAX_VALUE;
 
-        private Pending(final long position)
+        /** True if this node learned of the stream within {@code peerTimeout} of joining. */
+        private final boolean isFromJoining;
+
+        private Pending(final long position, final boolean isFromJoining)
         {
+            this.isFromJoining = isFromJoining;
             this.position = position;
         }
     }

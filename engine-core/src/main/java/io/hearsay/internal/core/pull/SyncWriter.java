@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.pull;
 
+import java.nio.ByteOrder;
 import java.util.function.ObjIntConsumer;
 
 import io.hearsay.internal.core.node.CycleClock;
@@ -147,6 +148,20 @@ public final class SyncWriter
         {
             addPointToPoint(pointToPoint, member);
         }
+    }
+
+    /**
+     * Seals the notice of this node's departure, which the receiver acknowledges like a probe. Returns its packet
+     * number.
+     *
+     * @param last the final sequence number of the local broadcast stream, whether or not that message was sent.
+     */
+    public long sealDeparture(final long last)
+    {
+        begin();
+        put(localNode.origin(), 1, StatusFlyweight.NO_START);
+        buffer.putLong(RECORDS_OFFSET + StatusFlyweight.HIGHEST_OFFSET, last, ByteOrder.BIG_ENDIAN);
+        return seal(true);
     }
 
     /** Adds the status of an outbound point-to-point stream for its destination. */

@@ -130,6 +130,12 @@ public final class Outbox
      */
     public int flush()
     {
+        return flush(Admission.BEST_EFFORT);
+    }
+
+    /** Works like {@link #flush()}, but can append messages that have a receipt. */
+    public int flush(final Admission admission)
+    {
         if (isEmpty())
         {
             return 0;
@@ -137,7 +143,7 @@ public final class Outbox
 
         final Origin stream = isPointToPoint ? publisher.streamTo(localId, peerId) : localNode.origin();
         int count = 0;
-        while (stream != null && !isEmpty() && !shouldYield(stream) && appendNext(stream))
+        while (stream != null && !isEmpty() && !shouldYield(stream) && appendNext(stream, admission))
         {
             appendedNs = clock.nowNs();
             count++;
@@ -158,13 +164,13 @@ public final class Outbox
         return isPointToPoint && clock.nowNs() - appendedNs < MAX_YIELD_NS && publisher.isQueueHalfFull(stream);
     }
 
-    private boolean appendNext(final Origin stream)
+    private boolean appendNext(final Origin stream, final Admission admission)
     {
         final int length = queue.getInt(tail);
         final int message = tail + PREFIX_LENGTH;
         final boolean isAppended = length > maxPayloadLength ?
-            appendFragment(stream, message, length) :
-            publisher.append(stream, CLIENT_ID, topic, Admission.BEST_EFFORT, queue, message, length);
+            appendFragment(stream, admission, message, length) :
+            publisher.append(stream, CLIENT_ID, topic, admission, queue, message, length);
         if (isAppended && fragmentOffset == 0)
         {
             tail = message + length;
@@ -173,7 +179,7 @@ public final class Outbox
         return isAppended;
     }
 
-    private boolean appendFragment(final Origin stream, final int message, final int length)
+    private boolean appendFragment(final Origin stream, final Admission admission, final int message, final int length)
     {
         if (fragmentOffset == 0 && !fragmented.begin(isPointToPoint, peerId))
         {
@@ -185,8 +191,7 @@ public final class Outbox
         final int bytesLength = Math.min(FragmentFlyweight.BYTES_LENGTH, length - fragmentOffset);
         publisher.prepareFragment(topic);
         if (!publisher.append(
-            stream, CLIENT_ID, topic, Admission.BEST_EFFORT, queue, fragment,
-            FragmentFlyweight.HEADER_LENGTH + bytesLength))
+            stream, CLIENT_ID, topic, admission, queue, fragment, FragmentFlyweight.HEADER_LENGTH + bytesLength))
         {
             return false;
         }

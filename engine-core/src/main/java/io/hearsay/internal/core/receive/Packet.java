@@ -98,6 +98,11 @@ final class Packet
         return (flags & PacketFlyweight.ACK_NOW) != 0;
     }
 
+    boolean isResumed()
+    {
+        return (flags & PacketFlyweight.RESUMED) != 0;
+    }
+
     boolean isRouted()
     {
         return (flags & PacketFlyweight.ROUTED) != 0;
@@ -123,7 +128,8 @@ final class Packet
 
     boolean isProbe()
     {
-        return type == PacketFlyweight.PUSH_MESSAGE && bodyLength == 0;
+        return type == PacketFlyweight.PUSH_MESSAGE && bodyLength == 0 ||
+            type == PacketFlyweight.PULL_SYNC && isLeaving && requestsAck();
     }
 
     /** Returns the exclusive end offset of the batch with the given index. */

@@ -51,7 +51,7 @@ public final class PacketDispatcher
             default -> messageReceiver.onMessages(packet);
         }
         final boolean isAckEliciting = packet.isRouted() ?
-            packet.hasArc() : packet.batchCount > 0 || packet.requestsAck();
+            packet.hasArc() : packet.batchCount > 0 || packet.requestsAck() && !packet.isProbe();
         if (packet.peer != null && packet.type != PacketFlyweight.PUSH_ACK && isAckEliciting)
         {
             ackSender.onPacket(packet.peer, packet.number, packet.batchCount > 0 ?

@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.receive;
 
+import java.util.function.LongConsumer;
+
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.peer.Peer;
 
@@ -16,9 +18,16 @@ public final class StreamLeases
 {
     private final CycleClock clock;
     private final long durationNs;
+    private final LongConsumer onGranted;
 
-    public StreamLeases(final CycleClock clock, final long peerTimeoutNs)
+    /**
+     * Creates the leases.
+     *
+     * @param onGranted receives the publisher's ID when a lease begins, or begins again after it has expired.
+     */
+    public StreamLeases(final CycleClock clock, final long peerTimeoutNs, final LongConsumer onGranted)
     {
+        this.onGranted = onGranted;
         this.clock = clock;
         durationNs = peerTimeoutNs;
     }
@@ -26,6 +35,10 @@ public final class StreamLeases
     /** Grants the lease, because the publisher has sent the status of its broadcast stream. */
     void onStatus(final Peer publisher)
     {
+        if (!publisher.hasStreamLease(clock.nowNs()))
+        {
+            onGranted.accept(publisher.id());
+        }
         publisher.extendStreamLease(clock.nowNs() - clock.receiveDelayNs() + durationNs);
     }
 

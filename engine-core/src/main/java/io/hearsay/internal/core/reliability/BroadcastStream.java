@@ -45,6 +45,9 @@ public final class BroadcastStream extends OutboundStream
     private long lastIsolated;
     private boolean hasStoppedWaiting;
 
+    /** The position up to which the log had released the stream when no further member was expected. */
+    private long releasedWithoutNewcomer;
+
     BroadcastStream(final Env env, final MessageStore store, final PeerTable peers)
     {
         super(env, store);
@@ -101,20 +104,21 @@ public final class BroadcastStream extends OutboundStream
     }
 
     /**
-     * Returns the position after which a new member starts. It precedes the oldest unsettled message, even if some
-     * fragments of that message have already settled.
+     * Returns the position after which a new member starts. It precedes the oldest unsettled message that the log had
+     * to retain when the member was first expected, even if it need not retain all fragments of that message.
      */
     long startPosition()
     {
         final SendWindow window = origin().sendWindow();
-        if (!window.hasFragmentAfter(settled()))
+        final long position = Math.max(settled(), releasedWithoutNewcomer);
+        if (!window.hasFragmentAfter(position))
         {
-            return settled();
+            return position;
         }
 
         // Fragmented messages are published one at a time, so only the next fragment can continue an earlier message.
         final UnsafeBuffer buffer = store.log().buffer();
-        long sequence = store.index().next(origin().index(), settled() + 1, window.fragmentedFirst());
+        long sequence = store.index().next(origin().index(), position + 1, window.fragmentedFirst());
         while (sequence < window.fragmentedFirst())
         {
             final int record = store.index().get(origin().index(), sequence);
@@ -125,13 +129,18 @@ public final class BroadcastStream extends OutboundStream
                 if (BatchFlyweight.isFragment(buffer, entry))
                 {
                     final int distance = FragmentFlyweight.distance(buffer, entry + BatchFlyweight.ENTRY_HEADER_LENGTH);
-                    return Math.min(settled(), sequence - distance - 1);
+                    return Math.min(position, sequence - distance - 1);
                 }
                 entry = BatchFlyweight.skipEntries(buffer, entry, 1);
             }
             sequence = store.index().next(origin().index(), sequence, window.fragmentedFirst());
         }
-        return Math.min(settled(), window.fragmentedFirst() - 1);
+        return Math.min(position, window.fragmentedFirst() - 1);
+    }
+
+    void onUpdated()
+    {
+        releasedWithoutNewcomer = expectsMember() ? releasedWithoutNewcomer : origin().sendWindow().released();
     }
 
     void onAck(final long contiguous)
@@ -149,6 +158,7 @@ public final class BroadcastStream extends OutboundStream
             ReceiptFailure.ID_CHANGED.record(counters, 0);
         }
         isolatedCount = 0;
+        releasedWithoutNewcomer = 0;
         end();
         begin(newOrigin);
     }
@@ -160,6 +170,12 @@ public final class BroadcastStream extends OutboundStream
     }
 
     @Override
+    int minInSyncCount()
+    {
+        return Math.max(1, minMembers - 1);
+    }
+
+    @Override
     boolean expectsMember()
     {
         return !peers.expected().isEmpty();
@@ -168,7 +184,8 @@ public final class BroadcastStream extends OutboundStream
     @Override
     Vacancy vacancy()
     {
-        if (peers.candidateCount() == 0 && !peers.expectsOtherNodes())
+        final boolean hadContact = peers.firstContactNs() != Long.MAX_VALUE;
+        if (peers.candidateCount() == 0 && (hadContact || !peers.expectsOtherNodes()))
         {
             return Vacancy.ALONE;
         }
@@ -189,8 +206,8 @@ public final class BroadcastStream extends OutboundStream
         {
             final PeerProgress progress = members().get(i).broadcastProgress();
             isAcked |= progress.acked() >= last;
-            memberCount += progress.acked() >= last && progress.highestSkipped() <= settled() ? 1 : 0;
-            refusing = progress.highestRefused() > settled() ? members().get(i) : refusing;
+            memberCount += progress.hasReceived(settled() + 1, last) ? 1 : 0;
+            refusing = counts(progress) && progress.highestRefused() > settled() ? members().get(i) : refusing;
         }
         memberCounts.add(numberOf(last), memberCount);
         if (isConfirmed && memberCount >= minMembers && refusing != null && mayBeTableWrite(settled() + 1))
@@ -233,7 +250,7 @@ public final class BroadcastStream extends OutboundStream
         for (int i = 0; i < members().size(); i++)
         {
             final PeerProgress progress = members().get(i).broadcastProgress();
-            if (progress.position() < last || progress.highestSkipped() > settled())
+            if (counts(progress) && (progress.position() < last || progress.highestSkipped() > settled()))
             {
                 (progress.position() < last ? ReceiptFailure.TIMEOUT : ReceiptFailure.LOSS)
                     .record(counters, members().get(i).id());

@@ -17,9 +17,9 @@ import org.agrona.concurrent.UnsafeBuffer;
 import static io.hearsay.internal.core.config.ProtocolParameters.ACK_TIMEOUT_NS;
 
 /**
- * A stream that this node publishes, and its <em>stable watermark</em>: the minimum of the members' cumulative ACKs.
- * The watermark is recomputed from one {@link PeerProgress} per member, and is the only input to receipts and
- * retention.
+ * A stream that this node publishes, and its <em>stable watermark</em>: the minimum of the cumulative ACKs of the
+ * members that {@linkplain #counts count}. The watermark is recomputed from one {@link PeerProgress} per member,
+ * and is the only input to receipts and retention.
  * <ul>
  * <li>A message is <em>settled</em> once its outcome is final. Messages settle in order.</li>
  * <li>A message at or below the watermark is confirmed, unless a member reports that it skipped the message.</li>
@@ -34,7 +34,7 @@ public abstract class OutboundStream
     /** The state of a stream that has no members. */
     enum Vacancy
     {
-        /** No other node is expected, so messages are confirmed. */
+        /** No other node is expected, or the last one has failed, so messages are confirmed. */
         ALONE,
         /** A member may still appear, so messages are retained until they time out. */
         WAITING,
@@ -53,6 +53,7 @@ public abstract class OutboundStream
     private long sentAtUpdate;
     private long responsiveWatermark;
     private Peer slowest;
+    private boolean countsAll;
 
     OutboundStream(final Env env, final MessageStore store)
     {
@@ -64,6 +65,18 @@ public abstract class OutboundStream
     public abstract PeerProgress progressOf(Peer member);
 
     abstract Vacancy vacancy();
+
+    /** Returns the number of peers that must be in sync before receipts stop waiting for the others. */
+    int minInSyncCount()
+    {
+        return 1;
+    }
+
+    /** Returns true if messages wait for a member before they settle. */
+    final boolean counts(final PeerProgress progress)
+    {
+        return progress.isInSync() || countsAll;
+    }
 
     /** Returns true if a node is presumed live but is not a member yet. No message settles in the meantime. */
     boolean expectsMember()
@@ -101,7 +114,7 @@ public abstract class OutboundStream
         return origin;
     }
 
-    /** Returns the members whose ACKs count. The caller must not modify the list. */
+    /** Returns the members. The caller must not modify the list. */
     public final ArrayList<Peer> members()
     {
         return members;
@@ -144,6 +157,7 @@ public abstract class OutboundStream
         long skipped = 0;
         responsiveWatermark = Long.MAX_VALUE;
         slowest = null;
+        countsAll = inSyncCount() < minInSyncCount();
         for (int i = 0; i < members.size(); i++)
         {
             final Peer member = members.get(i);
@@ -154,9 +168,12 @@ public abstract class OutboundStream
                 progress.restartTimer(clock.nowNs());
             }
             final long waitingNs = position < sent ? clock.nowNs() - progress.waitingSinceNs() : 0;
-            watermark = Math.min(watermark, position);
-            progressing = waitingNs < deliveryTimeoutNs ? Math.min(progressing, position) : progressing;
-            skipped = Math.max(skipped, progress.highestSkipped());
+            if (counts(progress))
+            {
+                watermark = Math.min(watermark, position);
+                progressing = waitingNs < deliveryTimeoutNs ? Math.min(progressing, position) : progressing;
+                skipped = Math.max(skipped, progress.highestSkipped());
+            }
             final long needed = isServedFromJournal(position) ?
                 sent : Math.max(position, waitingNs < deliveryTimeoutNs ? progress.start() : settled);
             final boolean isSilent =
@@ -179,6 +196,16 @@ public abstract class OutboundStream
         }
         store.retainAbove(origin, Math.min(responsiveWatermark, origin.isPointToPoint() ? settled : sent));
         return work;
+    }
+
+    private int inSyncCount()
+    {
+        int count = 0;
+        for (int i = 0; i < members.size() && count < minInSyncCount(); i++)
+        {
+            count += progressOf(members.get(i)).isInSync() ? 1 : 0;
+        }
+        return count;
     }
 
     /**
@@ -213,13 +240,13 @@ public abstract class OutboundStream
         return work;
     }
 
-    /** Returns true if every member has acknowledged the unsettled messages up to {@code last}, and skipped none. */
+    /** Returns true if every member that counts has received the unsettled messages up to {@code last}. */
     final boolean isReceivedByAll(final long last)
     {
         for (int i = 0; i < members.size(); i++)
         {
             final PeerProgress progress = progressOf(members.get(i));
-            if (progress.position() < last || progress.highestSkipped() > settled)
+            if (counts(progress) && (progress.position() < last || progress.highestSkipped() > settled))
             {
                 return false;
             }

@@ -20,6 +20,8 @@ import io.hearsay.internal.core.wire.AckFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.ArrayListUtil;
 
+import static io.hearsay.internal.core.config.ProtocolParameters.ACK_TIMEOUT_NS;
+
 /**
  * Holds the streams that this node publishes, and applies cumulative ACKs and the failure detector's verdicts to them.
  * A point-to-point stream is held only while it has retained messages.
@@ -125,6 +127,7 @@ public final class OutboundStreams implements PeerHandler
     {
         peer.onLive(clock.nowNs());
         peer.broadcastProgress().onLive(broadcast.startPosition(), clock.nowNs());
+        peer.broadcastProgress().onResumed(broadcast.settled(), clock.nowNs());
         broadcast.members().add(peer);
         broadcast.origin().onBegun(clock.nowNs());
         timer.wake();
@@ -147,10 +150,17 @@ public final class OutboundStreams implements PeerHandler
     }
 
     /** Applies the cumulative ACKs in the body of a PushAck. Returns true if either of them has advanced. */
-    public boolean onAck(final Peer peer, final DirectBuffer buffer, final int body, final int length)
+    public boolean onAck(
+        final Peer peer, final boolean isResumed, final DirectBuffer buffer, final int body, final int length)
     {
-        boolean hasAdvanced =
-            onAck(peer.broadcastProgress(), localNode.origin(), buffer, body + AckFlyweight.BROADCAST_OFFSET);
+        final PeerProgress progress = peer.broadcastProgress();
+        final boolean isFirst = progress.acked() < 0;
+        boolean hasAdvanced = onAck(progress, localNode.origin(), buffer, body + AckFlyweight.BROADCAST_OFFSET);
+        if (isFirst && isResumed && progress.position() < progress.start())
+        {
+            progress.onResumed(broadcast.settled(), clock.nowNs());
+        }
+        progress.updateSync(broadcast.settled(), ACK_TIMEOUT_NS + peer.path().rtt().smoothedNs(), clock.nowNs());
         final long contiguous = AckFlyweight.contiguous(buffer, body + AckFlyweight.BROADCAST_OFFSET);
         final long outOfOrder = AckFlyweight.outOfOrder(buffer, body, length);
         if (contiguous >= 0 && outOfOrder > 0 && outOfOrder < localNode.origin().window.highest() - contiguous)
@@ -254,7 +264,9 @@ public final class OutboundStreams implements PeerHandler
     {
         assert areMembersTheLivePeers() : "The members of the broadcast stream differ from the live peers";
         assert isProgressWithinStream() : "A member's progress is outside the broadcast stream";
-        return broadcast.update();
+        final int work = broadcast.update();
+        broadcast.onUpdated();
+        return work;
     }
 
     private boolean areMembersTheLivePeers()

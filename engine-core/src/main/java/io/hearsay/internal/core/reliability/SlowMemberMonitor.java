@@ -113,6 +113,13 @@ public final class SlowMemberMonitor
     int onCycle()
     {
         final long elapsedNs = Math.min(MAX_CYCLE_NS, clock.elapsedNs());
+        if (suspect != null && suspect.hasDeparted())
+        {
+            // The next member in line must not be blamed for the time that was spent waiting for this one.
+            suspect = null;
+            waitedNs = 0;
+            leadNs = 0;
+        }
         if (limiting != null)
         {
             limiting.onLimiting(elapsedNs);

@@ -23,9 +23,10 @@ import io.hearsay.internal.core.table.TableHealth;
 import io.hearsay.internal.core.table.TableReplica;
 import io.hearsay.internal.core.wire.TableSyncFlyweight;
 import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
 
 /**
- * Schedules anti-entropy for the replicated tables, and decides when the initial sync has finished. Periodic syncs
+ * Schedules anti-entropy for the replicated tables, and decides when the replica is complete. Periodic syncs
  * carry the digest of the sender's replica. A node whose digest differs pulls from the sender in a sync session.
  * <p>
  * A node runs one session at a time, so that a new node downloads the tables only once. It pauses after each session in
@@ -49,10 +50,14 @@ public final class TableSync
     /** A new peer is still downloading, but it can have entries to offer if that takes longer than this. */
     private static final long NEW_PEER_GRACE_NS = 3_000 * CycleClock.MS_NS;
     private static final long CLOCK_WAIT_NS = 3_600_000 * CycleClock.MS_NS;
+
+    /** The time until which a new node waits for every seed, before it concludes that the cluster is new. */
+    private static final long SEED_DEADLINE_NS = CycleClock.START_NS + 30_000 * CycleClock.MS_NS;
     private static final long FRUITLESS_EXPIRY_NS = 600_000 * CycleClock.MS_NS;
 
     private final CycleClock clock;
     private final Timer timer;
+    private final ErrorHandler errorHandler;
     private final PeerTable peers;
     private final PacketSender sender;
     private final TableReplica table;
@@ -92,6 +97,7 @@ public final class TableSync
     {
         clock = env.clock();
         timer = env.timer(TimerId.TABLE_SYNC).handler(this::onCycle).poller(this::pollTable);
+        errorHandler = env.errorHandler();
         this.peers = peers;
         this.sender = sender;
         this.table = table;
@@ -127,6 +133,12 @@ public final class TableSync
                 table.confirmClock();
             }
             complete();
+        }
+        // Only a seed may found a cluster alone. Any other node is more likely to be cut off from an existing one.
+        if (!table.isComplete() && timer.await(SEED_DEADLINE_NS) && peers.peerCount() == 0 &&
+            peers.discovery().isSeed())
+        {
+            completeWithoutSource();
         }
 
         final int work = responder.onCycle() + requester.onCycle();
@@ -199,7 +211,6 @@ public final class TableSync
         requester.reset();
         finishedNs = clock.nowNs();
         health.onReconciled(reconciliation);
-        table.checkpoint(false);
         if (table.digest() == digestAtStart && !reconciliation.hasDeferred() &&
             (!reconciliation.hasRejected() || health.isMissingWrite()))
         {
@@ -224,10 +235,25 @@ public final class TableSync
         {
             table.onSynced();
         }
-        if (hasEverything && !table.isComplete() && !(isNew && mayHaveSyncedPeer()))
+        if (hasEverything && !table.isComplete() && !isNew)
         {
             complete();
         }
+        else if (hasEverything && !table.isComplete() && !mayHaveSyncedPeer())
+        {
+            completeWithoutSource();
+        }
+    }
+
+    private void completeWithoutSource()
+    {
+        if (!table.hasSynced() && peers.discovery().hasSilentSeed())
+        {
+            errorHandler.onError(new IllegalStateException("Starting a new cluster, because these seeds have not " +
+                "responded for 30 s: " + peers.describeSilentSeeds() + ". If they are running, check the network, " +
+                "the key and the cluster name. Their tables will be merged once they respond."));
+        }
+        complete();
     }
 
     private void complete()
@@ -241,8 +267,8 @@ public final class TableSync
 
     /**
      * Returns true if another node may have a complete copy of the tables. This is the case if a live peer has finished
-     * its initial sync, if a newly discovered address has not responded yet, or if a member may not have had time to
-     * make contact.
+     * its initial sync, if a newly discovered address has not responded yet, if a seed of a new node is still
+     * silent, or if a member may not have had time to make contact.
      */
     private boolean mayHaveSyncedPeer()
     {
@@ -255,7 +281,8 @@ public final class TableSync
             }
         }
 
-        return clock.nowNs() < contactDeadlineNs;
+        return clock.nowNs() < contactDeadlineNs ||
+            clock.nowNs() < SEED_DEADLINE_NS && !table.hasSynced() && peers.discovery().hasSilentSeed();
     }
 
     /** Combines a peer's digest with the local digest into a value that is never 0. */

@@ -81,6 +81,12 @@ public final class DeliveryDescriptor
     public static final int GAP_CAUSE_INCOMPLETE = 8;
 
     /**
+     * Record type of a journal position (8 bytes, native byte order). The journal has the broadcasts that precede this
+     * record before that position, and the following ones after it.
+     */
+    public static final int MARK_TYPE_ID = 16;
+
+    /**
      * Record type of a membership event. The fields, in native byte order, are the node ID (8 bytes), the time of the
      * node's last packet in epoch milliseconds (8 bytes), and the event type (4 bytes). The node's encoded attributes
      * and metadata follow if they are known.

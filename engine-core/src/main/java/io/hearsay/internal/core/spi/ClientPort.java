@@ -82,6 +82,12 @@ public interface ClientPort
         return false;
     }
 
+    /** Returns true if the client wants to know where the journal has the messages that it receives. */
+    default boolean tracksJournal()
+    {
+        return false;
+    }
+
     /**
      * Returns the topics to deliver, or null for all topics. Message loss is reported regardless of topic, because the
      * topic of a lost message is unknown. An empty array denotes a publish-only client, which receives neither messages

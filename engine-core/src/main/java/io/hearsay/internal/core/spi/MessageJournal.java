@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.spi;
 
 import java.util.List;
+import java.util.Map;
 
 import org.agrona.DirectBuffer;
 
@@ -17,7 +18,7 @@ import org.agrona.DirectBuffer;
  */
 public interface MessageJournal
 {
-    /** Result of {@link #append}: nothing was written, because the disk is full or cannot keep up. */
+    /** Result of {@link #append}: nothing was written, because the disk is unavailable or cannot keep up. */
     long FULL = -1;
 
     /**
@@ -82,10 +83,33 @@ public interface MessageJournal
         return false;
     }
 
-    /** Returns true while the journal cannot grow, so that waiting for it is futile. */
-    default boolean isDiskFull()
+    /** Returns true while the disk is full or does not respond, so that waiting for the journal is futile. */
+    default boolean isDiskUnavailable()
     {
         return false;
+    }
+
+    /** Returns the position up to which the records can be read from the journal's files. */
+    default long writtenPosition()
+    {
+        return position();
+    }
+
+    /** Returns the storage for the checkpoints of the tables, or null if this journal stores only messages. */
+    default TableArchive tables()
+    {
+        return null;
+    }
+
+    /** Stores encoded member entries by node ID, so that the node knows them after a restart. Allocates. */
+    default void rememberMembers(final Map<Long, byte[]> descriptions)
+    {
+    }
+
+    /** Returns the addresses of the members that the node knew most recently before its restart. */
+    default List<String> rememberedAddresses()
+    {
+        return List.of();
     }
 
     /** Returns the position after the last appended or restored record. */

@@ -65,6 +65,14 @@ public interface PacketTransport extends AutoCloseable
     /** Releases an address handle, which may then be reused for a different address. */
     void release(int address);
 
+    /**
+     * Selects the local port for the datagrams to and from a retained address: a new ephemeral port, or the bound port.
+     * A transport may return to the bound port at any time. This method allocates.
+     */
+    default void useNewPort(final int address, final boolean isNew)
+    {
+    }
+
     /** Formats an address, for example as {@code 10.0.0.5:7400}. This method allocates. */
     String describe(int address);
 

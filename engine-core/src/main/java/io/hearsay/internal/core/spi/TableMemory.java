@@ -6,7 +6,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 public interface TableMemory
 {
     /**
-     * Returns the memory, which is zeroed or preserved from before a restart. The instance never changes, and offsets
+     * Returns the memory, which is initially zeroed. The instance never changes, and offsets
      * stay valid when more memory is reserved.
      */
     UnsafeBuffer buffer();
@@ -17,9 +17,6 @@ public interface TableMemory
      * @return false if the system has no space for the range.
      */
     boolean reserve(int offset, int length);
-
-    /** Returns true if the contents survive a restart. */
-    boolean isPersistent();
 
     /** Returns a secret random number, which prevents an attacker from choosing keys that collide in the index. */
     long hashSeed();

@@ -44,6 +44,15 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
     /** The name of the attribute that contains the member's zone. It is absent if no zone is configured. */
     public static final String ZONE = "zone";
 
+    /** The endpoints that the member serves, in the format of {@link MemberEndpoints}, if there are any. */
+    public static final String ENDPOINTS = "endpoints";
+
+    /** Is {@link #RUNNING} if the member's endpoints are ready for requests. It is absent if there are none. */
+    public static final String STATE = "state";
+
+    public static final String RUNNING = "running";
+    public static final String UNREADY = "unready";
+
     /** The subject alternative name of the member's certificate. The engine rejects records with any other value. */
     public static final String IDENTITY = "identity";
 
@@ -198,13 +207,14 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
     }
 
     /**
-     * Returns true if this entry and the given earlier entry differ in the member's name, address, tags or metadata.
-     * Only these changes are reported to applications.
+     * Returns true if this entry and the given earlier entry differ in the member's name, address, tags, metadata,
+     * endpoints or state. Only these changes are reported to clients.
      */
     public boolean isUpdateOf(final MemberEntry earlier)
     {
         return !Arrays.equals(metadata, earlier.metadata) || !get(NAME).equals(earlier.get(NAME)) ||
-            !get(ADDRESS).equals(earlier.get(ADDRESS)) || !get(TAGS).equals(earlier.get(TAGS));
+            !get(ADDRESS).equals(earlier.get(ADDRESS)) || !get(TAGS).equals(earlier.get(TAGS)) ||
+            !get(ENDPOINTS).equals(earlier.get(ENDPOINTS)) || !get(STATE).equals(earlier.get(STATE));
     }
 
     /** Decodes the value of a member entry. Skips malformed attribute lines and truncates oversized metadata. */

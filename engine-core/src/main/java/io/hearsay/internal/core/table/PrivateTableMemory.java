@@ -33,12 +33,6 @@ public final class PrivateTableMemory implements TableMemory
     }
 
     @Override
-    public boolean isPersistent()
-    {
-        return false;
-    }
-
-    @Override
     public long hashSeed()
     {
         return hashSeed;

@@ -65,6 +65,10 @@ public final class Reconciliation
     {
         final MergeResult result = replica.merge(buffer, offset, length);
         hasRejected |= result.isRejected();
+        if (result == MergeResult.STORED)
+        {
+            replica.onUnjournaledChange();
+        }
         if (result == MergeResult.STORED && replica.isComplete() && predatesHorizon(buffer, offset))
         {
             suspectCount++;
@@ -112,10 +116,10 @@ public final class Reconciliation
 
         receivedUs = clock.nowUs();
         isOutdated = replica.isOutdated(remote);
-        // The evicted counters must be stored before the sweep, or the owner would mistake an eviction for a removal.
+        // The evicted counters must be known before the sweep, or the owner would mistake an eviction for a removal.
         if (replica.vector().mergeEvictions(remote))
         {
-            replica.checkpoint(true);
+            replica.onUnjournaledChange();
             replica.lifetimes().reviewAll();
         }
         cursor = local.isEmpty() ? TableIndex.END : 0;
@@ -140,7 +144,12 @@ public final class Reconciliation
         }
         if (cursor == TableIndex.END && !hasRejected)
         {
+            final long digest = replica.vector().digest();
             replica.vector().merge(remote, receivedUs);
+            if (replica.vector().digest() != digest)
+            {
+                replica.onUnjournaledChange();
+            }
         }
         return cursor == TableIndex.END;
     }
@@ -176,6 +185,7 @@ public final class Reconciliation
     private boolean discard(final int record)
     {
         final int entry = TableRecord.entry(record);
+        replica.onUnjournaledChange();
         outdatedCount += remote.indexOf(EntryFlyweight.writer(memory, entry)) < 0 ? 1 : 0;
         return replica.discard(record, EntryFlyweight.hasExpiry(memory, entry) &&
             EntryFlyweight.expiry(memory, entry) <= clock.nowUs() + EXPIRY_TOLERANCE_US);

@@ -21,47 +21,16 @@ final class SegmentLog
     private long head;
     private long tail;
 
-    /** Opens the log in memory that has been {@linkplain #format formatted} or {@linkplain #isValid validated}. */
+    /** Creates an empty log in zeroed memory. */
     SegmentLog(final UnsafeBuffer memory, final TableLayout layout)
     {
         this.memory = memory;
         this.layout = layout;
-        segmentCount = memory.getInt(TableLayout.SEGMENT_COUNT_OFFSET);
-        head = memory.getLong(TableLayout.HEAD_OFFSET);
-        tail = TableLayout.decodeTail(memory.getLong(TableLayout.TAIL_OFFSET));
         sequences = new long[layout.maxSegments];
-        free.set(0, segmentCount);
-        for (long sequence = tail; sequence <= layout.sequence(head); sequence++)
-        {
-            free.clear(layout.segmentIndex(memory, sequence));
-            sequences[layout.segmentIndex(memory, sequence)] = sequence;
-        }
-    }
-
-    /** Writes the metadata of an empty log. */
-    static void format(final UnsafeBuffer memory, final TableLayout layout)
-    {
-        memory.putInt(layout.directoryEntry(0), 0);
-        memory.putLong(TableLayout.TAIL_OFFSET, TableLayout.encodeTail(0));
-        memory.putLong(TableLayout.HEAD_OFFSET, layout.firstPosition(0));
-        memory.putIntRelease(TableLayout.SEGMENT_COUNT_OFFSET, TableLayout.MIN_SEGMENTS);
-    }
-
-    /** Returns true if the metadata and the directory are consistent. Does not check the records. */
-    static boolean isValid(final UnsafeBuffer memory, final TableLayout layout)
-    {
-        final int count = memory.getInt(TableLayout.SEGMENT_COUNT_OFFSET);
-        final long head = memory.getLong(TableLayout.HEAD_OFFSET);
-        final long tail = TableLayout.decodeTail(memory.getLong(TableLayout.TAIL_OFFSET));
-        boolean isValid = count >= TableLayout.MIN_SEGMENTS && count <= layout.maxSegments &&
-            memory.getLong(TableLayout.TAIL_OFFSET) == TableLayout.encodeTail(tail) &&
-            layout.sequence(head) >= tail && layout.sequence(head) - tail < count &&
-            head >= layout.firstPosition(layout.sequence(head)) && (head & TableRecord.ALIGNMENT - 1) == 0;
-        for (long sequence = tail; isValid && sequence <= layout.sequence(head); sequence++)
-        {
-            isValid = layout.segmentIndex(memory, sequence) < count;
-        }
-        return isValid;
+        segmentCount = TableLayout.MIN_SEGMENTS;
+        free.set(1, segmentCount);
+        moveHead(layout.firstPosition(0));
+        memory.putIntRelease(TableLayout.SEGMENT_COUNT_OFFSET, segmentCount);
     }
 
     /** Returns the position after the newest record. */
@@ -112,7 +81,6 @@ final class SegmentLog
         {
             final int marker = layout.offset(memory, head);
             TableRecord.putHeader(memory, marker, TableRecord.END, 0);
-            memory.putInt(marker + TableRecord.CHECKSUM_OFFSET, TableRecord.positionHash(head));
             final long sequence = layout.sequence(head) + 1;
             final int index = free.nextSetBit(0);
             free.clear(index);
@@ -138,7 +106,7 @@ final class SegmentLog
     void releaseTail()
     {
         free.set(layout.segmentIndex(memory, tail++));
-        memory.putLongRelease(TableLayout.TAIL_OFFSET, TableLayout.encodeTail(tail));
+        memory.putLongRelease(TableLayout.TAIL_OFFSET, tail);
         VarHandle.storeStoreFence();
     }
 

@@ -3,7 +3,6 @@ package io.hearsay.internal.core.table;
 import java.security.DigestException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.zip.CRC32C;
 
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
@@ -22,7 +21,6 @@ final class StagedEntry
 
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1_024);
     private final UnsafeBuffer hash = new UnsafeBuffer(new byte[32]);
-    private final CRC32C crc = new CRC32C();
     private final MessageDigest sha256;
     private int length;
 
@@ -93,13 +91,6 @@ final class StagedEntry
             final long timeUs = EntryFlyweight.expiry(buffer, ENTRY) + deltaUs;
             EntryFlyweight.expiry(buffer, ENTRY, Math.max(0, Math.min(timeUs, EntryFlyweight.MAX_DURATION_US)));
         }
-    }
-
-    int checksum()
-    {
-        crc.reset();
-        crc.update(buffer.byteArray(), 0, ENTRY + length);
-        return (int)crc.getValue();
     }
 
     private void computeDigest()

@@ -7,9 +7,9 @@ import org.agrona.DirectBuffer;
  * Describes table memory for a given <code>tableLength</code>. Fields use native byte order. Segments are allocated in
  * ascending order as the table grows, and memory after the last allocated segment is not accessed.
  * <pre>
- *  +----------+-----------+-----------+-----+-----------+--------------+--------------+
- *  | metadata | directory | segment 0 | ... | segment n | checkpoint 0 | checkpoint 1 |
- *  +----------+-----------+-----------+-----+-----------+--------------+--------------+
+ *  +----------+-----------+-----------+-----+-----------+
+ *  | metadata | directory | segment 0 | ... | segment n |
+ *  +----------+-----------+-----------+-----+-----------+
  *
  *  segment:  | index slots (1/32) | record | record | ... | end marker |
  * </pre>
@@ -31,7 +31,7 @@ public final class TableLayout
     /** The position after the newest record. */
     static final int HEAD_OFFSET = BitUtil.CACHE_LINE_LENGTH;
 
-    /** The sequence number of the oldest segment (40 bits), followed by a check value (24 bits). */
+    /** The sequence number of the oldest segment. */
     static final int TAIL_OFFSET = HEAD_OFFSET + Long.BYTES;
 
     /** The number of bytes that current values occupy. */
@@ -40,11 +40,9 @@ public final class TableLayout
 
     /** One segment is being filled, and compaction needs up to three more. */
     static final int MIN_SEGMENTS = 4;
-    static final int CHECKPOINT_LENGTH = 3 * 1024 * 1024;
 
     private static final int MAX_SEGMENT_LENGTH = 256 * 1024;
     private static final int PAGE_LENGTH = 4_096;
-    private static final int TAIL_CHECK_BITS = 24;
 
     final int tableLength;
     final int segmentLength;
@@ -77,7 +75,7 @@ public final class TableLayout
     /** Returns the length of the whole address range, most of which may never be reserved. */
     public int memoryLength()
     {
-        return checkpoint(2);
+        return segment(maxSegments);
     }
 
     /** Returns the length that an empty table occupies. */
@@ -107,11 +105,6 @@ public final class TableLayout
     int segment(final int index)
     {
         return firstSegment + (index << segmentShift);
-    }
-
-    int checkpoint(final int index)
-    {
-        return segment(maxSegments) + index * CHECKPOINT_LENGTH;
     }
 
     int directoryEntry(final long sequence)
@@ -169,16 +162,5 @@ public final class TableLayout
     {
         return offset >= firstSegment && offset <= segment(maxSegments) - TableRecord.END_MARKER_LENGTH &&
             (offset & TableRecord.ALIGNMENT - 1) == 0;
-    }
-
-    /** Encodes the tail so that it can be written atomically, and so that damage cannot silently shorten the log. */
-    static long encodeTail(final long sequence)
-    {
-        return sequence << TAIL_CHECK_BITS | EntryFlyweight.mix(sequence) >>> Long.SIZE - TAIL_CHECK_BITS;
-    }
-
-    static long decodeTail(final long field)
-    {
-        return field >>> TAIL_CHECK_BITS;
     }
 }

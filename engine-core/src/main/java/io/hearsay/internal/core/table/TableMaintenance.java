@@ -7,7 +7,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.LongHashSet;
 
 /**
- * Runs the timers of a replica: expiry, the visibility of ephemeral entries, checkpoints, and pruning of the vector.
+ * Runs the timers of a replica: expiry, the visibility of ephemeral entries, and pruning of the vector.
  * <p>
  * The ephemeral entries of an absent owner are hidden, so a false suspicion loses nothing. They are evicted after a
  * long absence to bound their memory. The version vector records the eviction, so that an owner that was only
@@ -17,7 +17,7 @@ public final class TableMaintenance
 {
     /** The interval at which entries are expired and liveness is applied, in microseconds. */
     public static final long TICK_US = 50_000;
-    private static final long CHECKPOINT_INTERVAL_US = 1_000_000;
+    private static final long MAX_IDLE_US = 1_000_000;
     private static final long PRUNE_INTERVAL_US = 60_000_000;
     private static final long MAX_ABSENCE_US = 3_600_000_000L;
     private static final long MAX_ABSENCE_WHEN_FULL_US = 30_000_000;
@@ -35,7 +35,6 @@ public final class TableMaintenance
     private final LongHashSet formerIds = new LongHashSet();
     private long currentId;
     private long tickUs;
-    private long checkpointUs;
     private long prunedUs;
 
     /** The sequence number of the next segment to review, or {@link #IDLE}. */
@@ -98,7 +97,7 @@ public final class TableMaintenance
         isLivenessChanged = true;
     }
 
-    /** Returns the nanoseconds from the current cycle to the next review. Checkpoints are housekeeping. */
+    /** Returns the nanoseconds from the current cycle to the next review. Pruning is housekeeping. */
     public long idleNs()
     {
         if (sequence != IDLE)
@@ -108,7 +107,7 @@ public final class TableMaintenance
 
         final long dueUs = isLivenessChanged && lifetimes.hasEphemeralValues() ? tickUs : lifetimes.earliestDueUs();
         final long idleUs = Math.max(dueUs, tickUs + TICK_US) - clock.nowUs();
-        return Math.min(idleUs, CHECKPOINT_INTERVAL_US) * 1_000;
+        return Math.min(idleUs, MAX_IDLE_US) * 1_000;
     }
 
     private void onTick()
@@ -122,23 +121,17 @@ public final class TableMaintenance
             replica.usedLength() > layout.clientLimit() / 8 * 7 || replica.store().isOutOfMemory();
         if (lifetimes.updatePresence(isNearlyFull ? MAX_ABSENCE_WHEN_FULL_US : MAX_ABSENCE_US))
         {
-            replica.checkpoint(true);
+            replica.onUnjournaledChange();
         }
         if (sequence == IDLE && lifetimes.beginReview())
         {
             sequence = log.tail();
             lastSequence = layout.sequence(log.head());
         }
-        if (Math.abs(tickUs - checkpointUs) >= CHECKPOINT_INTERVAL_US)
+        if (Math.abs(tickUs - prunedUs) >= PRUNE_INTERVAL_US)
         {
-            checkpointUs = tickUs;
-            final boolean isPruning = Math.abs(tickUs - prunedUs) >= PRUNE_INTERVAL_US;
-            if (isPruning)
-            {
-                prunedUs = tickUs;
-                replica.vector().dropInactive(clock.certainUs() - VersionVector.RETENTION_US);
-            }
-            replica.checkpoint(isPruning);
+            prunedUs = tickUs;
+            replica.vector().dropInactive(clock.certainUs() - VersionVector.RETENTION_US);
         }
     }
 

@@ -11,13 +11,11 @@ import org.agrona.MutableDirectBuffer;
  *  offset  length  field
  *       0       4  entry length (upper 24 bits) and flags (lower 8 bits)
  *       4       4  offset of the next record in the hash chain, or 0
- *       8       4  CRC-32C of the digest and the entry, XORed with a hash of the record's position
- *      12       2  mark: the last sync session in which the entry was confirmed to be alive
- *      14       8  digest of the entry
- *      22          entry (see {@link EntryFlyweight})
+ *       8       2  mark: the last sync session in which the entry was confirmed to be alive
+ *      10       8  digest of the entry
+ *      18          entry (see {@link EntryFlyweight})
  * </pre>
- * An end marker has only the first three fields. Including the position in the checksum exposes a page that still has
- * the records from an earlier use of its segment.
+ * An end marker has only the first two fields.
  */
 final class TableRecord
 {
@@ -37,8 +35,7 @@ final class TableRecord
     static final int HIDDEN = 8;
 
     static final int NEXT_OFFSET = Integer.BYTES;
-    static final int CHECKSUM_OFFSET = NEXT_OFFSET + Integer.BYTES;
-    static final int MARK_OFFSET = CHECKSUM_OFFSET + Integer.BYTES;
+    static final int MARK_OFFSET = NEXT_OFFSET + Integer.BYTES;
     static final int DIGEST_OFFSET = MARK_OFFSET + Short.BYTES;
     static final int ENTRY_OFFSET = DIGEST_OFFSET + Long.BYTES;
     static final int END_MARKER_LENGTH = MARK_OFFSET;
@@ -105,10 +102,5 @@ final class TableRecord
     static long digest(final DirectBuffer memory, final int record)
     {
         return memory.getLong(record + DIGEST_OFFSET);
-    }
-
-    static int positionHash(final long position)
-    {
-        return (int)EntryFlyweight.mix(position);
     }
 }

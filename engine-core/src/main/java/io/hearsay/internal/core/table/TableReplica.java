@@ -1,10 +1,7 @@
 package io.hearsay.internal.core.table;
 
-import java.util.List;
-
 import io.hearsay.internal.core.spi.TableMemory;
 import org.agrona.DirectBuffer;
-import org.agrona.ErrorHandler;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import static io.hearsay.internal.core.table.StagedEntry.ENTRY;
@@ -20,7 +17,6 @@ import static io.hearsay.internal.core.table.StagedEntry.ENTRY;
  */
 public final class TableReplica
 {
-    private final TableMemory tableMemory;
     private final UnsafeBuffer memory;
     private final TableLayout layout;
     private final TableClock clock;
@@ -28,104 +24,53 @@ public final class TableReplica
     private final BucketDigests digests = new BucketDigests();
     private final EntryLifetimes lifetimes;
     private final StagedEntry staged = new StagedEntry();
-    private final Checkpoint checkpoint;
     private final TableStore store;
 
     /** The mark of the latest sync session. A new record has this mark, so that the session does not delete it. */
     private short mark;
     private long syncedUs = VersionVector.NEVER;
-    private long checkpointDigest;
+    private long unjournaledCount;
     private long localWriter;
     private long localCounter;
     private boolean isComplete;
     private boolean isCatchingUp;
 
-    /** Creates a replica, and restores the table that the memory contains, if any. */
-    public TableReplica(
-        final int tableLength, final TableMemory tableMemory, final TableClock clock, final ErrorHandler errorHandler)
+    /** Creates an empty replica in zeroed memory. */
+    public TableReplica(final int tableLength, final TableMemory tableMemory, final TableClock clock)
     {
-        this.tableMemory = tableMemory;
         this.clock = clock;
         memory = tableMemory.buffer();
         layout = new TableLayout(tableLength);
         vector = new VersionVector(clock);
         lifetimes = new EntryLifetimes(memory, layout, clock, vector);
-        checkpoint = new Checkpoint(tableMemory, layout);
         if (!tableMemory.reserve(0, layout.initialLength()))
         {
             throw new IllegalStateException("Cannot allocate " + layout.initialLength() + " bytes for the table.");
         }
-
-        final TableIntegrity integrity = new TableIntegrity(memory, layout);
-        final boolean isBlank = integrity.isBlank();
-        if (!isBlank)
-        {
-            checkpoint.read();
-            clock.resume(checkpoint.timeUs(), checkpoint.wallOffsetUs());
-        }
-        final List<byte[]> salvaged = isBlank || integrity.isIntact(checkpoint.position()) ? null : integrity.salvage();
-        if (isBlank || salvaged != null)
-        {
-            checkpoint.discard();
-            SegmentLog.format(memory, layout);
-        }
-        memory.putIntRelease(TableLayout.COMPLETE_OFFSET, 0);
         store = new TableStore(tableMemory, layout, clock, new StoreListener());
-        restore();
-        if (salvaged != null)
-        {
-            salvaged.forEach(entry -> importEntry(new UnsafeBuffer(entry), 0, entry.length));
-            errorHandler.onError(new IllegalStateException("The persisted table is damaged. Recovered " +
-                valueCount() + " keys; the remaining keys will be fetched from other nodes."));
-        }
     }
 
-    private void restore()
-    {
-        if (checkpoint.position() > 0)
-        {
-            vector.merge(checkpoint.summary(), checkpoint.timeUs());
-            syncedUs = checkpoint.syncedUs();
-        }
-        store.restore();
-        final SegmentLog log = store.log();
-        long position = Math.max(checkpoint.position(), layout.firstPosition(log.tail()));
-        for (; position < log.head(); position = log.next(position))
-        {
-            if (log.recordAt(position) != TableRecord.NONE)
-            {
-                cover(memory, TableRecord.entry(log.recordAt(position)));
-            }
-        }
-        store.resumeCompaction();
-    }
-
-    /** Stores an entry from this node's own table file, whose expiry field is already a deadline. */
-    private void importEntry(final DirectBuffer buffer, final int offset, final int length)
+    /** Stores a valid entry of a checkpoint, whose expiry field is already a deadline. */
+    MergeResult restoreEntry(final DirectBuffer buffer, final int offset, final int length)
     {
         staged.copyEntry(buffer, offset, length);
-        if (!mergeStaged().isRejected())
+        return mergeStaged();
+    }
+
+    /** Adds the vector of a checkpoint, after all its entries have been stored. */
+    void restoreVector(final TableSummary summary, final long createdUs, final long lastSyncedUs)
+    {
+        vector.merge(summary, createdUs);
+        syncedUs = lastSyncedUs;
+    }
+
+    /** Applies a valid write from the journal, whose time to live began at the given table time. */
+    void restoreWrite(final DirectBuffer buffer, final int offset, final int length, final long writtenUs)
+    {
+        if (!merge(buffer, offset, length, writtenUs).isRejected())
         {
             cover(buffer, offset);
         }
-    }
-
-    /** Copies the contents of a replica that has a smaller <code>tableLength</code> and the same clock. */
-    public void copyFrom(final TableReplica source)
-    {
-        source.forEach((buffer, offset, length) ->
-        {
-            staged.copyEntry(buffer, offset, length);
-            if (mergeStaged().isRejected())
-            {
-                throw new IllegalStateException("Cannot enlarge the table file, because its file system is full.");
-            }
-        });
-        final TableSummary summary = new TableSummary();
-        source.summarize(summary, 0);
-        vector.merge(summary, clock.nowUs());
-        syncedUs = source.syncedUs;
-        checkpoint(true);
     }
 
     /** Visits all entries, including tombstones and hidden entries. The handler must not modify this replica. */
@@ -147,10 +92,15 @@ public final class TableReplica
         return new TableReader(memory, layout.tableLength);
     }
 
-    /** Marks the initial sync as finished. */
+    /** Records that this replica has the cluster's tables. */
     public void complete()
     {
         isComplete = true;
+    }
+
+    /** Tells the readers that the node's initial sync has finished. */
+    public void announceInitialSync()
+    {
         memory.putIntRelease(TableLayout.COMPLETE_OFFSET, 1);
     }
 
@@ -240,6 +190,11 @@ public final class TableReplica
     /** Merges an entry without adding its dot to the vector, which a sync session does when it finishes. */
     MergeResult merge(final DirectBuffer buffer, final int offset, final int length)
     {
+        return merge(buffer, offset, length, clock.nowUs());
+    }
+
+    private MergeResult merge(final DirectBuffer buffer, final int offset, final int length, final long receivedUs)
+    {
         if (!EntryFlyweight.isValid(buffer, offset, length) ||
             !EntryFlyweight.isPlausible(EntryFlyweight.version(buffer, offset), clock.wallUs()) ||
             !EntryFlyweight.isPlausible(EntryFlyweight.counter(buffer, offset), clock.wallUs()))
@@ -248,7 +203,7 @@ public final class TableReplica
         }
 
         staged.copyEntry(buffer, offset, length);
-        staged.shiftExpiry(clock.nowUs());
+        staged.shiftExpiry(receivedUs);
         return mergeStaged();
     }
 
@@ -332,6 +287,7 @@ public final class TableReplica
             return false;
         }
 
+        unjournaledCount++;
         staged.copyRecord(memory, record);
         staged.stamp(EntryFlyweight.version(staged.buffer(), ENTRY) + 1, writer, nextCounter(writer));
         final boolean isStored = replace(record, mark);
@@ -373,7 +329,12 @@ public final class TableReplica
 
     void summarize(final TableSummary summary, final int bits)
     {
-        summary.encode(vector, digests, bits, clock.nowUs());
+        summarize(summary, bits, clock.nowUs());
+    }
+
+    void summarize(final TableSummary summary, final int bits, final long timeUs)
+    {
+        summary.encode(vector, digests, bits, timeUs);
     }
 
     /** Starts a sync session in which no record is marked yet, and summarizes this replica for the peer. */
@@ -402,14 +363,15 @@ public final class TableReplica
         return syncedUs;
     }
 
-    /** Saves the version vector if the memory is persistent and the vector has changed, or if forced. */
-    public void checkpoint(final boolean isForced)
+    /** Records a change that the journal does not have, and that therefore needs a checkpoint. */
+    public void onUnjournaledChange()
     {
-        if (tableMemory.isPersistent() && (isForced || checkpointDigest != vector.digest()))
-        {
-            checkpoint.write(vector, digests, clock, store.log().head(), syncedUs);
-            checkpointDigest = vector.digest();
-        }
+        unjournaledCount++;
+    }
+
+    long unjournaledCount()
+    {
+        return unjournaledCount;
     }
 
     UnsafeBuffer memory()
@@ -453,7 +415,7 @@ public final class TableReplica
                 final WriterState writer = vector.findOrAdd(EntryFlyweight.writer(memory, entry));
                 if (writer == null)
                 {
-                    throw new IllegalStateException("The table file has values from too many writers. Delete it.");
+                    throw new IllegalStateException("A value was stored for a writer that is not in the vector.");
                 }
                 if (isCurrent)
                 {
@@ -480,16 +442,6 @@ public final class TableReplica
                 vector.add(writer, EntryFlyweight.counter(memory, entry));
             }
             return isPurged;
-        }
-
-        /** A restart recovers dots from the records after the checkpoint, so those records must not be released. */
-        @Override
-        public void onRelease(final long position)
-        {
-            if (checkpoint.position() < position)
-            {
-                checkpoint(true);
-            }
         }
     }
 }

@@ -44,12 +44,8 @@ final class TableStore
          * @param isRequired true if the store has run out of memory, in which case the result must be true.
          */
         boolean purge(int record, boolean isWanted, boolean isRequired);
-
-        /** Called before the records below a position are released. */
-        void onRelease(long position);
     }
 
-    /** Opens a formatted or validated log. The store is empty until {@link #restore()} is called. */
     TableStore(final TableMemory tableMemory, final TableLayout layout, final TableClock clock, final Listener listener)
     {
         this.tableMemory = tableMemory;
@@ -59,33 +55,6 @@ final class TableStore
         memory = tableMemory.buffer();
         log = new SegmentLog(memory, layout);
         index = new TableIndex(memory, layout, log.segmentCount(), tableMemory.hashSeed());
-    }
-
-    /** Indexes the last record of each key. The flags are recomputed, because a crash can leave them inconsistent. */
-    void restore()
-    {
-        for (long position = layout.firstPosition(log.tail()); position < log.head(); position = log.next(position))
-        {
-            final int record = log.recordAt(position);
-            if (record != TableRecord.NONE)
-            {
-                final int entry = TableRecord.entry(record);
-                final int flags = EntryFlyweight.isEphemeral(memory, entry) ? TableRecord.HIDDEN : 0;
-                TableRecord.putHeader(memory, record, TableRecord.entryLength(memory, record), flags);
-                memory.putShort(record + TableRecord.MARK_OFFSET, (short)0);
-                link(index.find(memory, entry), record, TableRecord.REPLACED);
-            }
-        }
-        memory.putLongRelease(TableLayout.USED_OFFSET, valueLength);
-    }
-
-    /** Finishes a compaction that a crash has interrupted after it had taken the last free segment. */
-    void resumeCompaction()
-    {
-        if (log.freeCount() == 0)
-        {
-            compactTail(false);
-        }
     }
 
     SegmentLog log()
@@ -178,7 +147,6 @@ final class TableStore
 
         final int record = log.claim(footprint);
         TableRecord.putHeader(memory, record, entry.length(), flags);
-        memory.putInt(record + TableRecord.CHECKSUM_OFFSET, entry.checksum() ^ TableRecord.positionHash(log.head()));
         memory.putShort(record + TableRecord.MARK_OFFSET, mark);
         memory.putBytes(record + TableRecord.DIGEST_OFFSET, entry.buffer(), 0, StagedEntry.ENTRY + entry.length());
         // Update the index before the head, so that a watcher that sees the change can also look it up.
@@ -261,26 +229,21 @@ final class TableStore
                 }
                 else
                 {
-                    relocate(link, record, position);
+                    relocate(link, record);
                 }
             }
             position = log.next(position);
         }
-        listener.onRelease(position);
         index.invalidateReaders();
         log.releaseTail();
     }
 
-    private void relocate(final int link, final int record, final long position)
+    private void relocate(final int link, final int record)
     {
         final int footprint = footprint(record);
         final int copy = log.claim(footprint);
         memory.putBytes(copy, memory, record, footprint);
         TableRecord.addFlag(memory, copy, TableRecord.COPY);
-        memory.putInt(
-            copy + TableRecord.CHECKSUM_OFFSET,
-            memory.getInt(record + TableRecord.CHECKSUM_OFFSET) ^
-            TableRecord.positionHash(position) ^ TableRecord.positionHash(log.head()));
         link(link, copy, TableRecord.RELOCATED);
         log.commit(footprint);
     }

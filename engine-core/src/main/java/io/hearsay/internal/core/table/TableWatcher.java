@@ -145,7 +145,7 @@ public final class TableWatcher
                 copy.putBytes(0, memory, TableRecord.entry(record), length);
             }
             VarHandle.loadLoadFence();
-            if (TableLayout.decodeTail(memory.getLongVolatile(TableLayout.TAIL_OFFSET)) > layout.sequence(position))
+            if (memory.getLongVolatile(TableLayout.TAIL_OFFSET) > layout.sequence(position))
             {
                 position = NO_POSITION;
             }

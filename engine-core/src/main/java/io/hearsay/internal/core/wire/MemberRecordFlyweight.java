@@ -30,7 +30,7 @@ public final class MemberRecordFlyweight
     public static final int ABSENCE_OFFSET = VERSION_OFFSET + Long.BYTES;
     public static final int FLAGS_OFFSET = ABSENCE_OFFSET + Integer.BYTES;
     public static final int HEADER_LENGTH = FLAGS_OFFSET + Byte.BYTES;
-    public static final int MAX_DESCRIPTION_LENGTH = 3_072;
+    public static final int MAX_DESCRIPTION_LENGTH = 5_632;
 
     /** Flag: the member has left gracefully. */
     public static final int LEFT = 1;

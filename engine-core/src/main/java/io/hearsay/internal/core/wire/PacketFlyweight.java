@@ -74,6 +74,9 @@ public final class PacketFlyweight
      */
     public static final byte ACK_NOW = 4;
 
+    /** The flag that marks a PushAck whose sender has resumed from a journal and has not caught up yet. */
+    public static final byte RESUMED = ACK_NOW;
+
     /** The flag that marks a PushAck whose sender is short of CPU time. It serves only for diagnosis. */
     public static final byte OVERLOADED = 8;
 

@@ -48,21 +48,6 @@ class ClientSessionTest
         session.close(ClientPort.CLOSED_BY_CLIENT);
     }
 
-    @Test
-    void shouldNotDeliverRecordsThatWaitForSignatureOfEarlierRecord()
-    {
-        final ClientSession session = newSession(new TestPort());
-        final int unsigned = appendBatch(RecordDescriptor.LOCAL | RecordDescriptor.UNSIGNED);
-        appendBatch(0);
-        journalCursor.onCycle();
-        assertEquals(0, session.deliver());
-
-        RecordDescriptor.flags(node.store.log().buffer(), unsigned, RecordDescriptor.LOCAL);
-        journalCursor.onCycle();
-
-        assertEquals(1, session.deliver());
-    }
-
     private ClientSession newSession(final TestPort port)
     {
         final Publisher publisher = new Publisher(

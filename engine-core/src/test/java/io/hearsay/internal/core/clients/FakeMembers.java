@@ -12,6 +12,12 @@ final class FakeMembers implements MemberSource
     }
 
     @Override
+    public EndpointRegistry endpoints()
+    {
+        return null;
+    }
+
+    @Override
     public MemberChange completeJoin(final long nodeId)
     {
         return null;

@@ -59,22 +59,6 @@ class JournalCursorTest
         assertEquals(List.of("gap of " + lostCount), records);
     }
 
-    @Test
-    void shouldDelayDeliveryUntilRecordIsJournaledOrJournalStalls()
-    {
-        final long start = node.store.log().head();
-        isFull = true;
-        report(1, DeliveryDescriptor.GAP_CAUSE_LOST);
-        cursor.onCycle();
-        assertEquals(start, cursor.deliveryLimit());
-
-        fixture.advance(SECOND_NS);
-        node.clock.update(fixture.nowNs, fixture.nowUs);
-        cursor.onCycle();
-
-        assertEquals(node.store.log().head(), cursor.deliveryLimit());
-    }
-
     private boolean report(final long first, final int cause)
     {
         return node.store.appendReport(RecordDescriptor.ALL_CLIENTS, 7, first, first + 1, cause);

@@ -16,7 +16,7 @@ class StreamLeasesTest
     private static final long DURATION_NS = 5_000 * CycleClock.MS_NS;
 
     private final CycleClock clock = new CycleClock(() -> 0);
-    private final StreamLeases leases = new StreamLeases(clock, DURATION_NS);
+    private final StreamLeases leases = new StreamLeases(clock, DURATION_NS, (id) -> {});
     private final Peer publisher =
         new NodeComponents(new NodeFixture().context(new Settings())).peers.onPacket(3, 9, 100, 0);
 

@@ -351,7 +351,7 @@ class OutboundStreamsTest
         AckFlyweight.putPath(body, 0, 0, 0, receiveWindow, receiveWindow);
         AckFlyweight.putStream(body, AckFlyweight.BROADCAST_OFFSET, contiguous, skipped);
         AckFlyweight.putStream(body, AckFlyweight.POINT_TO_POINT_OFFSET, pointToPoint, 0);
-        streams.onAck(member, body, 0, AckFlyweight.LENGTH);
+        streams.onAck(member, false, body, 0, AckFlyweight.LENGTH);
         run(0);
     }
 

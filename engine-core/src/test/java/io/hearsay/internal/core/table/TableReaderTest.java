@@ -153,7 +153,7 @@ class TableReaderTest
         final Mirror mirror = new Mirror(replica.table.newReader());
         mirror.drain();
         IntStream.range(0, 100).forEach(i -> replica.put("key-" + i, "v"));
-        replica.table.complete();
+        replica.table.announceInitialSync();
         mirror.drain();
 
         assertEquals(List.of("start", "end", "synced 100"), mirror.events);
@@ -164,7 +164,7 @@ class TableReaderTest
     {
         final TestReplica small = new TestReplica(1, 64 * 1024);
         IntStream.range(0, 300).forEach(i -> small.put("key-" + i, "value"));
-        final byte[] intact = new byte[new TableLayout(small.tableLength).checkpoint(0)];
+        final byte[] intact = new byte[new TableLayout(small.tableLength).memoryLength()];
         small.buffer().getBytes(0, intact);
         final SplittableRandom random = new SplittableRandom(1);
         int reportCount = 0;

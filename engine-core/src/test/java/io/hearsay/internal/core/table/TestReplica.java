@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.table;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,7 +22,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** A replica with its own clocks and persistent memory, which tests synchronize without a network. */
+/** A replica with its own clocks and archive, which tests synchronize without a network. */
 final class TestReplica implements TableMemory
 {
     static final byte[] NAME = "limits".getBytes(US_ASCII);
@@ -35,12 +33,12 @@ final class TestReplica implements TableMemory
 
     final List<Throwable> errors = new ArrayList<>();
     final Set<Long> livePeers = new HashSet<>();
-    final int tableLength;
-    private final UnsafeBuffer memory;
+    int tableLength;
+    final MemoryArchive archive = new MemoryArchive();
+    private UnsafeBuffer memory;
     long id;
     long skewUs;
     int memoryLimit = Integer.MAX_VALUE;
-    boolean isCrashingInCheckpoint;
     TableReplica table;
     TableHealth health;
     private TableClock clock;
@@ -51,17 +49,39 @@ final class TestReplica implements TableMemory
     TestReplica(final long id, final int tableLength)
     {
         this.tableLength = tableLength;
-        memory = new UnsafeBuffer(new byte[new TableLayout(tableLength).memoryLength()]);
-        restart(id);
+        restore(id);
         table.complete();
+        table.announceInitialSync();
     }
 
-    /** Opens the memory again without an orderly shutdown. */
+    /** Takes a checkpoint, and restores a new replica from it. */
     void restart(final long newId)
     {
+        final CheckpointWriter checkpoints = beginCheckpoint();
+        while (checkpoints.isBusy())
+        {
+            checkpoints.onCycle();
+        }
+        restore(newId);
+    }
+
+    /** Runs the first step of a checkpoint. */
+    CheckpointWriter beginCheckpoint()
+    {
+        final CheckpointWriter checkpoints = new CheckpointWriter(table, archive);
+        archive.isDue = true;
+        checkpoints.onCycle();
+        return checkpoints;
+    }
+
+    /** Restores a new replica from the last complete checkpoint and the later writes, as after a crash. */
+    void restore(final long newId)
+    {
         id = newId;
+        memory = new UnsafeBuffer(new byte[new TableLayout(tableLength).memoryLength()]);
         clock = new TableClock(elapsedUs * 1_000, wallUs());
-        table = new TableReplica(tableLength, this, clock, errors::add);
+        table = new TableReplica(tableLength, this, clock);
+        archive.restore(new CheckpointReader(table));
         health = new TableHealth(table, COUNTERS, errors::add);
         writer = new TableWriter(table, health);
         maintenance = new TableMaintenance(table, () -> id, livePeers::contains);
@@ -212,18 +232,7 @@ final class TestReplica implements TableMemory
     @Override
     public boolean reserve(final int offset, final int length)
     {
-        final boolean isCheckpoint = offset >= new TableLayout(tableLength).checkpoint(0);
-        if (isCheckpoint && isCrashingInCheckpoint)
-        {
-            throw new UncheckedIOException(new IOException("The process crashes."));
-        }
-        return isCheckpoint || offset + length <= memoryLimit;
-    }
-
-    @Override
-    public boolean isPersistent()
-    {
-        return true;
+        return offset + length <= memoryLimit;
     }
 
     @Override
@@ -288,7 +297,6 @@ final class TestReplica implements TableMemory
             if (isSweeping && reconciliation.sweep(limit))
             {
                 requester.table.onSynced();
-                requester.table.checkpoint(false);
                 return true;
             }
             return false;

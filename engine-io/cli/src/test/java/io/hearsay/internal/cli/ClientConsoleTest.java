@@ -467,9 +467,7 @@ class ClientConsoleTest
             GossipClient client = GossipClient.connect(engine.directory()))
         {
             publish(client, "one", "two");
-            Await.until(
-                () -> engine.counter("journal-appended") == 2 + TestEngines.STARTUP_MESSAGES,
-                "both messages in the journal");
+            TestEngines.awaitWritten(directory.resolve("j"), 2 + TestEngines.STARTUP_MESSAGES);
             try (GossipClient reader = GossipClient.connect(
                 engine.directory(), new ClientContext().history(HistoryParser.parse("beginning")).deliverLocal(true)))
             {

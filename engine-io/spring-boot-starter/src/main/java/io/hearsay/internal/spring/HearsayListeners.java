@@ -2,21 +2,22 @@ package io.hearsay.internal.spring;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
-import java.util.Deque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 import io.hearsay.Codec;
 import io.hearsay.Gap;
 import io.hearsay.GapCause;
 import io.hearsay.Hearsay;
 import io.hearsay.Message;
+import io.hearsay.Subscription;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -38,14 +39,15 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
     private final ObjectProvider<Hearsay> node;
     private final Environment environment;
     private final ListenerAnnotations annotations;
-    private final Deque<Runnable> subscriptions = new ConcurrentLinkedDeque<>();
+    private final List<Supplier<Subscription>> subscribers = new CopyOnWriteArrayList<>();
+    private final List<Subscription> subscriptions = new ArrayList<>();
     private final AtomicInteger activeCalls = new AtomicInteger();
     private final AtomicReference<Runnable> onStopped = new AtomicReference<>();
     private final List<Consumer<Gap>> gapListeners = new CopyOnWriteArrayList<>();
-    private final AtomicBoolean hasSkipped = new AtomicBoolean();
+    private final AtomicBoolean wasStopped = new AtomicBoolean();
     private volatile boolean isRunning;
 
-    /** Reports the events that were skipped while the application context was stopped. */
+    /** Reports the messages that may have arrived while the application context was stopped. */
     private record RestartGap(long nodeId, long count, GapCause cause, Set<String> topics) implements Gap
     {
     }
@@ -96,7 +98,7 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
         final Codec<?> codec =
             type == String.class ? Codec.text() : type == byte[].class ? Codec.bytes() : Codec.json(type);
         ReflectionUtils.makeAccessible(method);
-        subscriptions.add(() -> node.getObject().topic(topic, codec).subscribe(message ->
+        subscribers.add(() -> node.getObject().topic(topic, codec).subscribe(message ->
             call(bean, method, isMessage ? message : message.value())));
     }
 
@@ -111,9 +113,7 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
 
         ReflectionUtils.makeAccessible(method);
         gapListeners.add(gap -> call(bean, method, gap));
-        // Register the listeners for lost messages first, so that they are already in place when message delivery
-        // starts.
-        subscriptions.addFirst(() -> node.getObject().onGap(gap -> call(bean, method, gap)));
+        subscribers.add(() -> node.getObject().onGap(gap -> call(bean, method, gap)));
     }
 
     /** Invokes a listener without holding a lock, so that a blocked listener does not block other listeners. */
@@ -122,16 +122,7 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
         activeCalls.incrementAndGet();
         try
         {
-            if (isRunning)
-            {
-                ReflectionUtils.invokeMethod(method, bean, argument);
-            }
-            else
-            {
-                hasSkipped.set(true);
-                // A concurrent start may have looked at the flag just before it was set.
-                reportSkipped();
-            }
+            ReflectionUtils.invokeMethod(method, bean, argument);
         }
         finally
         {
@@ -149,11 +140,11 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
         }
     }
 
-    private void subscribe()
+    private synchronized void subscribe()
     {
-        for (Runnable next = subscriptions.poll(); next != null; next = subscriptions.poll())
+        while (isRunning && subscriptions.size() < subscribers.size())
         {
-            next.run();
+            subscriptions.add(subscribers.get(subscriptions.size()).get());
         }
     }
 
@@ -162,21 +153,20 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
     {
         isRunning = true;
         subscribe();
-        reportSkipped();
-    }
-
-    private void reportSkipped()
-    {
-        if (isRunning && hasSkipped.getAndSet(false))
+        if (wasStopped.getAndSet(false))
         {
             gapListeners.forEach(listener -> listener.accept(new RestartGap(0, 0, GapCause.DISCONNECTED, Set.of())));
         }
     }
 
+    /** Closes the subscriptions, so that a node with a journal keeps their remaining messages for its next start. */
     @Override
-    public void stop()
+    public synchronized void stop()
     {
         isRunning = false;
+        wasStopped.set(true);
+        subscriptions.forEach(Subscription::close);
+        subscriptions.clear();
     }
 
     /**

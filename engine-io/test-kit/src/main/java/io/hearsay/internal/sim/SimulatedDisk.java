@@ -2,14 +2,10 @@ package io.hearsay.internal.sim;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.LongSupplier;
 
 import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.shm.MappedFiles;
@@ -27,7 +23,7 @@ public final class SimulatedDisk
 
     /**
      * The length of journal segments in a simulation. Short segments make a start cheap, and let a short scenario reach
-     * the end of a segment. A journal has one or two segments of preallocated space when its disk becomes full.
+     * the end of a segment.
      */
     public static final int SEGMENT_LENGTH = 1024 * 1024;
 
@@ -52,8 +48,9 @@ public final class SimulatedDisk
         }
 
         @Override
-        public void force(final Path file, final MappedByteBuffer mapped, final int position, final int length)
+        public long usableSpace(final Path path)
         {
+            return Long.MAX_VALUE;
         }
     };
 
@@ -63,6 +60,7 @@ public final class SimulatedDisk
     private Mount mount;
     private long fullUntilNs;
     private long hungUntilNs;
+    private long remainingOperations = Long.MAX_VALUE;
     private boolean isDirty;
 
     SimulatedDisk(final SimulatedNetwork network, final Path root)
@@ -96,14 +94,24 @@ public final class SimulatedDisk
 
     /**
      * Makes the device unresponsive for a time. A write or sync system call blocks the calling thread, which may be the
-     * thread that starts a node. A store to a mapped file suspends the whole process at the end of the duty cycle,
-     * because a thread in a page fault prevents the JVM from reaching a safepoint. Reads come from the page cache.
-     * The simulation must have been created by {@link Simulation#withCoroutines}.
+     * thread that starts a node. Reads come from the page cache. The simulation must have been created by {@link
+     * Simulation#withCoroutines}.
      */
     public void hang(final Duration duration)
     {
-        pollStores();
         hungUntilNs = Math.max(hungUntilNs, network.nowNs() + duration.toNanos());
+    }
+
+    /** Makes the device hang for good at the write or sync that follows a number of others. */
+    public void hangAfter(final int operationCount)
+    {
+        remainingOperations = operationCount;
+    }
+
+    /** Returns true while the device does not respond. */
+    public boolean isHung()
+    {
+        return network.nowNs() < hungUntilNs || remainingOperations < 0;
     }
 
     /**
@@ -114,6 +122,7 @@ public final class SimulatedDisk
     public void losePower()
     {
         requireUnused();
+        remainingOperations = Long.MAX_VALUE;
         try
         {
             files.revert();
@@ -127,7 +136,6 @@ public final class SimulatedDisk
     Mount mount(final SimulatedHost host)
     {
         requireUnused();
-        pollStores();
         mount = new Mount(host);
         return mount;
     }
@@ -146,23 +154,9 @@ public final class SimulatedDisk
         }
     }
 
-    private boolean isHung()
-    {
-        return network.nowNs() < hungUntilNs;
-    }
-
-    /** Returns true if a mapped file has been written since the previous call. */
-    private boolean pollStores()
-    {
-        final boolean hasStored = mount != null && mount.pollStores();
-        isDirty |= hasStored;
-        return hasStored;
-    }
-
     private void writeBack()
     {
         network.schedule(WRITEBACK_INTERVAL.toNanos(), this::writeBack);
-        pollStores();
         if (isDirty && !isHung())
         {
             isDirty = false;
@@ -181,8 +175,6 @@ public final class SimulatedDisk
     final class Mount implements Disk
     {
         private final SimulatedHost host;
-        private final List<LongSupplier> versions = new ArrayList<>();
-        private long version;
 
         private Mount(final SimulatedHost host)
         {
@@ -194,15 +186,6 @@ public final class SimulatedDisk
             return directory.equals(path);
         }
 
-        /** Suspends the process if the duty cycle that has just ended has stored to a hung disk. */
-        void afterCycle()
-        {
-            if (isHung() && pollStores())
-            {
-                host.suspend(Duration.ofNanos(hungUntilNs - network.nowNs()));
-            }
-        }
-
         @Override
         public int segmentLength()
         {
@@ -210,9 +193,9 @@ public final class SimulatedDisk
         }
 
         @Override
-        public void onMapped(final LongSupplier writerVersion)
+        public long usableSpace(final Path path)
         {
-            versions.add(writerVersion);
+            return Long.MAX_VALUE;
         }
 
         @Override
@@ -220,13 +203,15 @@ public final class SimulatedDisk
         {
             while (isHung() && !host.isDead())
             {
-                host.blockInCall(hungUntilNs - network.nowNs());
+                host.blockInCall(
+                    remainingOperations < 0 ? WRITEBACK_INTERVAL.toNanos() : hungUntilNs - network.nowNs());
             }
         }
 
         @Override
         public void beforeWrite(final Path file, final long position, final long length) throws IOException
         {
+            remainingOperations--;
             awaitDevice();
             if (host.isDead())
             {
@@ -254,13 +239,6 @@ public final class SimulatedDisk
             }
         }
 
-        @Override
-        public void force(final Path file, final MappedByteBuffer mapped, final int position, final int length)
-            throws IOException
-        {
-            sync(file, position, length);
-        }
-
         private void sync(final Path file, final long position, final long length) throws IOException
         {
             if (canSync())
@@ -271,19 +249,9 @@ public final class SimulatedDisk
 
         private boolean canSync()
         {
+            remainingOperations--;
             awaitDevice();
             return !host.isDead();
-        }
-
-        private boolean pollStores()
-        {
-            final long previous = version;
-            version = 0;
-            for (final LongSupplier writerVersion : versions)
-            {
-                version = 31 * version + writerVersion.getAsLong();
-            }
-            return version != previous;
         }
     }
 }

@@ -431,10 +431,6 @@ public final class SimulatedHost implements Host
             busyUntilNs = cpuLimit.finishNs(network.nowNs(), CYCLE_COST_NS + datagramCount * DATAGRAM_COST_NS);
         }
         datagramCount = 0;
-        if (mount != null && !isDead)
-        {
-            mount.afterCycle();
-        }
     }
 
     private void onArrival()

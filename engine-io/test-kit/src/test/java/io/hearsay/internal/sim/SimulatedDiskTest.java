@@ -1,11 +1,9 @@
 package io.hearsay.internal.sim;
 
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 import io.hearsay.Hearsay;
@@ -22,11 +20,10 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Runs the real journal and table file on a simulated disk. */
+/** Runs the real journal on a simulated disk. */
 class SimulatedDiskTest
 {
     private static final TopicName TOPIC = TopicName.of("events");
@@ -59,6 +56,7 @@ class SimulatedDiskTest
     {
         publish("unsynced");
         node.table("t").put("key", "unsynced").join();
+        simulation.run(ofMillis(2));
 
         host.kill();
         start();
@@ -73,7 +71,7 @@ class SimulatedDiskTest
     {
         simulation.run(SimulatedDisk.WRITEBACK_INTERVAL);
         publish("synced");
-        simulation.run(AFTER_SYNC);
+        simulation.run(ofMillis(500));
         publish("unsynced");
 
         restartAfterPowerFailure();
@@ -84,29 +82,22 @@ class SimulatedDiskTest
         assertEquals(List.of("synced"), replay());
     }
 
-    /** The engine never syncs its table file, so this test shows that only the writeback makes the file durable. */
     @Test
-    void shouldLoseTableWritesSinceTheLastWriteback()
+    void shouldLoseOnlyUnsyncedTableWritesWithThePower()
     {
-        node.table("t").put("old", "1").join();
-        simulation.run(SimulatedDisk.WRITEBACK_INTERVAL);
-        node.table("t").put("new", "2").join();
-        simulation.run(AFTER_SYNC);
+        node.table("t").put("removed", "0").join();
+        simulation.run(ofSeconds(5));
+        node.table("t").remove("removed").join();
+        node.table("t").put("synced", "1".repeat(50_000)).join();
+        node.table("t").put("expiring", "2", ofSeconds(2)).join();
+        simulation.run(AFTER_SYNC.multipliedBy(2));
+        publish("starts the sync interval");
+        node.table("t").put("unsynced", "3").join();
 
         restartAfterPowerFailure();
 
-        assertEquals("1", node.table("t").get("old"));
-        assertNull(node.table("t").get("new"));
-    }
-
-    @Test
-    void shouldLeaveFileEmptyIfOnlyItsNameWasSynced()
-    {
-        simulation.run(ofSeconds(15));
-
-        final UncheckedIOException failure = assertThrows(UncheckedIOException.class, this::restartAfterPowerFailure);
-
-        assertTrue(failure.getMessage().contains("table.dat is not a valid table file: its length is 0 bytes"));
+        assertEquals(Map.of("synced", "1".repeat(50_000)), node.table("t").asMap());
+        assertEquals(List.of(), errors);
     }
 
     @Test
@@ -123,7 +114,7 @@ class SimulatedDiskTest
         IntStream.range(0, 30).forEach(i -> node.table("t").put("key-" + i, "x".repeat(30_000)));
         simulation.run(ofSeconds(2));
         assertEquals(1, GossipEngine.of(node).counter("journal-disk-full"));
-        assertTrue(node.table("t").asMap().size() < 30);
+        assertEquals(30, node.table("t").asMap().size());
         assertTrue(errors.toString().contains("No space left on device"), errors.toString());
 
         simulation.run(ofSeconds(3));
@@ -133,9 +124,10 @@ class SimulatedDiskTest
     }
 
     @Test
-    void shouldRestartInAllocatedSpaceWhileFull()
+    void shouldRestartWhileFull()
     {
         node.table("t").put("key", "1").join();
+        simulation.run(ofMillis(2));
         disk.fill(ofSeconds(10));
 
         host.kill();
@@ -145,20 +137,22 @@ class SimulatedDiskTest
     }
 
     @Test
-    void shouldSuspendProcessThatWritesToHungDisk()
+    void shouldReportAHungDiskAndKeepRunning()
     {
         simulation.run(ofSeconds(5));
-        disk.hang(ofSeconds(3));
-        simulation.run(ofSeconds(1));
-        assertFalse(host.isSuspended());
+        disk.hang(ofSeconds(10));
+        IntStream.range(0, 300).forEach(i -> node.topic("bulk").publish("x".repeat(100_000)).join());
+        node.table("t").put("key", "during the outage").join();
+        simulation.run(ofSeconds(3));
 
-        publish("first");
-        final CompletableFuture<?> second = node.topic(TOPIC.toString()).publish("second");
-        simulation.run(ofMillis(1_900));
-        assertFalse(second.isDone());
+        assertTrue(disk.isHung());
+        assertEquals(List.of("the journal's disk does not respond"), node.health().problems());
+        assertTrue(errors.toString().contains("has been waiting for its disk"), errors.toString());
 
-        simulation.run(ofMillis(200));
-        assertTrue(second.isDone());
+        simulation.run(ofSeconds(12));
+        assertEquals(Hearsay.State.RUNNING, node.state());
+        restartAfterPowerFailure();
+        assertEquals("during the outage", node.table("t").get("key"));
     }
 
     @Test
@@ -202,6 +196,8 @@ class SimulatedDiskTest
     private long blockJournalThread()
     {
         simulation.run(SimulatedDisk.WRITEBACK_INTERVAL.plusMillis(500));
+        node.topic("other").publish("starts the sync interval");
+        simulation.run(ofMillis(500));
         publish("unsynced");
         final long position = GossipEngine.of(node).counter("journal-synced-position");
         disk.hang(ofSeconds(4));

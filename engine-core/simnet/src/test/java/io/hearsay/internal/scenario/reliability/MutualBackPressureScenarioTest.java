@@ -267,9 +267,8 @@ class MutualBackPressureScenarioTest
         assertEquals(0, survivor.counter(CounterDescriptor.PEERS_LIVE));
         assertEquals(0, survivor.counter(CounterDescriptor.UNACKED_BYTES));
         assertEquals(0, survivor.client().publication().size(), "The publication ring should be empty");
-        assertEquals(2, survivor.errors().size(), survivor.errors().toString());
+        assertEquals(1, survivor.errors().size(), survivor.errors().toString());
         assertTrue(survivor.errors().get(0).getMessage().startsWith("Publishing is slowed down by member node-1"));
-        assertTrue(survivor.errors().get(1).getMessage().startsWith("No other node acknowledged"));
     }
 
     private static SimulatedCluster startWithSlowClients(

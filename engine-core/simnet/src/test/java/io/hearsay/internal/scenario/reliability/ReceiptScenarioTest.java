@@ -93,29 +93,27 @@ class ReceiptScenarioTest
     }
 
     @Test
-    void shouldReportUnconfirmedWhenNoPeerIsReachable()
+    void shouldConfirmAloneOnceTheLastPeerHasFailed()
     {
         final SimulatedCluster cluster = start(4, 2);
         final SimulatedClient client = cluster.node(0).client();
         client.offer("arrives");
         cluster.runUntil(client::isConfirmed, SECOND_NS);
-        final long confirmed = client.confirmedPosition();
         cluster.crash(1);
         client.offer("after crash");
-
-        cluster.runUntil(() -> client.unconfirmedPosition() == client.publication().producerPosition(), 11 * SECOND_NS);
-        assertEquals(confirmed, client.confirmedPosition());
+        cluster.run(4 * SECOND_NS);
+        assertFalse(client.isConfirmed(), "The peer has not been declared failed yet");
+        cluster.runUntil(client::isConfirmed, 2 * SECOND_NS);
 
         client.offer("no live peers");
-        cluster.runUntil(() -> client.unconfirmedPosition() == client.publication().producerPosition(), MS_NS);
-        assertEquals(confirmed, client.confirmedPosition());
+        cluster.runUntil(client::isConfirmed, MS_NS);
 
         cluster.restart(1);
         cluster.run(SECOND_NS);
         client.offer("after restart");
-        cluster.runUntil(
-            () -> client.confirmedPosition() == client.publication().producerPosition(), SECOND_NS);
-        assertTrue(client.unconfirmedPosition() < client.confirmedPosition());
+        cluster.runUntil(client::isConfirmed, SECOND_NS);
+        assertEquals(0, client.unconfirmedPosition());
+        assertEquals(List.of("after restart"), cluster.node(1).client().texts());
     }
 
     @Test

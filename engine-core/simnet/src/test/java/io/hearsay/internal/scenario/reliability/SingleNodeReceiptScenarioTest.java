@@ -94,16 +94,16 @@ class SingleNodeReceiptScenarioTest
     }
 
     @Test
-    void shouldNotConfirmWhenTheOtherNodeIsUnreachable()
+    void shouldConfirmWhenTheOtherNodeHasFailed()
     {
         cluster.start(1).run(SECOND_NS);
         cluster.crash(1);
         cluster.run(10 * SECOND_NS);
 
-        client.offer("lost");
+        client.offer("alone");
 
-        cluster.runUntil(() -> client.unconfirmedPosition() > 0, SECOND_NS);
-        assertEquals(0, client.confirmedPosition());
+        cluster.runUntil(client::isConfirmed, SECOND_NS);
+        assertEquals(0, client.unconfirmedPosition());
     }
 
     @Test

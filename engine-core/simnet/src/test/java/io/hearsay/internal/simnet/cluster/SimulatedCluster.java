@@ -439,7 +439,8 @@ public final class SimulatedCluster
                 final String message = String.valueOf(error.getMessage());
                 final boolean isExpected =
                     isDisturbed() &&
-                    (message.startsWith(ISOLATION_PREFIX) || message.startsWith("Rejected packet from ")) ||
+                    (message.startsWith(ISOLATION_PREFIX) || message.startsWith("Rejected packet from ") ||
+                    message.startsWith("Other members can reach ")) ||
                     message.startsWith(SLOW_MEMBER_PREFIX) && (isDisturbed() || namesSlowConsumer(message)) ||
                     node.counter(CounterDescriptor.IDS_RENEWED) > 0 && message.startsWith("Node ID changed to") ||
                     hasMtuOrQueueDrops && message.contains("cannot receive messages longer than");

@@ -145,6 +145,9 @@ class CheckersTest
         final NodeHistory second = join("d", 4, nowNs, first);
         deliver(second, message);
         second.onKilled(nowNs);
+        assertEquals(Set.of(Rule.JOURNAL_REDELIVERY), brokenRules());
+
+        second.listener().markAsRedelivered(message);
 
         assertEquals(Set.of(), brokenRules());
     }
@@ -153,12 +156,12 @@ class CheckersTest
     void shouldExcuseOnlyTheViolationThatMatchesATrigger()
     {
         final Interval period = Interval.at(nowNs);
-        history.faults.add(new Fault(Fault.Kind.HUNG_DISK, Set.of(a), period, 0, ""));
+        a.listener().add(new Subscriber.MemberChange(nowNs, Member.Event.JOINED, 2));
 
         final Verdict verdict = Verdict.of(history, Stream.of(a, b)
-            .map(node -> new Violation(Rule.NEEDLESS_GAP, node, node, null, period, "got a gap")).toList());
+            .map(node -> new Violation(Rule.NEEDLESS_CACHE_CLEAR, node, node, null, period, "cleared")).toList());
 
-        assertEquals(Map.of(ExpectedFailure.HUNG_DISK_STOPS_NODE, 1), verdict.expected());
+        assertEquals(Map.of(ExpectedFailure.MEMBERSHIP_CLEARS_CACHES, 1), verdict.expected());
         assertEquals(List.of(b), verdict.violations().stream().map(Violation::node).toList());
     }
 
@@ -242,7 +245,6 @@ class CheckersTest
             case LOST_AT_RESTART -> this::crashInListener;
             case JOURNAL_REDELIVERY -> this::repeatAfterGracefulRestart;
             case JOURNALED_WRITE_LOST -> this::loseWriteAtRestart;
-            case START_FAILED -> () -> b.startFailures.add("The table file is empty.");
             case SLOW_DELIVERY -> () -> b.listener().add(new Subscriber.Delivery(4 * SECOND_NS, publish(), A, true));
             case SLOW_RESPONSE -> () -> request().succeed(nowNs + 2 * SECOND_NS, null);
             case SLOW_RECEIPT -> () -> write(Operation.Type.INVALIDATE).succeed(nowNs + 2 * SECOND_NS, null);

@@ -88,7 +88,10 @@ record CompletionChecker(History history, Consumer<Violation> report)
         return history.faults.has(node, Fault.FAILURES, history.before(node, operation.startNs(), 0)
             .span(operation.period())) ||
             closingNs >= 0 && (operation.type() == Operation.Type.REQUEST || operation.startNs() >= node.stopNs() ||
-            closingNs >= Timeouts.CLOSE_NS - Timeouts.TOLERANCE_NS);
+            closingNs >= Timeouts.CLOSE_NS - Timeouts.TOLERANCE_NS ||
+            // The call was still blocked by back pressure.
+            operation.failure().contains("NodeClosedException") &&
+            history.load().hasBacklog(operation, operation.period()));
     }
 
     private boolean mayRequestFail(final Operation request)

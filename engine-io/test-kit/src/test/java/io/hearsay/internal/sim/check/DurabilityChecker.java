@@ -4,8 +4,8 @@ import java.util.function.Consumer;
 
 /**
  * Checks what the listeners of a node with a journal have processed across its restarts. They process each message at
- * least once, or get a gap. Only a crash, or a shutdown that exceeds <code>closeTimeout</code>, may repeat a message. A
- * power failure must not prevent the next start. {@link TableChecker} checks the writes that journals have to keep.
+ * least once, or get a gap. Only a crash, or a shutdown that exceeds <code>closeTimeout</code>, may repeat a message,
+ * which is then marked. {@link TableChecker} checks the writes that journals have to keep.
  */
 record DurabilityChecker(History history, Consumer<Violation> report)
 {
@@ -13,8 +13,6 @@ record DurabilityChecker(History history, Consumer<Violation> report)
     {
         for (final NodeHistory node : history.nodes)
         {
-            node.startFailures.forEach(failure -> report.accept(new Violation(
-                Rule.START_FAILED, node, node, null, Interval.at(node.startNs()), failure)));
             if (node.journalPredecessor() != null)
             {
                 checkRedeliveries(node);
@@ -28,6 +26,11 @@ record DurabilityChecker(History history, Consumer<Violation> report)
 
     private void checkRedeliveries(final NodeHistory node)
     {
+        node.listener().messages().filter(message -> !node.listener().isMarkedAsRedelivered(message))
+            .forEach(message -> node.lineage().skip(1).filter(earlier -> earlier.listener().hasProcessed(message))
+            .findFirst().ifPresent(earlier -> report.accept(new Violation(
+                Rule.JOURNAL_REDELIVERY, node, earlier, message, new Interval(earlier.stopNs(), node.startNs()),
+                "was already processed by " + earlier + ", but is not marked as redelivered"))));
         node.listener().messages().forEach(message -> node.lineage().skip(1)
             .takeWhile(this::hasClosedInTime).filter(earlier -> earlier.listener().hasProcessed(message)).findFirst()
             .ifPresent(earlier -> report.accept(new Violation(

@@ -169,7 +169,8 @@ record GapChecker(History history, Consumer<Violation> report)
             .at(peer, Fault.OUTAGES, Interval.at(message.startNs()).extend(AFTERMATH_NS, 0)).map(Fault::period)
             .map(outage -> Interval.at(outage.startNs()))
             .reduce(new Interval(message.startNs(), gapNs), Interval::span);
-        return peer.hasJournal() && !history.faults.has(peer, Fault.DISK_FAULTS, retention) ||
+        return peer.hasJournal() && !history.faults.has(
+            peer, Fault.DISK_FAULTS, retention.extend(Timeouts.TOLERANCE_NS, 0)) ||
             peer.listener().hasReceived(message) && !history.load().mayEvict(peer, retention);
     }
 }

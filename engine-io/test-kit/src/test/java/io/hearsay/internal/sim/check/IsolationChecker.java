@@ -35,7 +35,8 @@ record IsolationChecker(History history, Consumer<Violation> report)
         final Operation message = delivery.message();
         final Interval period = new Interval(message.startNs(), delivery.timeNs());
         if (isLate(message, period, fault -> true) && areHealthy(message.node(), node, period) &&
-            !history.faults.hasSlowReaderOf(message.key(), period) && !isBehindOutage(message.node(), node, period))
+            !history.faults.hasSlowReaderOf(message.key(), period) && !isBehindOutage(message.node(), node, period) &&
+            !sharesSlowLinkWithCatchUp(message.node(), period))
         {
             report(Rule.SLOW_DELIVERY, node, message, period);
         }
@@ -98,6 +99,15 @@ record IsolationChecker(History history, Consumer<Violation> report)
                 .filter(node -> past.overlaps(node.startNs(), node.endNs()))
                 .allMatch(node -> history.isUnreachable(sender, node, past, 0));
         });
+    }
+
+    /** Broadcasts slow down so that a returning member can gain on them, which takes long on a poor link. */
+    private boolean sharesSlowLinkWithCatchUp(final NodeHistory sender, final Interval period)
+    {
+        return history.nodes.stream().anyMatch(member ->
+            sender.presenceOf(member).stream().skip(1).anyMatch(presence ->
+            period.extend(period.lengthNs(), 0).overlaps(Interval.at(presence.startNs()))) &&
+            history.faults.limitsThroughput(fault -> fault.affects(sender, member), period));
     }
 
     /** A publisher's own link carries the queue once more for each further peer. */

@@ -69,7 +69,10 @@ record MembershipChecker(History history, Consumer<Violation> report)
     /** A member listener runs concurrently with the message listeners, and may be cut off when its node ends. */
     private static boolean mayJoinLater(final Subscriber subscriber, final Subscriber.Delivery delivery)
     {
-        return !subscriber.isPolling() && (!subscriber.node().isRunning() ||
+        // A durable subscription resumes with messages whose senders an earlier process has listed.
+        final boolean isResumed = subscriber.node().journalPredecessor() != null && delivery.message() != null &&
+            delivery.message().startNs() <= subscriber.node().journalPredecessor().endNs();
+        return !subscriber.isPolling() && (isResumed || !subscriber.node().isRunning() ||
             subscriber.memberChanges().stream().anyMatch(change -> change.nodeId() == delivery.nodeId()));
     }
 

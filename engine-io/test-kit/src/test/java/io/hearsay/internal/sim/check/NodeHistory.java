@@ -58,8 +58,6 @@ public final class NodeHistory
     public final List<Interval> cacheClears = new ArrayList<>();
     /** The writes whose values the seed had when this node started, but this node had not when it became ready. */
     public final List<Operation> writesMissingWhenReady = new ArrayList<>();
-    /** The exceptions of the attempts to start that failed. */
-    public final List<String> startFailures = new ArrayList<>();
     public final List<HealthSample> health = new ArrayList<>();
     public final List<ErrorReport> errors = new ArrayList<>();
     public final List<OwnRead> ownReads = new ArrayList<>();

@@ -9,17 +9,21 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 import io.hearsay.GapCause;
 
 /**
- * A successful receipt means that every member that the publisher considered live has the message or write. A receipt
- * is false if such a member was unreachable from the call until the confirmation, or if it never obtains the message.
+ * A successful receipt means that every live member that is not catching up has the message or write. A receipt is
+ * false if such a member was unreachable from the call until the confirmation, or if it never obtains the message.
  */
 record ReceiptChecker(History history, Consumer<Violation> report)
 {
     /** The time after which another thread continues with the remaining listeners. */
     private static final long MAX_BLOCK_DELAY_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** The time after its last old message by which a member counts again. */
+    private static final long SYNC_NS = TimeUnit.SECONDS.toNanos(1);
 
     void check()
     {
@@ -44,13 +48,31 @@ record ReceiptChecker(History history, Consumer<Violation> report)
                 !history.acrossRestarts(member.listener()).hasReceived(operation) &&
                 stream.orElseThrow().gapsOf(operation).stream().allMatch(gap -> gap.cause() == GapCause.LOST);
             if (presence.stream().anyMatch(period -> period.covers(operation.startNs(), operation.endNs())) &&
-                (isMissing || wasUnreachable(member, operation)) && presence.stream()
+                (isMissing || wasUnreachable(member, operation)) &&
+                !mayBeCatchingUp(member, operation, presence) && presence.stream()
                 .anyMatch(period -> period.covers(operation.startNs(), latestEventNs(publisher, operation.endNs()))))
             {
                 report.accept(new Violation(Rule.FALSE_RECEIPT, member, operation,
                     (isMissing ? "never arrived" : "was unreachable") + "; listed as live " + presence));
             }
         }
+    }
+
+    /**
+     * Returns true if a member has returned after a failure or resumed from its journal, and had not obtained or given
+     * up the publisher's earlier messages long before the operation.
+     */
+    private boolean mayBeCatchingUp(final NodeHistory member, final Operation operation, final List<Interval> presence)
+    {
+        final long returnNs = presence.stream().skip(member.journalPredecessor() == null ? 1 : 0)
+            .mapToLong(Interval::startNs).filter(startNs -> startNs <= operation.startNs()).max().orElse(-1);
+        final LongStream deliveredNs = member.listener().events(Subscriber.Delivery.class).stream()
+            .filter(delivery -> delivery.message() != null && delivery.message().node() == operation.node())
+            .filter(delivery -> delivery.message().startNs() < returnNs).mapToLong(Subscriber.Delivery::timeNs);
+        final LongStream lostNs = member.listener().gaps().stream().filter(gap -> gap.nodeId() == operation.nodeId())
+            .mapToLong(Subscriber.GapNotice::timeNs).filter(timeNs -> timeNs > returnNs).limit(1);
+        return returnNs >= 0 &&
+            operation.startNs() <= LongStream.concat(deliveredNs, lostNs).reduce(returnNs, Math::max) + SYNC_NS;
     }
 
     /** Returns the time by which a listener has received an event. Consecutive blocked callbacks each delay it. */

@@ -1,7 +1,5 @@
 package io.hearsay.internal.sim.check;
 
-import java.util.Set;
-
 /** The ways in which a guarantee can be broken, grouped by guarantee. */
 public enum Rule
 {
@@ -23,7 +21,6 @@ public enum Rule
     LOST_AT_RESTART,
     JOURNAL_REDELIVERY,
     JOURNALED_WRITE_LOST,
-    START_FAILED,
 
     // Isolation
     SLOW_DELIVERY,
@@ -72,9 +69,5 @@ public enum Rule
     LIMIT_NOT_REPORTED,
     FAILURE_NOT_REPORTED,
     HEALTH_NOT_RECOVERED,
-    INTERNAL_ERROR;
-    /** The rules that a node breaks if it pauses without a reason. */
-    static final Set<Rule> EFFECTS_OF_PAUSE = Set.of(
-        SLOW_DELIVERY, SLOW_RESPONSE, SLOW_RECEIPT, NEEDLESS_FAILURE, NEEDLESS_WARNING, NEEDLESS_GAP,
-        NEEDLESS_CACHE_CLEAR, NEEDLESS_VERDICT, LATE_COMPLETION);
+    INTERNAL_ERROR
 }

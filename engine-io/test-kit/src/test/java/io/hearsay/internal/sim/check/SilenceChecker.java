@@ -70,6 +70,8 @@ record SilenceChecker(History history, Consumer<Violation> report)
         reasons.put("No other node|closed before other nodes acknowledged", () ->
             history.nodes.stream().anyMatch(member -> member != node && isImpaired(node, member, period)));
         reasons.put("No other node responded", () -> node.seed() != null && node.seed().stopNs() <= period.endNs());
+        reasons.put("never responded to this node", () -> history.nodes.stream().anyMatch(member ->
+            text.contains("(" + member + ")") && history.maySeemFailed(node, member, period)));
         reasons.put("Node ID changed", () -> faults.has(node, Fault.Kind.CLOCK_STEP, period));
         reasons.put("in the future", () -> faults.during(EnumSet.of(Fault.Kind.WRONG_CLOCK), Interval.ALWAYS)
             .anyMatch(fault -> fault.period().extend(0, Math.abs(fault.amountNs())).overlaps(period)));
@@ -79,9 +81,8 @@ record SilenceChecker(History history, Consumer<Violation> report)
         reasons.put("Configure the same values", () ->
             history.nodes.stream().anyMatch(member -> !member.sizes().equals(node.sizes())));
         reasons.put("The table is full|tables are full", () -> history.load().mayFillTable(period.endNs()));
-        reasons.put("free disk space|table cannot grow", () -> faults.has(node, Fault.Kind.FULL_DISK, period));
-        reasons.put("is not a valid journal segment", () ->
-            node.lineage().anyMatch(process -> faults.has(process, Fault.Kind.POWER_FAILURE, Interval.ALWAYS)));
+        reasons.put("free disk space", () -> faults.has(node, Fault.Kind.FULL_DISK, period));
+        reasons.put("waiting for its disk", () -> faults.has(node, Fault.Kind.HUNG_DISK, period));
         return reasons;
     }
 

@@ -74,6 +74,7 @@ public final class Subscriber
     private final long subscribedNs;
     private final List<Event> events = new ArrayList<>();
     private final List<MemberChange> memberChanges = new ArrayList<>();
+    private final Set<Operation> redelivered = new HashSet<>();
     private final List<GapNotice> gaps = new ArrayList<>();
     private final Int2ObjectHashMap<Delivery> deliveryById = new Int2ObjectHashMap<>();
     /** The messages whose listener has been called, but has not returned. */
@@ -103,6 +104,16 @@ public final class Subscriber
         {
             gaps.add(gap);
         }
+    }
+
+    public void markAsRedelivered(final Operation message)
+    {
+        redelivered.add(message);
+    }
+
+    boolean isMarkedAsRedelivered(final Operation message)
+    {
+        return redelivered.contains(message);
     }
 
     public boolean hasReceived(final Operation message)

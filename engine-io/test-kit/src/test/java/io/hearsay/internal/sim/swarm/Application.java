@@ -161,6 +161,10 @@ final class Application
         final Operation operation = history.find(message.value());
         node.listener().add(
             new Subscriber.Delivery(nowNs(), operation, message.sender().nodeId(), isKnown(message.sender())));
+        if (message.isRedelivered())
+        {
+            node.listener().markAsRedelivered(operation);
+        }
         node.listener().process(operation, () ->
         {
             work.run();

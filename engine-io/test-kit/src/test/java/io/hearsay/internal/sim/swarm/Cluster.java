@@ -507,20 +507,7 @@ final class Cluster implements AutoCloseable
         network.attach(address, node);
         onNewNodeId(node);
 
-        try
-        {
-            return startProcess(slot, node, address, seed);
-        }
-        catch (final RuntimeException ex)
-        {
-            // An operator would set the table file aside, so that the rest of the scenario can be checked.
-            if (!hasJournal(slot) || !disks.get(slot).directory().resolve("table.dat").toFile().delete())
-            {
-                throw ex;
-            }
-            node.startFailures.add(ex.toString());
-            return startProcess(slot, node, address, seed);
-        }
+        return startProcess(slot, node, address, seed);
     }
 
     /** Records a fault if the node IDs of the run no longer fit into a table that the scenario has reduced. */

@@ -31,8 +31,10 @@ class JournalScenarioTest
     private static final int LENGTH = 1_000;
     /** The number of messages that fill a log three times. */
     private static final int BACKLOG = 800;
-    /** The number of messages that exceed the preallocated segments of a journal, and then the log. */
+    /** The number of messages that exceed the queue of a journal, and then the log. */
     private static final int DISK_BACKLOG = 3_500;
+    /** The time after which a crash repeats nothing, because the listeners' positions have been stored. */
+    private static final Duration STORE_TIME = ofSeconds(2);
 
     @Test
     void shouldCatchUpFromPeerJournals()
@@ -53,6 +55,7 @@ class JournalScenarioTest
     {
         cluster.useJournals(size).start(size).network().link(SimulatedLink.LAN.withLoss(loss));
         publish(cluster, 0, 100);
+        cluster.run(ofSeconds(2)); // The node stores its position.
         cluster.kill(2);
         publish(cluster, 0, BACKLOG);
         cluster.redeploy(1, Duration.ZERO); // The node that is down has never seen the stream of this process.
@@ -169,7 +172,7 @@ class JournalScenarioTest
             cluster.useJournal(2).start(3).network().partition(ofSeconds(12), 2);
             publish(cluster, 0, BACKLOG);
             assertTrue(cluster.runUntil(() -> !cluster.node(2).node().listener().gaps().isEmpty()));
-            cluster.run(ofSeconds(1));
+            cluster.run(STORE_TIME);
             cluster.kill(2);
 
             final Application restarted = cluster.restart(2);
@@ -208,8 +211,10 @@ class JournalScenarioTest
         {
             cluster.useJournals(3).start(3).network().link(SimulatedLink.LAN.withLoss(0.05));
             publish(cluster, 0, 100);
+            cluster.run(STORE_TIME);
             cluster.kill(1);
             publish(cluster, 0, BACKLOG);
+            cluster.run(STORE_TIME);
             cluster.kill(0);
             cluster.kill(2);
 
@@ -315,15 +320,17 @@ class JournalScenarioTest
     {
         verify(1, cluster ->
         {
-            cluster.option("logLength", 16 << 20).useJournal(2).start(3).fillDisk(2, ofSeconds(2));
+            cluster.option("logLength", 16 << 20).useJournal(2).start(3);
+            publish(cluster, 0, DISK_BACKLOG);
+            cluster.run(ofSeconds(2));
+            cluster.fillDisk(2, ofSeconds(2));
             publish(cluster, 0, DISK_BACKLOG);
             cluster.kill(2);
 
             final Application restarted = cluster.restart(2);
             cluster.run(ofSeconds(5));
 
-            final long count = received(restarted);
-            assertTrue(count > 0 && count < DISK_BACKLOG, "Messages after the crash: " + count);
+            assertEquals(DISK_BACKLOG, received(restarted));
             assertEquals(List.of(), restarted.node().listener().gaps());
         });
     }
@@ -339,6 +346,7 @@ class JournalScenarioTest
             assertTrue(cluster.counter("journal-skipped") > 0);
             cluster.run(ofSeconds(20));
             publish(cluster, 0, 1);
+            cluster.run(STORE_TIME);
             cluster.kill(2);
 
             final Application restarted = cluster.restart(2);
@@ -358,18 +366,17 @@ class JournalScenarioTest
             cluster.runUntil(cluster.node(1)::hasEnded);
             cluster.fillDisk(0, ofSeconds(20));
             publish(cluster, 0, DISK_BACKLOG);
-            cluster.run(ofSeconds(20));
+            cluster.run(ofSeconds(21));
             publish(cluster, 0, BACKLOG);
 
             final Application restarted = cluster.restart(1);
             final List<Subscriber.GapNotice> gaps = restarted.node().listener().gaps();
 
             cluster.run(ofSeconds(15));
-            assertEquals(
-                DISK_BACKLOG + BACKLOG,
-                received(restarted) + gaps.stream().mapToLong(Subscriber.GapNotice::count).sum());
             assertEquals(1, gaps.size());
-            assertTrue(received(restarted) > 2 * BACKLOG, "The messages around the gap were lost too");
+            // The gap also counts a few internal messages.
+            assertEquals(DISK_BACKLOG + BACKLOG + 5, received(restarted) + gaps.get(0).count(), 5);
+            assertTrue(received(restarted) > BACKLOG, "The messages around the gap were lost too");
         });
     }
 

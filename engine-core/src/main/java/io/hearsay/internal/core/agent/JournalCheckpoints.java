@@ -1,0 +1,83 @@
+package io.hearsay.internal.core.agent;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.membership.Members;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
+import io.hearsay.internal.core.spi.MessageJournal;
+import io.hearsay.internal.core.table.CheckpointReader;
+import io.hearsay.internal.core.table.CheckpointWriter;
+import io.hearsay.internal.core.table.TableReplica;
+
+/** Restores the tables from a journal, and keeps its copies of the tables and the member list current. */
+final class JournalCheckpoints
+{
+    private static final long INTERVAL_NS = 100 * CycleClock.MS_NS;
+
+    private final Timer timer;
+    private final MessageJournal journal;
+    private final EngineCounters counters;
+    private final TableReplica table;
+    private final Members members;
+
+    /** Is null if the node has no journal for its tables. */
+    private final CheckpointWriter writer;
+    private long skippedCount;
+    private long memberDigest;
+
+    JournalCheckpoints(final NodeComponents node, final Members members)
+    {
+        timer = node.env.timer(TimerId.CHECKPOINT);
+        journal = node.store.journal();
+        counters = node.counters;
+        table = node.table;
+        this.members = members;
+        writer = journal == null || journal.tables() == null ? null : new CheckpointWriter(table, journal.tables());
+        if (writer != null)
+        {
+            journal.tables().restore(new CheckpointReader(table));
+            timer.handler(this::onCycle);
+        }
+    }
+
+    /** Returns true while the tables of the initial sync are on their way to a disk that works. */
+    boolean isStoringInitialSync()
+    {
+        final boolean isStoring =
+            writer != null && !writer.hasStoredInitialSync() && !journal.isFailed() && !journal.isDiskUnavailable();
+        if (isStoring)
+        {
+            timer.retry();
+        }
+        return isStoring;
+    }
+
+    private int onCycle()
+    {
+        if (journal.isFailed())
+        {
+            return 0;
+        }
+
+        if (memberDigest != members.digest())
+        {
+            memberDigest = members.digest();
+            journal.rememberMembers(members.descriptions());
+        }
+        if (skippedCount != counters.get(CounterDescriptor.JOURNAL_SKIPPED))
+        {
+            skippedCount = counters.get(CounterDescriptor.JOURNAL_SKIPPED);
+            table.onUnjournaledChange();
+        }
+
+        final int work = writer.onCycle();
+        timer.armDeferrable(INTERVAL_NS);
+        if (writer.isBusy() && !journal.isDiskUnavailable())
+        {
+            timer.retry();
+        }
+        return work;
+    }
+}

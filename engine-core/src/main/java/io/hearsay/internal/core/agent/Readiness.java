@@ -1,0 +1,184 @@
+package io.hearsay.internal.core.agent;
+
+import java.util.BitSet;
+
+import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.Timer;
+import io.hearsay.internal.core.node.TimerId;
+import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.pull.PullRequester;
+import io.hearsay.internal.core.table.TableReplica;
+import org.agrona.collections.Long2LongHashMap;
+
+import static io.hearsay.internal.core.config.ProtocolParameters.ACK_TIMEOUT_NS;
+
+/**
+ * Ends a node's initial sync once it has the tables, has stored them, and has caught up on the streams that it resumed
+ * from its journal. Later, a node catches up whenever a publisher may have confirmed messages without it. That only
+ * raises the gauge <code>catching-up</code>, which makes caches bypass their entries.
+ * <p>
+ * The streams keep growing, so catching up proceeds in rounds. A round ends when the messages that were missing at its
+ * start have arrived, or have been declared lost. The node has caught up after a short round.
+ */
+final class Readiness
+{
+    private final CycleClock clock;
+    private final Timer timer;
+    private final TableReplica table;
+    private final OriginTable origins;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final EngineCounters counters;
+    private final PullRequester requester;
+    private final JournalCheckpoints checkpoints;
+    private final long peerTimeoutNs;
+
+    /** The sequence number that each stream must reach in the current round. */
+    private final Long2LongHashMap targets = new Long2LongHashMap(Long.MIN_VALUE);
+
+    /** The streams to which catching up is limited once the node is ready. */
+    private final BitSet interrupted = new BitSet();
+    private long roundStartNs;
+    private long statusDeadlineNs = CycleClock.NEVER;
+    private boolean isCatchingUp;
+    private boolean isReady;
+
+    Readiness(final NodeComponents node, final PullRequester requester, final JournalCheckpoints checkpoints)
+    {
+        clock = node.clock;
+        timer = node.env.timer(TimerId.READINESS).handler(this::onCycle).poller(this::pollTable);
+        table = node.table;
+        origins = node.store.origins();
+        peers = node.peers;
+        sender = node.sender;
+        counters = node.counters;
+        this.requester = requester;
+        this.checkpoints = checkpoints;
+        peerTimeoutNs = node.settings.get(EngineOption.PEER_TIMEOUT);
+    }
+
+    /** Records that the node has resumed streams from its journal. */
+    void onRestored()
+    {
+        sender.isResumed(true);
+        isCatchingUp = true;
+    }
+
+    /** Records that a publisher, which may have confirmed messages without this node, has made contact. */
+    void onContact(final long publisherId)
+    {
+        final Origin origin = origins.find(publisherId);
+        if (isReady && origin != null)
+        {
+            isCatchingUp = true;
+            interrupted.set(origin.index());
+            targets.clear();
+        }
+    }
+
+    private void pollTable()
+    {
+        if (isReady ? isCatchingUp : table.isComplete())
+        {
+            timer.retry();
+        }
+    }
+
+    private int onCycle()
+    {
+        if (!isReady && !table.isComplete())
+        {
+            return 0;
+        }
+
+        isCatchingUp = isCatchingUp && (!isReady && awaitsStatus() || !hasCaughtUp());
+        if (!isCatchingUp)
+        {
+            interrupted.clear();
+        }
+        counters.set(CounterDescriptor.CATCHING_UP, isCatchingUp ? 1 : 0);
+        if (isReady || checkpoints.isStoringInitialSync() || isCatchingUp)
+        {
+            return 0;
+        }
+        isReady = true;
+        sender.isResumed(false);
+        table.announceInitialSync();
+        return 1;
+    }
+
+    /** Returns true while a live peer has not said how far its stream extends. */
+    private boolean awaitsStatus()
+    {
+        statusDeadlineNs = Math.min(statusDeadlineNs, clock.nowNs() + peerTimeoutNs);
+        for (int i = 0; i < peers.candidateCount() && clock.nowNs() < statusDeadlineNs; i++)
+        {
+            final Peer peer = peers.candidatePeer(i);
+            if (peer != null && !peer.hasStreamLease(clock.nowNs()))
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean hasCaughtUp()
+    {
+        if (!targets.isEmpty())
+        {
+            if (!isRoundOver())
+            {
+                return false;
+            }
+            if (clock.nowNs() - roundStartNs <= ACK_TIMEOUT_NS + 4 * maxRttNs())
+            {
+                return true;
+            }
+        }
+
+        targets.clear();
+        roundStartNs = clock.nowNs();
+        for (int i = 0; i < origins.indexLimit(); i++)
+        {
+            final Origin origin = origins.at(i);
+            if (origin != null && !origin.isPointToPoint() && origin.sync.isRepairing() &&
+                (!isReady || interrupted.get(i)))
+            {
+                targets.put(i, requester.wanted(origin));
+            }
+        }
+        return targets.isEmpty();
+    }
+
+    private boolean isRoundOver()
+    {
+        for (final Long2LongHashMap.KeyIterator indexes = targets.keySet().iterator(); indexes.hasNext();)
+        {
+            final long index = indexes.nextValue();
+            final Origin origin = origins.at((int)index);
+            if (origin != null && origin.sync.isRepairing() && origin.window.contiguous() < targets.get(index))
+            {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private long maxRttNs()
+    {
+        long rttNs = 0;
+        for (int i = 0; i < peers.candidateCount(); i++)
+        {
+            final Peer peer = peers.candidatePeer(i);
+            rttNs = peer == null ? rttNs : Math.max(rttNs, peer.path().rtt().smoothedNs());
+        }
+        return rttNs;
+    }
+}

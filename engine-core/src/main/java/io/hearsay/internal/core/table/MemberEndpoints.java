@@ -1,0 +1,118 @@
+package io.hearsay.internal.core.table;
+
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * The endpoints that the clients of one engine serve, identified by their topic numbers.
+ * <p>
+ * A client replaces its endpoints by publishing an <em>advertisement</em> on the member topic: a byte that is 1 if the
+ * client is ready, followed by the topic numbers in native byte order. The member record lists each number once, after
+ * the ID of the first client that advertised it, as in <code>7: 4a1b2c3d 5e6f7a8b;9: 6c0d1e2f</code>. That client
+ * executes the requests, and the others are on <em>standby</em>.
+ */
+public final class MemberEndpoints
+{
+    /** The maximum number of endpoints of a member. */
+    public static final int MAX_COUNT = 256;
+
+    /** The result of {@link #serverOf} if the member does not serve an endpoint. */
+    public static final String NO_SERVER = "";
+
+    private static final int MAX_TEXT_LENGTH = 2_500;
+
+    private final Map<Long, Advertisement> advertisements = new LinkedHashMap<>();
+
+    private record Advertisement(boolean isReady, List<Integer> topics)
+    {
+    }
+
+    /** Encodes an advertisement. */
+    public static DirectBuffer encode(final boolean isReady, final Collection<Integer> topics)
+    {
+        final UnsafeBuffer buffer = new UnsafeBuffer(new byte[Byte.BYTES + topics.size() * Integer.BYTES]);
+        buffer.putByte(0, (byte)(isReady ? 1 : 0));
+        int offset = Byte.BYTES;
+        for (final int topic : topics)
+        {
+            buffer.putInt(offset, topic);
+            offset += Integer.BYTES;
+        }
+        return buffer;
+    }
+
+    /** Returns the ID, in decimal, of the client that serves an endpoint according to a member's entry. */
+    public static String serverOf(final MemberEntry entry, final int topic)
+    {
+        final String text = entry.get(MemberEntry.ENDPOINTS);
+        final int index = text.isEmpty() ? -1 : text.indexOf(format(topic));
+        final int colon = text.lastIndexOf(':', index);
+        return colon < 0 ? NO_SERVER : text.substring(text.lastIndexOf(';', colon) + 1, colon);
+    }
+
+    /** Applies a client's advertisement. Returns false, without any change, if it is malformed or does not fit. */
+    public boolean put(final long clientId, final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (length % Integer.BYTES != Byte.BYTES)
+        {
+            return false;
+        }
+
+        final List<Integer> topics = IntStream.range(0, length / Integer.BYTES)
+            .mapToObj(i -> buffer.getInt(offset + Byte.BYTES + i * Integer.BYTES)).toList();
+        final Advertisement previous = topics.isEmpty() ? advertisements.remove(clientId) :
+            advertisements.put(clientId, new Advertisement(buffer.getByte(offset) != 0, topics));
+        final boolean isTooLong = !topics.isEmpty() && text().length() > MAX_TEXT_LENGTH;
+        if (isTooLong)
+        {
+            advertisements.compute(clientId, (id, rejected) -> previous);
+        }
+        return !isTooLong;
+    }
+
+    /** Removes the endpoints of a client, and returns true if it had any. */
+    public boolean remove(final long clientId)
+    {
+        return advertisements.remove(clientId) != null;
+    }
+
+    /** Returns a copy of an entry, which must not have any endpoints yet, with these endpoints and their state. */
+    public MemberEntry addTo(final MemberEntry entry)
+    {
+        final boolean isReady = advertisements.values().stream().allMatch(Advertisement::isReady);
+        return advertisements.isEmpty() ? entry : entry.with(MemberEntry.ENDPOINTS, text())
+            .with(MemberEntry.STATE, isReady ? MemberEntry.RUNNING : MemberEntry.UNREADY);
+    }
+
+    private String text()
+    {
+        final Set<Integer> listed = new HashSet<>();
+        final StringJoiner text = new StringJoiner(";");
+        advertisements.forEach((clientId, advertisement) ->
+        {
+            final String topics = advertisement.topics.stream().filter(listed::add).map(MemberEndpoints::format)
+                .collect(Collectors.joining());
+            if (!topics.isEmpty())
+            {
+                text.add(clientId + ":" + topics);
+            }
+        });
+        return text.toString();
+    }
+
+    private static String format(final int topic)
+    {
+        return " " + HexFormat.of().toHexDigits(topic);
+    }
+}

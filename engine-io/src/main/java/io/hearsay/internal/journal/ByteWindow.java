@@ -1,0 +1,49 @@
+package io.hearsay.internal.journal;
+
+import java.io.IOException;
+
+import net.openhft.chronicle.bytes.BytesStore;
+
+/**
+ * An array through which records are encoded or scanned with Chronicle Bytes. It is on the heap, because Chronicle
+ * needs further JVM flags for native memory, and because a thread that waits for a mapped page stops the whole JVM at
+ * its next safepoint. Fields use native byte order. Not thread-safe.
+ */
+final class ByteWindow
+{
+    private static final String PROPERTIES_FILE_KEY = "system.properties";
+    private static final String NO_FILE = "/dev/null";
+
+    static
+    {
+        // Prevent Chronicle Bytes from loading a system.properties file from the working directory.
+        if (System.getProperty(PROPERTIES_FILE_KEY) == null)
+        {
+            System.setProperty(PROPERTIES_FILE_KEY, NO_FILE);
+        }
+    }
+
+    final byte[] array;
+    final BytesStore<?, byte[]> store;
+
+    ByteWindow(final int length)
+    {
+        array = new byte[length];
+        store = BytesStore.wrap(array);
+    }
+
+    /** Throws a descriptive exception if Chronicle Bytes is missing. */
+    static void requireLibrary() throws IOException
+    {
+        try
+        {
+            BytesStore.class.getName();
+        }
+        catch (final LinkageError ex)
+        {
+            throw new IOException(
+                "The journal requires net.openhft:chronicle-bytes on the class path. Use the version from hearsay-bom.",
+                ex);
+        }
+    }
+}

@@ -1,0 +1,224 @@
+package io.hearsay.internal.node;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+
+import io.hearsay.GapCause;
+import io.hearsay.Member;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.History;
+import io.hearsay.engine.MessageHeader;
+import io.hearsay.internal.client.DeliveredHeader;
+import io.hearsay.internal.client.JournalMark;
+import io.hearsay.internal.client.JournalReplay;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Signal;
+import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
+
+/**
+ * Delivers the journal's messages to one subscription before its live messages. The replay is a call that keeps putting
+ * itself back at the head of the mailbox. It therefore reads at the listener's pace and on the listener's thread, and a
+ * slow disk delays nothing else.
+ */
+final class Replay implements Runnable, AutoCloseable
+{
+    /** The time for which a replay waits for the journal to store the messages that preceded the subscription. */
+    private static final long WRITE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+
+    private final Source source;
+    private final TopicSubscription subscription;
+    private final History start;
+
+    /** The first live message of each publisher, if it arrived before the end of the replay was known. */
+    private final Map<Long, Long> firstLive = new ConcurrentHashMap<>();
+    private final Queue<Runnable> calls = new ArrayDeque<>(2);
+    private volatile long endPosition;
+    private volatile boolean isDone;
+
+    /** The mark that was outdated when the subscription began, or null before the conductor has looked. */
+    private Long outdatedMark;
+    private JournalReplay reader;
+    private long waitedNs;
+    private int length;
+
+    /** The journal of a node, and the receivers of a replay's problems. */
+    record Source(
+        Path directory, Host host, LongFunction<Member> senders, Consumer<MessageGap> gaps, ErrorHandler errors)
+    {
+    }
+
+    /**
+     * Creates a replay, which the caller must submit to the subscription's mailbox before any live message.
+     *
+     * @param endPosition the position of the first live message, or {@link JournalMark#UNKNOWN}.
+     */
+    Replay(final Source source, final TopicSubscription subscription, final History start, final long endPosition)
+    {
+        this.source = source;
+        this.subscription = subscription;
+        this.start = start;
+        this.endPosition = endPosition;
+    }
+
+    boolean isDone()
+    {
+        return isDone;
+    }
+
+    void onLiveMessage(final long publisherId, final long sequence)
+    {
+        if (endPosition == JournalMark.UNKNOWN)
+        {
+            firstLive.putIfAbsent(publisherId, sequence);
+        }
+    }
+
+    /** Ends the replay at the first mark that covers the messages before the subscription. Returns true once it has. */
+    boolean findEnd(final JournalMark mark)
+    {
+        outdatedMark = outdatedMark == null ? mark.position() : outdatedMark;
+        if (endPosition == JournalMark.UNKNOWN && (mark.isCurrent() || mark.position() != outdatedMark))
+        {
+            endPosition = mark.position();
+        }
+        return endPosition != JournalMark.UNKNOWN || isDone;
+    }
+
+    @Override
+    public void run()
+    {
+        try
+        {
+            final Runnable call = next();
+            if (call != null)
+            {
+                call.run();
+            }
+        }
+        finally
+        {
+            if (!isDone)
+            {
+                subscription.mailbox.submitFirst(length, this);
+            }
+        }
+    }
+
+    /** Returns the next call of a listener, or null. */
+    private Runnable next()
+    {
+        if (subscription.isStopped())
+        {
+            close();
+            return null;
+        }
+
+        length = 0;
+        if (calls.isEmpty() && !read())
+        {
+            await();
+        }
+        return calls.poll();
+    }
+
+    /** Returns false if the journal has to store more records first. */
+    private boolean read()
+    {
+        if (isDone || endPosition == JournalMark.UNKNOWN)
+        {
+            return isDone;
+        }
+
+        try
+        {
+            reader = reader != null ? reader : JournalReplay.openUpTo(
+                source.directory, readerOptions(), endPosition, source.senders);
+            // A durable subscription resumes in files that will not grow before its end.
+            final boolean hasRead = !reader.isAtEnd() && reader.pollOne(this::onMessage);
+            if (reader.isAtEnd() || !hasRead && start.kind() == History.Kind.FROM_POSITION)
+            {
+                calls.add(this::finish);
+            }
+            return hasRead || !calls.isEmpty();
+        }
+        catch (final IOException | UncheckedIOException ex)
+        {
+            source.errors.onError(new IOException(
+                "Cannot replay the journal for " + subscription.mailbox + ": " + ex.getMessage(), ex));
+            abandon();
+            return true;
+        }
+    }
+
+    private void await()
+    {
+        source.host.pause(Signal.POLL_INTERVAL_NS);
+        waitedNs += Signal.POLL_INTERVAL_NS;
+        if (waitedNs >= WRITE_TIMEOUT_NS)
+        {
+            abandon();
+        }
+    }
+
+    private void abandon()
+    {
+        onGap(0, 1, 0, GapCause.NOT_IN_JOURNAL);
+        calls.add(this::finish);
+    }
+
+    private ClientContext readerOptions()
+    {
+        return new ClientContext().history(start).topics(subscription.name.number()).deliverLocal(true)
+            .gapHandler(this::onGap).errorHandler(source.errors);
+    }
+
+    private void onMessage(final DirectBuffer buffer, final int offset, final int size, final MessageHeader header)
+    {
+        final long sequence = ((DeliveredHeader)header).lastSequence();
+        if (subscription.name.matches(header.topic(), buffer, offset, size) &&
+            sequence < firstLive.getOrDefault(header.nodeId(), Long.MAX_VALUE))
+        {
+            length = size;
+            calls.add(subscription.replayed(
+                ReceivedMessage.copyOf(subscription.name, buffer, offset, size, header), reader.recordPosition(),
+                header.nodeId(), sequence));
+        }
+    }
+
+    private void onGap(final long publisherId, final long first, final long last, final GapCause cause)
+    {
+        final MessageGap gap =
+            new MessageGap(publisherId, Math.max(0, last - first + 1), cause, Set.of(subscription.name.toString()));
+        calls.add(() ->
+        {
+            source.gaps.accept(gap);
+            subscription.callGapListener(gap);
+        });
+    }
+
+    private void finish()
+    {
+        subscription.onReplayed();
+        close();
+    }
+
+    /** Ends the replay. It must be the listener's current call, or have been removed from the mailbox. */
+    @Override
+    public void close()
+    {
+        isDone = true;
+        CloseHelper.close(reader);
+        reader = null;
+    }
+}
