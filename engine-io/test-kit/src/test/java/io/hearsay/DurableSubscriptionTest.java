@@ -41,6 +41,7 @@ class DurableSubscriptionTest extends SimulatedFixture
     private SimulatedHost process;
     private Hearsay node;
     private Duration listenerTime = Duration.ZERO;
+    private boolean isQueueSmall;
 
     private Hearsay startPublisher()
     {
@@ -54,7 +55,8 @@ class DurableSubscriptionTest extends SimulatedFixture
     {
         process = simulation.newHost("journaled", simulation.newAddress(), seedAddress, Map.of());
         process.mount(disk);
-        node = process.call(() -> Hearsay.builder().journal(disk.directory()).onError(errors::add).build());
+        node = process.call(() -> Hearsay.builder().journal(disk.directory()).onError(errors::add)
+            .option("hearsay.deliveryRingLength", isQueueSmall ? "64k" : "4m").build());
         beforeStart.accept(node);
         node.start();
     }
@@ -118,6 +120,83 @@ class DurableSubscriptionTest extends SimulatedFixture
         assertTrue(processed.stream().noneMatch(Message::isRedelivered));
         assertTrue(processed.stream().allMatch(message -> message.sender().name().equals("publisher")));
         assertEquals(List.of(), List.copyOf(errors));
+    }
+
+    /** Catching up does not observe topic rates, so the backlog exceeds all mailboxes. One restart ends a spill. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 500, 800})
+    void shouldLoseNothingOfABacklogThatOverflowsTheMailbox(final int restartCount)
+    {
+        final Hearsay publisher = startPublisher();
+        final Hearsay other = join("other");
+        isQueueSmall = true;
+        startListening();
+        node.close();
+        for (int i = 0; i < 1_200; i += 4)
+        {
+            publish(publisher, i, i + 2);
+            publish(other, i + 2, i + 4);
+        }
+        listenerTime = ofMillis(20);
+
+        start(created -> created.topic(TOPIC).subscribe(this::process));
+        await(() -> processed.size() >= restartCount, "a part of the backlog");
+        node.close();
+        start(created -> created.topic(TOPIC).subscribe(this::process));
+        await(() -> processed.size() >= 1_200, "the backlog");
+        publish(publisher, 1_200, 1_201);
+        await(() -> processed.size() > 1_200, "a live message");
+        node.close();
+
+        assertEquals(range(0, 1_201).stream().filter(i -> i % 4 < 2).toList(),
+            numbers().stream().filter(i -> i % 4 < 2).toList());
+        assertEquals(range(0, 1_201).stream().filter(i -> i % 4 >= 2).toList(),
+            numbers().stream().filter(i -> i % 4 >= 2).toList());
+        assertTrue(processed.stream().noneMatch(Message::isRedelivered));
+    }
+
+    @Test
+    void shouldLoseNothingWhileTheListenerIsBlocked()
+    {
+        final Hearsay publisher = startPublisher();
+        isQueueSmall = true;
+        start(created -> created.topic(TOPIC).subscribe(message ->
+        {
+            block();
+            process(message);
+        }));
+        await(() -> node.state() == Hearsay.State.RUNNING, "the node to be ready");
+
+        publish(publisher, 0, 2_000);
+        simulation.run(ofSeconds(12));
+        publish(publisher, 2_000, 3_000);
+        release();
+        publish(publisher, 3_000, 4_000);
+        await(() -> processed.size() >= 4_000, "the backlog");
+        node.close();
+
+        assertEquals(range(0, 4_000), numbers());
+        assertFalse(errors.toString().contains("Delivery gap"), errors::toString);
+    }
+
+    @Test
+    void shouldNameAPublisherThatHasBeenReplacedMeanwhile()
+    {
+        startPublisher();
+        final Hearsay replaced = join("replaced");
+        startListening();
+        simulation.run(ofSeconds(1));
+        node.close();
+        publish(replaced, 0, 1);
+        replaced.close();
+        create("replaced", builder -> builder.name("successor")).start();
+        simulation.run(ofSeconds(10));
+
+        startListening();
+        await(() -> !processed.isEmpty(), "the message");
+        node.close();
+
+        assertEquals("replaced", processed.get(0).sender().name());
     }
 
     @Test

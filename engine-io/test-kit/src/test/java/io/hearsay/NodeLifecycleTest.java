@@ -3,6 +3,7 @@ package io.hearsay;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -193,10 +194,16 @@ class NodeLifecycleTest extends SimulatedFixture
         await(() -> Collections.frequency(events, "marker") == 2, "both workers to read the request");
         assertEquals(1, Collections.frequency(events, "job"));
 
-        workers.get(0).close();
-        await(
-            () -> "worker 1".equals(get(a.endpoint("work").requestAny("", NEVER).exceptionally(error -> null))),
-            "the takeover");
+        host("b").newScheduler("main").execute(workers.get(0)::close);
+        final List<CompletableFuture<String>> responses = new ArrayList<>();
+        for (int i = 0; i < 200; i++)
+        {
+            responses.add(a.endpoint("work").requestAny("during the takeover", NEVER));
+            simulation.run(Duration.ofNanos(50_000));
+        }
+        responses.forEach(SimulatedFixture::get);
+        assertEquals(200, Collections.frequency(events, "during the takeover"));
+        assertEquals("worker 1", get(responses.get(199)));
     }
 
     @Test

@@ -332,7 +332,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         return members.addresses();
     }
 
-    /** Returns the entry of a present or former member, or {@link MemberEntry#UNKNOWN}. Thread-safe. */
+    @Override
     public MemberEntry rememberedMember(final long nodeId)
     {
         return members.entryOf(nodeId);

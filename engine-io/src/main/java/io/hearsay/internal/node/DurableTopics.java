@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -140,9 +141,17 @@ final class DurableTopics
         if (journal != null)
         {
             // A cache is empty at the start, so it needs no earlier invalidations.
-            resume(subscriptions.stream().filter(subscription -> subscription.options.replayStart() == null &&
-                !subscription.name.toString().startsWith(TableLimits.RESERVED_PREFIX)).toList());
+            resume(subscriptions.stream()
+                .filter(each -> !each.name.toString().startsWith(TableLimits.RESERVED_PREFIX)).toList());
         }
+    }
+
+    /** Creates a spill that begins with the message that is being delivered. */
+    Replay spill(final TopicSubscription subscription)
+    {
+        final Replay spill = Replay.spill(source, subscription, mark());
+        openEnded.add(spill);
+        return spill;
     }
 
     private Path journalDirectory()
@@ -162,12 +171,17 @@ final class DurableTopics
         final Map<String, TopicPosition> stored = journal.restorePositions();
         final long end = journal.openedPosition();
         final TopicPosition initial = new TopicPosition(end, Map.of(), true);
+        final Set<String> names = new HashSet<>();
         for (final TopicSubscription subscription : subscriptions)
         {
-            final Progress progress =
-                new Progress(stored == null ? initial : stored.getOrDefault(subscription.name.toString(), initial));
-            subscription.makeDurable(progress);
-            durables.add(new Durable(subscription, progress));
+            names.add(subscription.name.toString());
+            if (subscription.options.replayStart() == null)
+            {
+                final Progress progress =
+                    new Progress(stored == null ? initial : stored.getOrDefault(subscription.name.toString(), initial));
+                subscription.makeDurable(progress);
+                durables.add(new Durable(subscription, progress));
+            }
         }
 
         final Map<String, TopicPosition> positions = positions();
@@ -177,7 +191,7 @@ final class DurableTopics
         }
         if (stored != null)
         {
-            stored.keySet().stream().filter(name -> !positions.containsKey(name)).sorted().forEach(this::reportDropped);
+            stored.keySet().stream().filter(name -> !names.contains(name)).sorted().forEach(this::reportDropped);
         }
 
         for (final Durable durable : durables)

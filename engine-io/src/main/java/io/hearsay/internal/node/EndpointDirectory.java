@@ -103,8 +103,18 @@ final class EndpointDirectory
      */
     boolean isStandby(final TopicName name)
     {
-        final String server = MemberEndpoints.serverOf(members.entryOf(client.nodeId()), name.number());
-        return !server.equals(MemberEndpoints.NO_SERVER) && !server.equals(Long.toString(client.id()));
+        return !serverOf(name).equals(MemberEndpoints.NO_SERVER) && !isServer(name);
+    }
+
+    /** Returns true if the member record lists this node for an endpoint, with the conditions of {@link #isStandby}. */
+    boolean isServer(final TopicName name)
+    {
+        return serverOf(name).equals(Long.toString(client.id()));
+    }
+
+    private String serverOf(final TopicName name)
+    {
+        return MemberEndpoints.serverOf(members.entryOf(client.nodeId()), name.number());
     }
 
     /** Returns true if a member advertises an endpoint. The local member does so as soon as it has a handler. */

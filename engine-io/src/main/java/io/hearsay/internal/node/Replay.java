@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -30,6 +31,9 @@ import org.agrona.ErrorHandler;
  * Delivers the journal's messages to one subscription before its live messages. The replay is a call that keeps putting
  * itself back at the head of the mailbox. It therefore reads at the listener's pace and on the listener's thread, and a
  * slow disk delays nothing else.
+ * <p>
+ * A durable subscription whose mailbox overflows <em>spills</em>: it queues a replay in place of its further messages,
+ * until that replay is next in line.
  */
 final class Replay implements Runnable, AutoCloseable
 {
@@ -42,15 +46,30 @@ final class Replay implements Runnable, AutoCloseable
 
     /** The first live message of each publisher, if it arrived before the end of the replay was known. */
     private final Map<Long, Long> firstLive = new ConcurrentHashMap<>();
+
+    /** The messages of each publisher that this replay stands for, or null if it is not a spill. */
+    private final Map<Long, Range> spilled;
     private final Queue<Runnable> calls = new ArrayDeque<>(2);
     private volatile long endPosition;
     private volatile boolean isDone;
+    private volatile boolean hasBegun;
 
     /** The mark that was outdated when the subscription began, or null before the conductor has looked. */
     private Long outdatedMark;
     private JournalReplay reader;
     private long waitedNs;
     private int length;
+
+    /** The position of the read that returned the first spilled message, which may include earlier messages. */
+    private long firstReadPosition = Long.MAX_VALUE;
+
+    /** Consecutive messages of one publisher. Those up to {@code lastRepeated} may have been delivered before. */
+    private static final class Range
+    {
+        private long first = Long.MAX_VALUE;
+        private long last;
+        private long lastRepeated;
+    }
 
     /** The journal of a node, and the receivers of a replay's problems. */
     record Source(
@@ -65,15 +84,41 @@ final class Replay implements Runnable, AutoCloseable
      */
     Replay(final Source source, final TopicSubscription subscription, final History start, final long endPosition)
     {
+        this(source, subscription, start, endPosition, null);
+    }
+
+    private Replay(
+        final Source source,
+        final TopicSubscription subscription,
+        final History start,
+        final long endPosition,
+        final Map<Long, Range> spilled)
+    {
+        this.spilled = spilled;
         this.source = source;
         this.subscription = subscription;
         this.start = start;
         this.endPosition = endPosition;
     }
 
-    boolean isDone()
+    /** Creates a spill, given a journal position that precedes its first message. */
+    static Replay spill(final Source source, final TopicSubscription subscription, final long position)
     {
-        return isDone;
+        return new Replay(source, subscription, History.inJournalFrom(position), JournalMark.UNKNOWN, new HashMap<>());
+    }
+
+    /** Returns true if this spill can stand for further messages. */
+    boolean isOpen()
+    {
+        return outdatedMark == null && !isDone;
+    }
+
+    void onSpilled(final long publisherId, final long sequence, final boolean isRepeat)
+    {
+        final Range range = spilled.computeIfAbsent(publisherId, id -> new Range());
+        range.first = Math.min(range.first, sequence);
+        range.last = sequence;
+        range.lastRepeated = isRepeat ? sequence : range.lastRepeated;
     }
 
     void onLiveMessage(final long publisherId, final long sequence)
@@ -84,9 +129,14 @@ final class Replay implements Runnable, AutoCloseable
         }
     }
 
-    /** Ends the replay at the first mark that covers the messages before the subscription. Returns true once it has. */
+    /** Ends the replay at the first mark that covers the messages before the live ones. Returns true once it has. */
     boolean findEnd(final JournalMark mark)
     {
+        if (spilled != null && !hasBegun)
+        {
+            return isDone;
+        }
+
         outdatedMark = outdatedMark == null ? mark.position() : outdatedMark;
         if (endPosition == JournalMark.UNKNOWN && (mark.isCurrent() || mark.position() != outdatedMark))
         {
@@ -98,6 +148,7 @@ final class Replay implements Runnable, AutoCloseable
     @Override
     public void run()
     {
+        hasBegun = true;
         try
         {
             final Runnable call = next();
@@ -146,10 +197,11 @@ final class Replay implements Runnable, AutoCloseable
                 source.directory, readerOptions(), endPosition, source.senders);
             // A durable subscription resumes in files that will not grow before its end.
             final boolean hasRead = !reader.isAtEnd() && reader.pollOne(this::onMessage);
-            if (reader.isAtEnd() || !hasRead && start.kind() == History.Kind.FROM_POSITION)
+            if (reader.isAtEnd() || !hasRead && spilled == null && start.kind() == History.Kind.FROM_POSITION)
             {
                 calls.add(this::finish);
             }
+            waitedNs = hasRead ? 0 : waitedNs;
             return hasRead || !calls.isEmpty();
         }
         catch (final IOException | UncheckedIOException ex)
@@ -186,14 +238,22 @@ final class Replay implements Runnable, AutoCloseable
     private void onMessage(final DirectBuffer buffer, final int offset, final int size, final MessageHeader header)
     {
         final long sequence = ((DeliveredHeader)header).lastSequence();
-        if (subscription.name.matches(header.topic(), buffer, offset, size) &&
-            sequence < firstLive.getOrDefault(header.nodeId(), Long.MAX_VALUE))
+        final Range range = spilled == null ? null : spilled.get(header.nodeId());
+        final boolean isWanted = spilled == null ? sequence < firstLive.getOrDefault(header.nodeId(), Long.MAX_VALUE) :
+            range != null && sequence >= range.first && sequence <= range.last;
+        if (!isWanted || !subscription.name.matches(header.topic(), buffer, offset, size))
         {
-            length = size;
-            calls.add(subscription.replayed(
-                ReceivedMessage.copyOf(subscription.name, buffer, offset, size, header), reader.recordPosition(),
-                header.nodeId(), sequence));
+            return;
         }
+
+        length = size;
+        final ReceivedMessage<byte[]> message = ReceivedMessage.copyOf(subscription.name, buffer, offset, size, header);
+        final long position = reader.recordPosition();
+        firstReadPosition = Math.min(firstReadPosition, position);
+        calls.add(range == null ? subscription.replayed(message, position, header.nodeId(), sequence) :
+            subscription.durableCall(
+            message, position > firstReadPosition ? position : 0, header.nodeId(), sequence,
+            sequence <= range.lastRepeated));
     }
 
     private void onGap(final long publisherId, final long first, final long last, final GapCause cause)
@@ -202,7 +262,10 @@ final class Replay implements Runnable, AutoCloseable
             new MessageGap(publisherId, Math.max(0, last - first + 1), cause, Set.of(subscription.name.toString()));
         calls.add(() ->
         {
-            source.gaps.accept(gap);
+            if (spilled == null || cause != GapCause.LOST) // The node has reported a loss when it occurred.
+            {
+                source.gaps.accept(gap);
+            }
             subscription.callGapListener(gap);
         });
     }

@@ -140,7 +140,7 @@ final class Responders implements MessageHandler
         {
             decline(header.copy(), "");
         }
-        else if (isDraining)
+        else if (isDraining && (notified != null || !directory.isServer(name))) // A standby may have yet to take over.
         {
             notifyClosing(header.nodeId());
             decline(header.copy(), CLOSING);
@@ -221,7 +221,9 @@ final class Responders implements MessageHandler
     /** Returns true if no requester is waiting for a handler that can still respond. */
     boolean isDrained()
     {
-        return responders.values().stream().map(Responder::accepted).allMatch(accepted ->
+        final boolean isWithdrawn =
+            notified != null || responders.keySet().stream().map(TopicName::of).noneMatch(directory::isServer);
+        return isWithdrawn && responders.values().stream().map(Responder::accepted).allMatch(accepted ->
             accepted.count.get() == 0 || accepted.isCloser || host.nanoTime() - accepted.latestDeadlineNs > 0);
     }
 

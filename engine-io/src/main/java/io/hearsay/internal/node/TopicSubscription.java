@@ -19,7 +19,8 @@ import org.agrona.ErrorHandler;
  * <p>
  * A full mailbox slows the topic's publishers down. The listener <em>stalls</em> if it does so for five seconds without
  * returning, or if the node cannot receive for five seconds in which the listener frees too little space. Until its
- * next return, a stalled listener holds nobody back, and skips its backlog whenever the mailbox is full.
+ * next return, a stalled listener holds nobody back, and skips its backlog whenever the mailbox is full. A durable
+ * subscription {@linkplain Replay spills} its broadcasts instead, and also does so before it would block the node.
  */
 final class TopicSubscription
 {
@@ -40,6 +41,9 @@ final class TopicSubscription
 
     /** Is null unless the subscription began with messages from the journal. */
     private Replay replay;
+
+    /** The latest spill, or null. */
+    private Replay spill;
 
     /** Is null unless the listener has a considerable backlog. */
     private Throttle throttle;
@@ -112,6 +116,24 @@ final class TopicSubscription
             () -> handler.accept(message.redelivered(!progress.restored.isExact())));
     }
 
+    /** Returns the call that delivers a message which the node has received since its start. */
+    Runnable durableCall(
+        final ReceivedMessage<byte[]> message,
+        final long position,
+        final long publisherId,
+        final long sequence,
+        final boolean isRepeat)
+    {
+        return () ->
+        {
+            if (!isStopped())
+            {
+                progress.call(
+                    position, publisherId, sequence, isRepeat, () -> handler.accept(message.redelivered(isRepeat)));
+            }
+        };
+    }
+
     void onReplayed()
     {
         if (progress != null)
@@ -152,9 +174,14 @@ final class TopicSubscription
         }
 
         final double load = mailbox.pressure();
-        if (mailbox.isFull() && !mayLimit())
+        if (mailbox.isFull() && !mayLimit() && !spills())
         {
             skip();
+        }
+        else if (mailbox.isFull() && !mayLimit() && !isDurable) // The journal does not have one-way messages.
+        {
+            onSkipped(1, List.of());
+            return false;
         }
         if (isDurable)
         {
@@ -164,8 +191,14 @@ final class TopicSubscription
             {
                 progress.onRedeliveryQueued();
             }
-            registration.submit(length, () -> progress.call(
-                mark, publisherId, sequence, isRepeat, () -> handler.accept(message.redelivered(isRepeat))));
+            if (isSpilling(journal))
+            {
+                spill.onSpilled(publisherId, sequence, isRepeat);
+            }
+            else
+            {
+                mailbox.submit(length, durableCall(message, mark, publisherId, sequence, isRepeat));
+            }
         }
         else
         {
@@ -184,6 +217,26 @@ final class TopicSubscription
             throttle.update(mayLimit(), context.mailboxes.clockNs()); // Fast publishers cannot wait for the timer.
         }
         return isNew;
+    }
+
+    /** Begins a spill if the mailbox overflows, and returns true if one is open. */
+    private boolean isSpilling(final DurableTopics journal)
+    {
+        if (spill != null && spill.isOpen())
+        {
+            return true;
+        }
+
+        final long excess = context.mailboxes.excess();
+        final boolean overflows =
+            excess >= 0 || mailbox.isFull() && (!mayLimit() || excess >= -context.mailboxes.budget() / 4);
+        if (overflows && spills())
+        {
+            spill = journal.spill(this);
+            mailbox.submit(0, spill);
+            return true;
+        }
+        return false;
     }
 
     /** Queues a gap. While the mailbox is full, adjacent gaps are merged. */
@@ -222,7 +275,7 @@ final class TopicSubscription
         {
             processedWhenStalled = processed;
         }
-        if (processed == processedWhenStalled && isNodeBlocked && mailbox.isFull())
+        if (processed == processedWhenStalled && isNodeBlocked && mailbox.isFull() && !spills())
         {
             skip();
         }
@@ -236,6 +289,11 @@ final class TopicSubscription
         return throttle != null;
     }
 
+    private boolean spills()
+    {
+        return progress != null && !options.skipsWhenSlow();
+    }
+
     private boolean mayLimit()
     {
         return !options.skipsWhenSlow() && mailbox.processedLength() != processedWhenStalled;
@@ -246,8 +304,12 @@ final class TopicSubscription
         final List<Runnable> skipped = mailbox.removeIf(call -> call != replay);
         final List<MessageGap> earlier =
             skipped.stream().filter(GapCall.class::isInstance).map(call -> ((GapCall)call).gap).toList();
-        final MessageGap gap =
-            new MessageGap(0, skipped.size() - earlier.size(), GapCause.SLOW_CONSUMER, Set.of(name.toString()));
+        onSkipped(skipped.size() - earlier.size(), earlier);
+    }
+
+    private void onSkipped(final int count, final List<MessageGap> earlier)
+    {
+        final MessageGap gap = new MessageGap(0, count, GapCause.SLOW_CONSUMER, Set.of(name.toString()));
         context.gaps.onGap(gap, !options.skipsWhenSlow());
         onGap(earlier.stream().reduce(gap, MessageGap::merge));
     }

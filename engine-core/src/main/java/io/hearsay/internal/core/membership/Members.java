@@ -25,6 +25,7 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.push.Outbox;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.MemberEntry;
 
@@ -68,6 +69,9 @@ public final class Members
     private final SharedOptions sharedOptions;
     private final MemberConflicts conflicts;
     private final PacketTransport transport;
+
+    /** Is null if the node has no journal. */
+    private final MessageJournal journal;
     private final MemberAnnouncer announcer;
     private final MemberList list;
     private final MemberRegistry registry = new MemberRegistry();
@@ -111,6 +115,7 @@ public final class Members
         this.sharedOptions = new SharedOptions(env.settings(), env.errorHandler());
         conflicts = new MemberConflicts(env);
         this.transport = transport;
+        journal = store.journal();
         list = new MemberList(env, localNode, store, peers, this);
         peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
         rows = new MemberRows(env, registry, peerTimeoutNs);
@@ -178,11 +183,13 @@ public final class Members
         return member != null ? member.entry() : id == localNode.id() ? announcer.entry() : MemberEntry.UNKNOWN;
     }
 
-    /** Returns an entry for a node whose record has not arrived. It contains the node's identity, if that is known. */
+    /** Returns an entry for a node whose record has not arrived: the one from before a restart, or its identity. */
     MemberEntry placeholderOf(final long id)
     {
         final String identity = security.identity(id);
-        return identity == null ? MemberEntry.UNKNOWN : MemberEntry.UNKNOWN.with(MemberEntry.IDENTITY, identity);
+        final MemberEntry remembered = journal == null ? MemberEntry.UNKNOWN : journal.rememberedMember(id);
+        return identity == null || remembered != MemberEntry.UNKNOWN ?
+            remembered : MemberEntry.UNKNOWN.with(MemberEntry.IDENTITY, identity);
     }
 
     /** Returns the name and address of a member for the log. */

@@ -3,6 +3,7 @@ package io.hearsay.internal.core.spi;
 import java.util.List;
 import java.util.Map;
 
+import io.hearsay.internal.core.table.MemberEntry;
 import org.agrona.DirectBuffer;
 
 /**
@@ -104,6 +105,12 @@ public interface MessageJournal
     /** Stores encoded member entries by node ID, so that the node knows them after a restart. Allocates. */
     default void rememberMembers(final Map<Long, byte[]> descriptions)
     {
+    }
+
+    /** Returns the entry that a member had when this node or its predecessors last knew it, if there is one. */
+    default MemberEntry rememberedMember(final long nodeId)
+    {
+        return MemberEntry.UNKNOWN;
     }
 
     /** Returns the addresses of the members that the node knew most recently before its restart. */
