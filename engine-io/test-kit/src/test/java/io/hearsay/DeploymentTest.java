@@ -250,6 +250,7 @@ class DeploymentTest extends SimulatedFixture
         assertEquals("first", cache.get("key", key -> "first"));
         assertEquals("second", cache.get("key", key -> "second"));
         assertEquals(Hearsay.State.RUNNING, returning.state());
+        assertEquals(1, get(publisher.topic("small").publish("not delayed")).memberCount());
 
         await(() -> cache.get("key", key -> "loaded") != null && cache.getIfPresent("key") != null, "caching");
         assertEquals(3_000, events.size());

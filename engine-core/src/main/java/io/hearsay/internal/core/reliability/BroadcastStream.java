@@ -172,7 +172,7 @@ public final class BroadcastStream extends OutboundStream
     @Override
     int minInSyncCount()
     {
-        return Math.max(1, minMembers - 1);
+        return minMembers - 1;
     }
 
     @Override

@@ -69,7 +69,7 @@ public abstract class OutboundStream
     /** Returns the number of peers that must be in sync before receipts stop waiting for the others. */
     int minInSyncCount()
     {
-        return 1;
+        return 0;
     }
 
     /** Returns true if messages wait for a member before they settle. */
