@@ -143,7 +143,12 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
     public boolean pollOne(final MessageHandler handler)
     {
         exhaustedEnd = -1;
-        return poll(EngineClient.acceptAll(handler), 1, endPosition) > 0 || exhaustedEnd < 0 || ring.size() > 0;
+        final ControlledMessageHandler accepting = (buffer, offset, length, header) ->
+        {
+            handler.onMessage(buffer, offset, length, header);
+            return ControlledMessageHandler.Action.CONTINUE;
+        };
+        return poll(accepting, 1, endPosition) > 0 || exhaustedEnd < 0 || ring.size() > 0;
     }
 
     /** Returns true if everything before the end of the replay has been delivered. */

@@ -11,7 +11,6 @@ import java.util.concurrent.TimeoutException;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.spi.MessageJournal.ReadHandler;
 import io.hearsay.internal.core.spi.TableArchive;
-import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.ServiceTask;
@@ -333,9 +332,9 @@ public final class Journal implements MessageJournal, AutoCloseable
     }
 
     @Override
-    public MemberEntry rememberedMember(final long nodeId)
+    public byte[] rememberedMember(final long nodeId)
     {
-        return members.entryOf(nodeId);
+        return members.descriptionOf(nodeId);
     }
 
     /** Returns the positions of the durable topics when the journal was opened, or null if they are lost. */

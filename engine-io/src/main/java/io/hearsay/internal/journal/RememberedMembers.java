@@ -12,7 +12,6 @@ import java.util.Map;
 
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.shm.InvalidFileException;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The members that a node has known most recently. A restarted node probes their addresses, and needs their names for
@@ -53,22 +52,17 @@ final class RememberedMembers
         }
     }
 
-    synchronized MemberEntry entryOf(final long nodeId)
+    /** Returns a member's encoded entry, or null. */
+    synchronized byte[] descriptionOf(final long nodeId)
     {
-        final byte[] description = descriptions.get(nodeId);
-        return description == null ? MemberEntry.UNKNOWN : entryOf(description);
-    }
-
-    private static MemberEntry entryOf(final byte[] description)
-    {
-        return MemberEntry.read(new UnsafeBuffer(description), 0, description.length);
+        return descriptions.get(nodeId);
     }
 
     synchronized List<String> addresses()
     {
         final List<byte[]> newestFirst = new ArrayList<>(descriptions.values());
         Collections.reverse(newestFirst);
-        return newestFirst.stream().map(description -> entryOf(description).get(MemberEntry.ADDRESS))
+        return newestFirst.stream().map(description -> MemberEntry.read(description).get(MemberEntry.ADDRESS))
             .filter(address -> !address.isEmpty()).distinct().limit(MAX_ADDRESSES).toList();
     }
 

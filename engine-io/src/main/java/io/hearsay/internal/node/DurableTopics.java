@@ -224,7 +224,8 @@ final class DurableTopics
     {
         return members.present().stream().filter(member -> member.nodeId() == nodeId).findFirst().orElseGet(() ->
             MemberSnapshot.of(
-            nodeId, journal == null ? MemberEntry.UNKNOWN : journal.rememberedMember(nodeId), Member.State.FAILED, 0));
+            nodeId, MemberEntry.read(journal == null ? null : journal.rememberedMember(nodeId)),
+            Member.State.FAILED, 0));
     }
 
     private void onGap(final MessageGap gap)

@@ -187,7 +187,7 @@ public final class Members
     MemberEntry placeholderOf(final long id)
     {
         final String identity = security.identity(id);
-        final MemberEntry remembered = journal == null ? MemberEntry.UNKNOWN : journal.rememberedMember(id);
+        final MemberEntry remembered = MemberEntry.read(journal == null ? null : journal.rememberedMember(id));
         return identity == null || remembered != MemberEntry.UNKNOWN ?
             remembered : MemberEntry.UNKNOWN.with(MemberEntry.IDENTITY, identity);
     }

@@ -256,6 +256,12 @@ public final class Peer extends Liveness<Peer>
         return nowNs < streamLeaseEndNs;
     }
 
+    /** Returns true if a lease has been granted, and has ended. */
+    public boolean hasExpiredStreamLease(final long nowNs)
+    {
+        return streamLeaseEndNs != 0 && !hasStreamLease(nowNs);
+    }
+
     public void extendStreamLease(final long endNs)
     {
         streamLeaseEndNs = Math.max(streamLeaseEndNs, endNs);

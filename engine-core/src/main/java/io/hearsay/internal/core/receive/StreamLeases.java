@@ -18,16 +18,16 @@ public final class StreamLeases
 {
     private final CycleClock clock;
     private final long durationNs;
-    private final LongConsumer onGranted;
+    private final LongConsumer onRegained;
 
     /**
      * Creates the leases.
      *
-     * @param onGranted receives the publisher's ID when a lease begins, or begins again after it has expired.
+     * @param onRegained receives the publisher's ID when a lease begins again after it has expired.
      */
-    public StreamLeases(final CycleClock clock, final long peerTimeoutNs, final LongConsumer onGranted)
+    public StreamLeases(final CycleClock clock, final long peerTimeoutNs, final LongConsumer onRegained)
     {
-        this.onGranted = onGranted;
+        this.onRegained = onRegained;
         this.clock = clock;
         durationNs = peerTimeoutNs;
     }
@@ -35,9 +35,9 @@ public final class StreamLeases
     /** Grants the lease, because the publisher has sent the status of its broadcast stream. */
     void onStatus(final Peer publisher)
     {
-        if (!publisher.hasStreamLease(clock.nowNs()))
+        if (publisher.hasExpiredStreamLease(clock.nowNs()))
         {
-            onGranted.accept(publisher.id());
+            onRegained.accept(publisher.id());
         }
         publisher.extendStreamLease(clock.nowNs() - clock.receiveDelayNs() + durationNs);
     }

@@ -3,7 +3,6 @@ package io.hearsay.internal.core.spi;
 import java.util.List;
 import java.util.Map;
 
-import io.hearsay.internal.core.table.MemberEntry;
 import org.agrona.DirectBuffer;
 
 /**
@@ -107,10 +106,10 @@ public interface MessageJournal
     {
     }
 
-    /** Returns the entry that a member had when this node or its predecessors last knew it, if there is one. */
-    default MemberEntry rememberedMember(final long nodeId)
+    /** Returns the encoded entry that a member had when this node or a predecessor last knew it, or null. */
+    default byte[] rememberedMember(final long nodeId)
     {
-        return MemberEntry.UNKNOWN;
+        return null;
     }
 
     /** Returns the addresses of the members that the node knew most recently before its restart. */

@@ -9,6 +9,7 @@ import java.util.Map;
 
 import io.hearsay.internal.core.wire.MemberRecordFlyweight;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The immutable description that a node publishes about itself in its {@linkplain MemberRecordFlyweight member record}.
@@ -240,6 +241,12 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
         final int metadata = Math.min(end + 1, value.length);
         return new MemberEntry(
             attributes, Arrays.copyOfRange(value, metadata, Math.min(value.length, metadata + MAX_METADATA_LENGTH)));
+    }
+
+    /** Decodes a whole array, or returns {@link #UNKNOWN} for null. */
+    public static MemberEntry read(final byte[] value)
+    {
+        return value == null ? UNKNOWN : read(new UnsafeBuffer(value), 0, value.length);
     }
 
     private static int lineEnd(final byte[] value, final int from)
