@@ -22,9 +22,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** The faults that a run injects. Each method returns after its fault has ended. */
 final class Faults
 {
-    /** The length and number of messages that fill a journal's current and spare segments, and then the log. */
+    /** The length and number of messages that fill a journal's queue, and then the log. */
     private static final int BULK_LENGTH = 16_000;
-    private static final int BULK_COUNT = 14_000;
+    private static final int BULK_COUNT = 3_500;
 
     private final Deployment deployment;
     private final Random random;
@@ -193,7 +193,7 @@ final class Faults
         // A file system cannot shrink below its use, which the node may increase between the two commands.
         host.run("for i in 1 2 3 4 5; do mount -o remount,size=$(df --output=used -k /dev/shm | tail -1 | " +
             "tr -d ' ')k /dev/shm && exit; done; exit 1");
-        publisher.call("publish " + (deployment.hasCertificates() ? BULK_COUNT : BULK_COUNT / 4) + ' ' + BULK_LENGTH);
+        publisher.call("publish " + BULK_COUNT + ' ' + BULK_LENGTH);
         if (deployment.hasCertificates())
         {
             assertTrue(

@@ -93,6 +93,10 @@ final class Replay
             {
                 node.listener().add(new Subscriber.Delivery(
                     timeNs, operations.get(event.text(0)), event.number(1), Boolean.parseBoolean(event.text(2))));
+                if (Boolean.parseBoolean(event.text(3)))
+                {
+                    node.listener().markAsRedelivered(operations.get(event.text(0)));
+                }
                 count("deliveries");
             }
             case GAP ->

@@ -79,7 +79,7 @@ final class Workload
         topic.subscribe(
             message -> log.add(
                 EventLog.Type.DELIVERY, Payloads.nameOf(message.value()), message.sender().nodeId(),
-                !hasCertificates || !message.sender().identity().isEmpty()),
+                !hasCertificates || !message.sender().identity().isEmpty(), message.isRedelivered()),
             SubscriptionOptions.defaults()
                 .onGap(gap -> log.add(EventLog.Type.GAP, gap.nodeId(), gap.count(), gap.cause())));
         table.watch(change -> watched.compute(

@@ -47,10 +47,19 @@ record IsolationChecker(History history, Consumer<Violation> report)
         final Interval period = request.period();
         final NodeHistory server = request.server();
         if (isLate(request, period, fault -> fault.affects(request.node(), server)) &&
-            areHealthy(request.node(), server, period) && !history.faults.hasSlowReaderOf(request.key(), period))
+            areHealthy(request.node(), server, period) && !history.faults.hasSlowReaderOf(request.key(), period) &&
+            !mayHaveTriedClosingServer(request))
         {
             report(Rule.SLOW_RESPONSE, server, request, period);
         }
+    }
+
+    /** The history has only the server that executed a request, and not an unhealthy one that declined it first. */
+    private boolean mayHaveTriedClosingServer(final Operation request)
+    {
+        return request.isForAnyServer() && history.nodes.stream().anyMatch(node ->
+            request.period().overlaps(node.stopNs(), node.endNs()) &&
+            !areHealthy(request.node(), node, request.period()));
     }
 
     private void checkReceipt(final Operation operation)
