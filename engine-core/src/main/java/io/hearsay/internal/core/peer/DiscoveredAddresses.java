@@ -182,7 +182,7 @@ public final class DiscoveredAddresses
     }
 
     /** Returns the addresses from the configured discovery, except for this node's. */
-    IntStream seeds()
+    public IntStream seeds()
     {
         return addresses.configured.stream().filter(address -> !localAddresses.wasLocal(address));
     }

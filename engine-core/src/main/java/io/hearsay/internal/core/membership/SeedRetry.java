@@ -1,4 +1,4 @@
-package io.hearsay.internal.core.peer;
+package io.hearsay.internal.core.membership;
 
 import java.util.Arrays;
 
@@ -7,6 +7,7 @@ import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.Timer;
 import io.hearsay.internal.core.node.TimerId;
+import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
 
 /**
