@@ -15,9 +15,8 @@ import java.util.stream.IntStream;
 
 import io.hearsay.Codec;
 import io.hearsay.Hearsay;
-import io.hearsay.Message;
-import io.hearsay.Subscription;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.keys.KeyTable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -107,14 +106,21 @@ class CachingTest
         new TransactionTemplate(applications.get(0).getBean(Transactions.class)).executeWithoutResult(body);
     }
 
-    /** Waits until the second application has processed everything that the first has published. */
+    /** Waits until the second application has processed the first one's invalidations, which are ordered per cache. */
     private void drain()
     {
-        final CompletableFuture<Message<String>> marker = new CompletableFuture<>();
-        final Subscription subscription = node(1).topic("marker").subscribe(marker::complete);
-        node(0).topic("marker").publish("");
-        marker.join();
-        subscription.close();
+        for (final String name : List.of("prices", "names", "futures"))
+        {
+            final Cache first = applications.get(0).getBean(CacheManager.class).getCache(name);
+            final Cache second = applications.get(1).getBean(CacheManager.class).getCache(name);
+            // A cache tracks the misses of each thread, and the caller may be in the middle of a load.
+            CompletableFuture.runAsync(() ->
+            {
+                second.get("marker", () -> "loaded");
+                first.evict("marker");
+                Await.until(() -> second.get("marker") == null, "the invalidation of the marker");
+            }).join();
+        }
     }
 
     @Test
