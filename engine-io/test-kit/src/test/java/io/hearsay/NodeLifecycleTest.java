@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.internal.simnet.SimulatedLink;
 import org.junit.jupiter.api.Test;
 
@@ -204,6 +205,39 @@ class NodeLifecycleTest extends SimulatedFixture
         responses.forEach(SimulatedFixture::get);
         assertEquals(200, Collections.frequency(events, "during the takeover"));
         assertEquals("worker 1", get(responses.get(199)));
+    }
+
+    @Test
+    void shouldDrainAnAttachedServerWhenItsEngineCloses()
+    {
+        final Hearsay a = join("a");
+        final Hearsay b = join("b");
+        for (final Hearsay server : List.of(join("c"), attach(b)))
+        {
+            final SimulatedHost host = host(server.self().name());
+            get(server.endpoint("work").serve(request ->
+            {
+                events.add(request.value());
+                final CompletableFuture<String> response = new CompletableFuture<>();
+                simulation.network().schedule(500_000_000, () -> response.complete(host.address()));
+                return response;
+            }).ready());
+        }
+
+        final List<CompletableFuture<String>> responses = new ArrayList<>();
+        for (int i = 0; i < 400; i++)
+        {
+            if (i == 100)
+            {
+                host("b").newScheduler("main").execute(b::close);
+            }
+            responses.add(a.endpoint("work").requestAny("job", NEVER));
+            simulation.run(Duration.ofMillis(5));
+        }
+
+        assertEquals(2, responses.stream().map(SimulatedFixture::get).distinct().count());
+        assertEquals(400, events.size());
+        assertEquals(Hearsay.State.CLOSED, b.state());
     }
 
     @Test

@@ -544,6 +544,12 @@ public final class EngineClient implements GossipClient
         }
     }
 
+    /** Returns an object that identifies the current connection. An ID does not, because a new engine may reuse it. */
+    public Object connection()
+    {
+        return attachment().current();
+    }
+
     public JournalMark journalMark()
     {
         return attachment().mark();

@@ -480,7 +480,8 @@ final class Conductor
                 monitor.update(nowNs, gaps.count(), hasFailedSinceTimer);
                 timerTasks.removeIf(task -> task.test(nowNs));
                 durableTopics.onTimer(nowNs, isSynced && isCaughtUp);
-                directory.ready(state() == Hearsay.State.RUNNING);
+                responders.followEngine(nowNs);
+                directory.ready(state() == Hearsay.State.RUNNING && !responders.isEngineClosing());
             }
             states.update(this::state);
             lastFailure = hasFailedSinceTimer ? lastFailure : null;
@@ -490,7 +491,7 @@ final class Conductor
             isSynced = client.isConnected() && directory.isSynced();
             isQuiet = isSynced && wasSynced && !durableTopics.isResuming() && !monitor.hasDeliveryProblems() &&
                 mailboxes.isIdle() && errors.mailboxes.isIdle() &&
-                !subscriptions.hasBacklog() && !responders.hasDeferredRequests();
+                !subscriptions.hasBacklog() && !responders.hasDeferredRequests() && !responders.isEngineClosing();
         }
     }
 
@@ -574,7 +575,7 @@ final class Conductor
     /** Lets the requests and the calls of durable listeners that are in progress finish. They can use the node. */
     private void drain(final ShutdownTimer timer)
     {
-        directory.withdraw();
+        directory.withdraw(true);
         requester.onDraining();
         responders.drain(engine == null ? null : members.present());
         pollUntil(() -> responders.isDrained() || !client.isConnected(), timer);

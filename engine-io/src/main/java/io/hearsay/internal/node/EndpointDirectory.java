@@ -44,8 +44,8 @@ final class EndpointDirectory
     private boolean isClosed;
     private boolean isWithdrawn;
 
-    /** The connection through which the engine has received the current advertisement, or 0. */
-    private volatile long advertisedClientId;
+    /** The connection through which the engine has received the current advertisement, or null. */
+    private volatile Object advertisedConnection;
     private volatile boolean isOutdated;
     private volatile boolean hasWaiters;
     private volatile boolean isReady;
@@ -89,11 +89,11 @@ final class EndpointDirectory
         isOutdated |= served.remove(name);
     }
 
-    /** Stops advertising any endpoint. */
-    synchronized void withdraw()
+    /** Stops or resumes advertising the endpoints. */
+    synchronized void withdraw(final boolean value)
     {
-        isOutdated |= !isWithdrawn && !served.isEmpty();
-        isWithdrawn = true;
+        isOutdated |= value != isWithdrawn && !served.isEmpty();
+        isWithdrawn = value;
     }
 
     /**
@@ -174,7 +174,7 @@ final class EndpointDirectory
     /** Replaces an outdated advertisement, and releases the waiters that are due. Never blocks. */
     void doWork(final long nowNs)
     {
-        if (advertisedClientId != 0 && advertisedClientId != client.id())
+        if (advertisedConnection != null && advertisedConnection != client.connection())
         {
             isOutdated = true;
         }
@@ -214,7 +214,7 @@ final class EndpointDirectory
 
     private void advertise()
     {
-        final long clientId = client.id();
+        final Object connection = client.connection();
         final List<Integer> topics = isWithdrawn ? List.of() : served.stream().map(TopicName::number).toList();
         final long result = client.offer(
             MAIN_RING, MemberEndpoints.encode(isReady, topics), BatchFlyweight.MEMBER_TOPIC);
@@ -224,7 +224,7 @@ final class EndpointDirectory
         }
 
         isOutdated = false;
-        advertisedClientId = topics.isEmpty() ? 0 : clientId;
+        advertisedConnection = topics.isEmpty() ? null : connection;
         if (!unsettled.isEmpty())
         {
             final List<Consumer<Throwable>> handlers = List.copyOf(unsettled);

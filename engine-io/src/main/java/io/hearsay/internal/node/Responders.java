@@ -22,6 +22,8 @@ import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.core.config.ProtocolParameters;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.node.Registrations.Registration;
@@ -54,6 +56,10 @@ final class Responders implements MessageHandler
     /** The nodes that have been told that this node is closing, or null if they need not be told. */
     private Set<Long> notified;
     private boolean isDraining;
+
+    /** The connection whose engine is shutting down, or null, and the time at which that was noticed. */
+    private Object closingConnection;
+    private long closingSinceNs;
 
     private record Request(MessageHeader header, ReceivedMessage<byte[]> message, long deadlineNs, Accepted accepted)
     {
@@ -140,8 +146,9 @@ final class Responders implements MessageHandler
         {
             decline(header.copy(), "");
         }
-        else if (isDraining && (notified != null || !directory.isServer(name))) // A standby may have yet to take over.
+        else if (isEngineClosing() || isDraining && (notified != null || !directory.isServer(name)))
         {
+            // A draining node serves until its standby has taken over.
             notifyClosing(header.nodeId());
             decline(header.copy(), CLOSING);
         }
@@ -196,6 +203,27 @@ final class Responders implements MessageHandler
     }
 
     /**
+     * Drains the endpoints while the engine shuts down, which waits for their withdrawal. They are served again once
+     * the node has attached to another engine.
+     */
+    void followEngine(final long nowNs)
+    {
+        if (!isEngineClosing() && !responders.isEmpty() && client.counter(CounterDescriptor.CLOSING) != 0)
+        {
+            closingConnection = client.connection();
+            closingSinceNs = nowNs;
+        }
+        directory.withdraw(isEngineClosing() && nowNs - closingSinceNs >= ProtocolParameters.ACK_TIMEOUT_NS &&
+            haveResponded() && !operations.hasBacklog());
+    }
+
+    /** Returns true while requests are declined, so that requesters can move on before the engine leaves. */
+    boolean isEngineClosing()
+    {
+        return closingConnection != null && closingConnection == client.connection();
+    }
+
+    /**
      * Declines all further requests.
      *
      * @param peers the members that must be told because the engine will leave, or null if the engine stays.
@@ -223,7 +251,12 @@ final class Responders implements MessageHandler
     {
         final boolean isWithdrawn =
             notified != null || responders.keySet().stream().map(TopicName::of).noneMatch(directory::isServer);
-        return isWithdrawn && responders.values().stream().map(Responder::accepted).allMatch(accepted ->
+        return isWithdrawn && haveResponded();
+    }
+
+    private boolean haveResponded()
+    {
+        return responders.values().stream().map(Responder::accepted).allMatch(accepted ->
             accepted.count.get() == 0 || accepted.isCloser || host.nanoTime() - accepted.latestDeadlineNs > 0);
     }
 

@@ -106,7 +106,7 @@ public final class GossipAgent implements Agent
         clients = new ClientSessions(
             node.env, node.localNode, node.topology, node.store, push.publisher, journalCursor, members.list());
         departure = new Departure(
-            node.env, node.peers, node.sender, clients, push.streams, pull.ackSender, pull.syncWriter);
+            node.env, node.peers, node.sender, clients, members, push.streams, pull.ackSender, pull.syncWriter);
 
         gauges = newGauges();
         steps = dutyCycle();
@@ -245,7 +245,6 @@ public final class GossipAgent implements Agent
      */
     public void leave()
     {
-        members.onLeaving();
         departure.begin();
         // A node that is leaving no longer synchronizes its table.
         timers.get(TimerId.TABLE_SYNC).stop();

@@ -19,17 +19,18 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import static io.hearsay.internal.core.config.ProtocolParameters.ACK_TIMEOUT_NS;
 
 /**
- * Performs a graceful shutdown over several duty cycles. It stops clients from offering messages, publishes their
- * remaining messages, waits for ACKs, and then notifies the peers of its final sequence number. The shutdown takes
- * at most <code>closeTimeout</code>.
+ * Performs a graceful shutdown over several duty cycles. It waits for the clients to withdraw their endpoints, stops
+ * them from offering messages, publishes their remaining messages, waits for ACKs, and then notifies the peers of its
+ * final sequence number. The shutdown takes at most <code>closeTimeout</code>.
  */
 public final class Departure
 {
     private static final int RUNNING = 0;
     private static final int BEGINNING = 1;
-    private static final int DRAINING = 2;
-    private static final int NOTIFYING = 3;
-    private static final int LEFT = 4;
+    private static final int WITHDRAWING = 2;
+    private static final int DRAINING = 3;
+    private static final int NOTIFYING = 4;
+    private static final int LEFT = 5;
 
     /**
      * Maximum number of times that each peer is notified that this node is leaving. A peer that misses all
@@ -47,6 +48,7 @@ public final class Departure
     private final PeerTable peers;
     private final PacketSender sender;
     private final ClientSessions clients;
+    private final Members members;
     private final OutboundStreams streams;
     private final AckSender ackSender;
     private final SyncWriter syncWriter;
@@ -64,6 +66,7 @@ public final class Departure
         final PeerTable peers,
         final PacketSender sender,
         final ClientSessions clients,
+        final Members members,
         final OutboundStreams streams,
         final AckSender ackSender,
         final SyncWriter syncWriter)
@@ -74,6 +77,7 @@ public final class Departure
         this.peers = peers;
         this.sender = sender;
         this.clients = clients;
+        this.members = members;
         this.streams = streams;
         this.ackSender = ackSender;
         this.syncWriter = syncWriter;
@@ -108,9 +112,12 @@ public final class Departure
         {
             case BEGINNING:
                 expiryNs = clock.nowNs() + closeTimeoutNs;
-                clients.leave();
-                phase = DRAINING;
-                return 1;
+                counters.set(CounterDescriptor.CLOSING, 1);
+                phase = WITHDRAWING;
+                return 1 + awaitWithdrawal();
+
+            case WITHDRAWING:
+                return awaitWithdrawal();
 
             case DRAINING:
                 return drain();
@@ -121,6 +128,20 @@ public final class Departure
             default:
                 return 0;
         }
+    }
+
+    /** A client withdraws its endpoints once its accepted requests have responded. It gets half of the timeout. */
+    private int awaitWithdrawal()
+    {
+        if (members.hasEndpoints() && expiryNs - clock.nowNs() > closeTimeoutNs / 2)
+        {
+            return 0;
+        }
+
+        members.onLeaving();
+        clients.leave();
+        phase = DRAINING;
+        return 1;
     }
 
     private int drain()

@@ -117,6 +117,11 @@ final class MemberAnnouncer implements EndpointRegistry
         return needsReceipt && !isLeaving;
     }
 
+    boolean hasEndpoints()
+    {
+        return !endpoints.isEmpty();
+    }
+
     /** Stops announcing changes. */
     void onLeaving()
     {

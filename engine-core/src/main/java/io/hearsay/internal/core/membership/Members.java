@@ -154,6 +154,11 @@ public final class Members
         return announcer;
     }
 
+    boolean hasEndpoints()
+    {
+        return announcer.hasEndpoints();
+    }
+
     MemberRegistry registry()
     {
         return registry;
@@ -231,7 +236,7 @@ public final class Members
     }
 
     /** Stops announcing changes and reporting departures, because this node is shutting down. */
-    public void onLeaving()
+    void onLeaving()
     {
         announcer.onLeaving();
         list.onLeaving();

@@ -87,6 +87,11 @@ public final class MemberEndpoints
         return advertisements.remove(clientId) != null;
     }
 
+    public boolean isEmpty()
+    {
+        return advertisements.isEmpty();
+    }
+
     /** Returns a copy of an entry, which must not have any endpoints yet, with these endpoints and their state. */
     public MemberEntry addTo(final MemberEntry entry)
     {
