@@ -90,11 +90,6 @@ public final class MemberList implements MemberSource
         isLeaving = true;
     }
 
-    boolean isLeaving()
-    {
-        return isLeaving;
-    }
-
     /** Applies a change, and queues its event unless the list already shows it. */
     void update(final long id, final int event)
     {

@@ -290,7 +290,7 @@ public final class MemberSync
 
     private boolean canSend(final Outbox outbox)
     {
-        return !outbox.isBroken() && !topology.isAbsent(outbox.peerId()) && !members.list().isLeaving();
+        return !outbox.isBroken() && !topology.isAbsent(outbox.peerId()) && !sender.isLeaving();
     }
 
     private void enqueue(final Transfer transfer, final KnownMember member)
