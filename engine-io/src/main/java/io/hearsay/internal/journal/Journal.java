@@ -104,7 +104,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         tables = new TableCheckpoints(context, queue, writer, damage, signal::signal);
         maintenance = new JournalMaintenance(
             context, writer, catalog, new RangeScan(readRequests, catalog, damage), tables,
-            List.of(members.file, positionFile));
+            members.file, positionFile);
     }
 
     private static JournalContext fitToVolume(final JournalContext context, final Recovery recovery)

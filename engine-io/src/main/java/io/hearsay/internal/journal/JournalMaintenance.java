@@ -1,7 +1,6 @@
 package io.hearsay.internal.journal;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.host.Signal;
@@ -30,7 +29,8 @@ final class JournalMaintenance implements Agent
     private final SegmentCatalog catalog;
     private final RangeScan rangeScan;
     private final TableCheckpoints tables;
-    private final List<StateFile> stateFiles;
+    private final StateFile members;
+    private final StateFile positions;
     private final Runnable cycle = this::cycle;
     private int workCount;
     private boolean hasWritten;
@@ -52,14 +52,16 @@ final class JournalMaintenance implements Agent
         final SegmentCatalog catalog,
         final RangeScan rangeScan,
         final TableCheckpoints tables,
-        final List<StateFile> stateFiles)
+        final StateFile members,
+        final StateFile positions)
     {
         this.context = context;
         this.writer = writer;
         this.catalog = catalog;
         this.rangeScan = rangeScan;
         this.tables = tables;
-        this.stateFiles = stateFiles;
+        this.members = members;
+        this.positions = positions;
         retryNs = nowNs();
         syncNs = retryNs;
         stateNs = retryNs;
@@ -196,6 +198,7 @@ final class JournalMaintenance implements Agent
 
         try
         {
+            members.flush(); // A replay needs the name and the identity of each sender in the journal.
             final int length = writer.write();
             hasWritten = length > 0;
             final int work = sync(nowNs) + storeState(nowNs) + (length >= BUSY_LENGTH || !writer.isDrained() ? 1 : 0);
@@ -231,11 +234,7 @@ final class JournalMaintenance implements Agent
 
     private int storeState(final long nowNs) throws IOException
     {
-        int count = 0;
-        for (int i = 0; i < stateFiles.size() && nowNs - stateNs >= 0; i++)
-        {
-            count += stateFiles.get(i).flush() ? 1 : 0;
-        }
+        final int count = nowNs - stateNs >= 0 && positions.flush() ? 1 : 0;
         stateNs = count > 0 ? nowNs + IDLE_INTERVAL_NS : stateNs;
         return count;
     }
@@ -282,10 +281,8 @@ final class JournalMaintenance implements Agent
             {
                 writer.sync();
             }
-            for (final StateFile file : stateFiles)
-            {
-                file.flush();
-            }
+            members.flush();
+            positions.flush();
             catalog.index();
         }
         catch (final IOException ex)

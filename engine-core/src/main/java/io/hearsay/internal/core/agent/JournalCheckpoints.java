@@ -26,6 +26,7 @@ final class JournalCheckpoints
     private final CheckpointWriter writer;
     private long skippedCount;
     private long memberDigest;
+    private long recordCount;
 
     JournalCheckpoints(final NodeComponents node, final Members members)
     {
@@ -38,7 +39,16 @@ final class JournalCheckpoints
         if (writer != null)
         {
             journal.tables().restore(new CheckpointReader(table));
-            timer.handler(this::onCycle);
+            timer.handler(this::onCycle).poller(this::pollMembers);
+        }
+    }
+
+    /** A new member is remembered before its first message is journaled. Other changes can wait. */
+    private void pollMembers()
+    {
+        if (recordCount != members.firstRecordCount())
+        {
+            timer.wake();
         }
     }
 
@@ -56,12 +66,14 @@ final class JournalCheckpoints
 
     private int onCycle()
     {
+        final boolean hasNewMember = recordCount != members.firstRecordCount();
+        recordCount = members.firstRecordCount();
         if (journal.isFailed())
         {
             return 0;
         }
 
-        if (memberDigest != members.digest())
+        if (hasNewMember || memberDigest != members.digest())
         {
             memberDigest = members.digest();
             journal.rememberMembers(members.descriptions());

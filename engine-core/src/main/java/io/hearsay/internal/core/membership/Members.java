@@ -90,6 +90,7 @@ public final class Members
     private int next;
     private int presentCount;
     private long recoveryCount;
+    private long firstRecordCount;
     private boolean isReachabilityChanged;
 
     /** The number of checks until every member has been checked since the latest change. */
@@ -130,6 +131,12 @@ public final class Members
     public long digest()
     {
         return registry.digest();
+    }
+
+    /** Returns the number of members whose first record has arrived. */
+    public long firstRecordCount()
+    {
+        return firstRecordCount;
     }
 
     /** Returns the encoded entries of the known members by node ID, with the current members last. */
@@ -306,6 +313,7 @@ public final class Members
         final KnownMember known = registry.find(id);
         final KnownMember member = known == null ? registry.add(id, clock.nowNs(), aliveNs) : known;
         final String previousAddress = member.address();
+        firstRecordCount += member.version() == 0 ? 1 : 0;
         if (registry.merge(member, version, description))
         {
             rows.onDescriptionChanged(member);
