@@ -97,7 +97,19 @@ record GapChecker(History history, Consumer<Violation> report)
             hasLostSeed(node, period) || hasLostSeed(publisher, period) ||
             history.faults.hasOutage(node, publisher, period, Timeouts.PEER_NS) ||
             (isSlow || !outages.isEmpty()) && publisher.stopNs() <= period.endNs() ||
-            outages.stream().anyMatch(outage -> history.load().mayEvict(publisher, outage.span(period)));
+            outages.stream().anyMatch(outage -> history.load().mayEvict(publisher, outage.span(period))) ||
+            mayEvictBeforeFirstContact(node, publisher, period);
+    }
+
+    /** A publisher retains nothing for a member that it does not know yet, and a poor network delays their contact. */
+    private boolean mayEvictBeforeFirstContact(
+        final NodeHistory node, final NodeHistory publisher, final Interval period)
+    {
+        final Interval start = Interval.at(Math.max(node.startNs(), publisher.startNs()));
+        final Interval joining =
+            start.extend(0, history.faults.delayNs(fault -> fault.affects(node, publisher), start));
+        return joining.covers(period.endNs(), period.endNs()) &&
+            history.load().mayEvict(publisher, start.span(Interval.at(period.endNs())));
     }
 
     /**
