@@ -215,9 +215,10 @@ public interface HearsayBuilder
      * Sets the identities that may join a cluster with {@link #certificates}. By default, only certificates with the
      * same identity as this node's own are accepted, which suits the replicas of one service.
      *
-     * @param patterns the URI or DNS names, which must include this node's. <code>*</code> matches within one segment
-     *     of a URI or one label of a DNS name, and <code>**</code> matches any text. A pattern without a scheme
-     *     matches only DNS names, except that the pattern <code>**</code> matches every identity.
+     * @param patterns the URI or DNS names, which must include this node's. <code>*</code> matches within one label
+     *     of a host name or one segment of a path, and <code>**</code> matches across labels or segments. The host and
+     *     the path of a URI are matched separately. A pattern without a scheme matches only DNS names, except that the
+     *     pattern <code>**</code> matches every identity.
      * @return this builder.
      */
     default HearsayBuilder allowedIdentities(final String... patterns)

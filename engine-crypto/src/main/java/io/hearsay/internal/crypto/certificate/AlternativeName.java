@@ -66,9 +66,13 @@ record AlternativeName(String text, boolean isUri)
         {
             return "is a DNS name that contains \":\" or \"/\", which only a URI may contain";
         }
+        if (isUri && DOT_SEGMENT.matcher(text).find())
+        {
+            return "has a \".\" or \"..\" path segment, which an identity must not have, even if percent-encoded";
+        }
 
-        return isUri && DOT_SEGMENT.matcher(text).find() ?
-            "has a \".\" or \"..\" path segment, which an identity must not have, even if percent-encoded" : null;
+        return text.contains("?") || text.contains("#") ?
+            "contains \"?\" or \"#\", but an identity must not have a query or a fragment" : null;
     }
 
     private static Stream<String> ofType(final Collection<List<?>> names, final int type)

@@ -111,6 +111,7 @@ class CertificateValidationTest
         "*.example.org, webxexample.org, false",
         "**.example.org, a.web.example.org, true",
         "**.example.org, spiffe://evil/a.example.org, false",
+        "spiffe://**.example.org/limits/*, spiffe://evil.example/x.example.org/limits/m, false",
         "spiffe**, spiffe://org/web, false",
         "**, spiffe://org/web, true",
         "**, web.example.org, true",
@@ -146,6 +147,7 @@ class CertificateValidationTest
             ca.issue("spiffe://x/" + "a".repeat(300)).writeTo(directory, ca),
             "tls.crt", "aaa...\" has 311 characters, but an identity must have 1 to 255");
         assertRefused(ca.issue("spiffe://u@x/a").writeTo(directory, ca), "tls.crt", "//u@x/a\" contains \"@\"");
+        assertRefused(ca.issue("spiffe://x?.y/a").writeTo(directory, ca), "tls.crt", "a query or a fragment");
         assertRefused(ca.issue("a\nb").writeTo(directory, ca), "tls.crt", "\"a?b\" contains a space or a character");
         assertRefused(ca.issue("evil/a.x.org").writeTo(directory, ca), "tls.crt", "is a DNS name that contains");
         assertRefused(ca.issue("spiffe://x/a b").writeTo(directory, ca), "tls.crt", "names are malformed");
