@@ -76,13 +76,32 @@ public final class TestCa
     /** Creates an intermediate CA, or a root CA if the parent is null. */
     public TestCa(final String name, final TestCa parent, final Instant end)
     {
+        this(name, parent, end, new byte[0]);
+    }
+
+    private TestCa(final String name, final TestCa parent, final Instant end, final byte[] constraints)
+    {
         this.name = name;
         this.parent = parent;
         final KeyPair keys = newKeys("Ed25519", name);
         final byte[] extensions = concatenate(
-            extension(19, true, der(SEQUENCE, TRUE)), extension(15, true, der(BIT_STRING, new byte[]{1, 6})));
+            extension(19, true, der(SEQUENCE, TRUE)), extension(15, true, der(BIT_STRING, new byte[]{1, 6})),
+            constraints);
         own = (parent == null ? this : parent)
             .certify(name, keys, START, end, extensions, parent == null ? keys : parent.own.keys);
+    }
+
+    /** Creates a root CA whose name constraints permit one domain and exclude another, for DNS names and URIs. */
+    public static TestCa constrained(final String name, final String permitted, final String excluded)
+    {
+        return new TestCa(
+            name, null, END, extension(30, true, der(SEQUENCE, subtrees(0xA0, permitted), subtrees(0xA1, excluded))));
+    }
+
+    private static byte[] subtrees(final int tag, final String domain)
+    {
+        final byte[] bytes = domain.getBytes(US_ASCII);
+        return der(tag, der(SEQUENCE, der(0x82, bytes)), der(SEQUENCE, der(0x86, bytes)));
     }
 
     /** Issues an Ed25519 certificate for URIs and DNS names. */

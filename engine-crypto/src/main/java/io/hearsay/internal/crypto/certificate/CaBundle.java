@@ -64,6 +64,7 @@ public final class CaBundle
         for (X509Certificate issuer = anchor; issuer != null; issuer = otherIssuerOf(issuer, path))
         {
             path.add(issuer);
+            checkNameConstraints(issuer, path.get(0));
         }
         final List<ValidatedChain.Serial> serials = new ArrayList<>();
         for (int i = 0; i + 1 < path.size(); i++)
@@ -128,6 +129,19 @@ public final class CaBundle
                 "the certificate's issuer, " + X509.printable(path.get(path.size() - 1).getIssuerX500Principal()) +
                 ", is not a CA in ca.crt. Use the same CAs on all nodes, and include intermediate CAs in tls.crt." :
                 "the certificate chain is invalid (" + X509.printable(ex.getMessage()) + ").", ex);
+        }
+    }
+
+    /** Applies the constraints of every certificate with the CA's key, because the JDK picks any one as the anchor. */
+    private void checkNameConstraints(final X509Certificate issuer, final X509Certificate leaf)
+        throws CertificateException
+    {
+        for (final X509Certificate authority : authorities)
+        {
+            if (authority.getPublicKey().equals(issuer.getPublicKey()))
+            {
+                NameConstraintCheck.verify(authority, leaf);
+            }
         }
     }
 

@@ -158,6 +158,35 @@ class CertificateValidationTest
         assertTrue(message.contains("is for a, but only") && message.contains("a@b\" contains"), message);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "spiffe://example.org/a, true",
+        "web.example.org, true",
+        "spiffe://evil.example/a, false",
+        "spiffe://evil.example/example.org, false",
+        "web.evil.example, false",
+        "web.admin.example.org, false"})
+    void shouldEnforceNameConstraintsOfTrustedCa(final String identity, final boolean isAdmitted)
+    {
+        final TestCa constrained = TestCa.constrained("limited", "example.org", "admin.example.org");
+        final TestCa twin = new TestCa("limited"); // It has the same key, but no constraints.
+        final TestCa intermediate = new TestCa("intermediate", constrained, TestCa.END);
+        final List<TestNode> peers = List.of(
+            node(constrained.issue(identity), TestNode.ANY, twin),
+            node(intermediate.issue(identity), TestNode.ANY, twin));
+
+        for (final TestCa other : List.of(constrained, twin, intermediate))
+        {
+            final TestNode strict = node(constrained.issue("self.example.org"), TestNode.ANY, other, constrained);
+            for (final TestNode peer : peers)
+            {
+                final Credentials.Outcome outcome = peer.connectTo(strict);
+                assertEquals(isAdmitted, outcome.peerId() != 0, outcome::rejection);
+                assertTrue(isAdmitted || outcome.rejection().contains("name constraints of the CA CN=limited"));
+            }
+        }
+    }
+
     @Test
     void shouldAdmitOnlyReplicasByDefault()
     {
