@@ -145,7 +145,7 @@ final class NodeCommand implements Callable<Integer>
         final ProcessContext process = ProcessContext.of(spec);
         final PrintStream out = process.output().buffered();
         final PrintWriter err = spec.commandLine().getErr();
-        final MessagePrinter printer = new MessagePrinter(out, err, isJson, Terminal.isStandardOutput());
+        final MessagePrinter printer = new MessagePrinter(out, err, isJson, process.isTerminal().getAsBoolean());
         final ClientConsole console = new ClientConsole(out, err);
         final StopSignal signal = new StopSignal(process, console::stop);
         try (GossipEngine engine = GossipEngine.launch(context);

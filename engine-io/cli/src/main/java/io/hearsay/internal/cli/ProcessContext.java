@@ -4,6 +4,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.InputStream;
 import java.nio.channels.Channels;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -14,13 +15,16 @@ import picocli.CommandLine.Model.CommandSpec;
  *
  * @param input opens standard input.
  * @param output standard output.
+ * @param isTerminal tests whether standard output is a terminal.
  * @param shutdownHooks registers a thread that starts on SIGINT or SIGTERM.
  */
-record ProcessContext(Supplier<InputStream> input, StandardOutput output, Consumer<Thread> shutdownHooks)
+record ProcessContext(
+    Supplier<InputStream> input, StandardOutput output, BooleanSupplier isTerminal, Consumer<Thread> shutdownHooks)
 {
     static final ProcessContext REAL = new ProcessContext(
         StandardInput::open,
         new StandardOutput(Channels.newOutputStream(new FileOutputStream(FileDescriptor.out).getChannel())),
+        Terminal::isStandardOutput,
         Runtime.getRuntime()::addShutdownHook);
 
     /** Returns the context that the top-level command supplies to a subcommand. */

@@ -143,7 +143,8 @@ final class TableCommand implements Runnable
                 return 1;
             }
 
-            spec.commandLine().getOut().println(value);
+            final boolean isTerminal = ProcessContext.of(spec).isTerminal().getAsBoolean();
+            spec.commandLine().getOut().println(isTerminal ? SafeText.printable(value) : value);
             spec.commandLine().getOut().flush();
             return 0;
         });

@@ -95,7 +95,7 @@ final class TailCommand implements Callable<Integer>
         final PrintStream out = process.output().buffered();
         final PrintWriter err = spec.commandLine().getErr();
         final MessagePrinter printer = isRaw ? MessagePrinter.raw(out, err) :
-            new MessagePrinter(out, err, isJson, Terminal.isStandardOutput());
+            new MessagePrinter(out, err, isJson, process.isTerminal().getAsBoolean());
         final ClientConsole console = new ClientConsole(out, err);
         final StopSignal signal = new StopSignal(process, console::stop);
         try (GossipClient client = GossipClient.connect(target.running(), context.gapHandler(printer)))

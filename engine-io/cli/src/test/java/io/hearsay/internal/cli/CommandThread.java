@@ -33,8 +33,8 @@ final class CommandThread extends Process
     private void run(final String[] args)
     {
         final StandardOutput out = new StandardOutput(Channels.newOutputStream(output.sink()));
-        final CommandLine commandLine = HearsayCommand.commandLine(
-            new ProcessContext(() -> Channels.newInputStream(input.source()), out, shutdownHook::complete));
+        final CommandLine commandLine = HearsayCommand.commandLine(new ProcessContext(
+            () -> Channels.newInputStream(input.source()), out, () -> false, shutdownHook::complete));
         commandLine.setOut(new PrintWriter(out, true, UTF_8));
         commandLine.setErr(new PrintWriter(Channels.newOutputStream(errors.sink()), true, UTF_8));
         try

@@ -1,6 +1,7 @@
 package io.hearsay.internal.cli;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ class TableCommandTest
     final HearsayProcesses processes = new HearsayProcesses();
 
     private final StringWriter out = new StringWriter();
+    private boolean isTerminal;
 
     @Test
     void shouldReportEntryThatIsTooLongForTheTable()
@@ -67,6 +69,28 @@ class TableCommandTest
             assertEquals(0, run("list", "limits", "--dir", directory));
             assertEquals("\"a\"\\n = 5\n", out.toString());
             assertEquals(1, run("put", "limits", "k".repeat(300), "", "--dir", directory));
+        }
+    }
+
+    @Test
+    void shouldEscapeControlCharactersUnlessAValueIsPiped()
+    {
+        try (GossipEngine engine = GossipEngine.launch(TestEngines.context(parent.resolve("a"))))
+        {
+            final String directory = engine.directory().toString();
+            final String text = "\u001b[2J\u009b";
+            assertEquals(0, run("put", text, text, text, "--dir", directory));
+            assertEquals(0, run("get", text, text, "--dir", directory));
+            assertEquals(text + "\n", out.toString());
+
+            isTerminal = true;
+            for (final String command : List.of("get X X", "list X", "list X --json", "list", "list --json"))
+            {
+                final List<String> args = new ArrayList<>(List.of(command.replace("X", text).split(" ")));
+                args.addAll(List.of("--dir", directory));
+                assertEquals(0, run(args.toArray(new String[0])));
+                assertTrue(out.toString().matches("[ -~\n]*") && out.toString().contains("\\u001b[2J"), command);
+            }
         }
     }
 
@@ -163,7 +187,8 @@ class TableCommandTest
         final List<String> all = new ArrayList<>(List.of("table"));
         all.addAll(List.of(args));
         out.getBuffer().setLength(0);
-        final CommandLine commandLine = HearsayCommand.commandLine();
+        final CommandLine commandLine = HearsayCommand.commandLine(
+            new ProcessContext(InputStream::nullInputStream, ProcessContext.REAL.output(), () -> isTerminal, h -> {}));
         commandLine.setOut(new PrintWriter(out));
         commandLine.setErr(new PrintWriter(new StringWriter()));
         return commandLine.execute(all.toArray(new String[0]));
