@@ -228,7 +228,7 @@
             <!-- Excludes the Protobuf formats, which account for 90% of the exporter's size. -->
             <dependency>
                 <groupId>io.prometheus</groupId>
-                <artifactId>prometheus-metrics-exporter-httpserver</artifactId>
+                <artifactId>prometheus-metrics-exporter-common</artifactId>
                 <version>${prometheus.version}</version>
                 <exclusions>
                     <exclusion>

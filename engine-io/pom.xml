@@ -29,7 +29,7 @@
         </dependency>
         <dependency>
             <groupId>io.prometheus</groupId>
-            <artifactId>prometheus-metrics-exporter-httpserver</artifactId>
+            <artifactId>prometheus-metrics-exporter-common</artifactId>
             <optional>true</optional>
         </dependency>
         <dependency>

@@ -109,7 +109,7 @@
         <!-- A test checks that Micrometer and the CLI export the same metric names. -->
         <dependency>
             <groupId>io.prometheus</groupId>
-            <artifactId>prometheus-metrics-exporter-httpserver</artifactId>
+            <artifactId>prometheus-metrics-exporter-common</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>

@@ -17,10 +17,8 @@ module io.hearsay
     requires static com.github.benmanes.caffeine;
     requires static io.prometheus.metrics.config;
     requires static io.prometheus.metrics.exporter.common;
-    requires static io.prometheus.metrics.exporter.httpserver;
     requires static io.prometheus.metrics.model;
     requires static io.prometheus.writer.text;
-    requires static jdk.httpserver;
     requires static org.jspecify;
     requires static tools.jackson.databind;
 

@@ -11,8 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpHandler;
 import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.status.EngineHeadline;
 import io.hearsay.internal.status.EngineStatus;
@@ -27,7 +25,7 @@ import org.agrona.concurrent.EpochClock;
  * <code>/ready</code> return the same summary with HTTP status 200 or 503. The path <code>/inventory</code> serves the
  * {@link Inventory}.
  */
-public final class StatusPage implements HttpHandler
+public final class StatusPage
 {
     private final Path directory;
     private final EpochClock clock;
@@ -40,23 +38,17 @@ public final class StatusPage implements HttpHandler
         inventory = new Inventory(directory);
     }
 
-    @Override
-    public void handle(final HttpExchange exchange) throws IOException
+    HttpResponse respond(final String path) throws IOException
     {
-        try (exchange)
+        return switch (path)
         {
-            switch (exchange.getRequestURI().getPath())
-            {
-                case "/" -> respond(exchange, HttpURLConnection.HTTP_OK, "text/html", html());
-                case "/status" -> respond(exchange, status(), status -> true);
-                case "/inventory" -> respond(exchange, HttpURLConnection.HTTP_OK, "text/plain", inventory());
-                case "/live" -> respond(exchange, status(), Status::isLive);
-                case "/ready" -> respond(exchange, status(), Status::isReady);
-                default ->
-                    respond(
-                        exchange, HttpURLConnection.HTTP_NOT_FOUND, "text/plain", "Not found. Try / or /metrics.\n");
-            }
-        }
+            case "/" -> HttpResponse.of(HttpURLConnection.HTTP_OK, "text/html", html());
+            case "/status" -> respond(status(), status -> true);
+            case "/inventory" -> HttpResponse.text(HttpURLConnection.HTTP_OK, inventory());
+            case "/live" -> respond(status(), Status::isLive);
+            case "/ready" -> respond(status(), Status::isReady);
+            default -> HttpResponse.text(HttpURLConnection.HTTP_NOT_FOUND, "Not found. Try / or /metrics.\n");
+        };
     }
 
     /**
@@ -69,21 +61,10 @@ public final class StatusPage implements HttpHandler
     {
     }
 
-    private static void respond(final HttpExchange exchange, final Status status, final Predicate<Status> isPassed)
-        throws IOException
+    private static HttpResponse respond(final Status status, final Predicate<Status> isPassed)
     {
         final int code = isPassed.test(status) ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_UNAVAILABLE;
-        respond(exchange, code, "text/plain", status.text());
-    }
-
-    private static void respond(final HttpExchange exchange, final int code, final String type, final String text)
-        throws IOException
-    {
-        final byte[] body = text.getBytes(UTF_8);
-        exchange.getResponseHeaders().set("Content-Type", type + "; charset=utf-8");
-        exchange.getResponseHeaders().set("Cache-Control", "no-store");
-        exchange.sendResponseHeaders(code, body.length);
-        exchange.getResponseBody().write(body);
+        return HttpResponse.text(code, status.text());
     }
 
     /** Returns the HTML page, which polls the relative paths "status", "metrics" and "inventory". */

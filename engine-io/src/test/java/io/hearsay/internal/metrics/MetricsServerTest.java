@@ -1,19 +1,7 @@
 package io.hearsay.internal.metrics;
 
-import io.hearsay.engine.GossipEngine;
-import io.hearsay.engine.TestEngines;
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.testing.Await;
-import io.hearsay.internal.core.testing.Seeded;
-import io.hearsay.internal.shm.EngineFileDescriptor;
-import org.agrona.CloseHelper;
-import org.agrona.concurrent.SystemEpochClock;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,6 +17,19 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.GZIPInputStream;
+
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.TestEngines;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.shm.EngineFileDescriptor;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.SystemEpochClock;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -140,21 +141,6 @@ class MetricsServerTest
         return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + "/metrics" + query)).build();
     }
 
-    /** An uncaught error would terminate the HTTP dispatcher thread, and all later scrapes would hang. */
-    @Test
-    void shouldSurviveThreadCreationFailure()
-    {
-        MetricsServer.execute(
-            task ->
-            {
-                throw new OutOfMemoryError("unable to create native thread");
-            },
-            () -> {},
-            errors::add);
-        assertEquals(1, errors.size());
-        assertTrue(errors.get(0).getMessage().contains("unable to create native thread"));
-    }
-
     private String scrape(final MetricsServer server) throws IOException, InterruptedException
     {
         final HttpResponse<String> response = client.send(request(server, ""), HttpResponse.BodyHandlers.ofString());
@@ -169,7 +155,7 @@ class MetricsServerTest
         TestEngines.assertNoMapping(directory);
         Await.until(
             () -> Thread.getAllStackTraces().keySet().stream().map(Thread::getName)
-                .noneMatch(name -> name.startsWith("hearsay") || name.startsWith("HTTP-Dispatcher")),
+                .noneMatch(name -> name.startsWith("hearsay")),
             "the server's threads to end");
     }
 
@@ -258,21 +244,39 @@ class MetricsServerTest
     }
 
     @Test
-    void shouldServeScrapesDespiteStalledConnections() throws IOException, InterruptedException
+    void shouldServeProbesAndScrapesDespiteIdleAndSlowConnections() throws IOException, InterruptedException
     {
         final List<Socket> others = new ArrayList<>();
-        try (MetricsServer server = start(0))
+        try (EngineFileFixture engine = new EngineFileFixture(directory, 1); MetricsServer server = start(0))
         {
-            for (int i = 0; i < Seeded.count(70, 200); i++)
+            for (int i = 0; i < 3 * HttpListener.MAX_CONNECTIONS; i++)
             {
                 others.add(new Socket(InetAddress.getLoopbackAddress(), server.port()));
-                others.get(i).getOutputStream().write("GET /metr".getBytes(UTF_8));
+                others.get(i).getOutputStream().write((i % 2 == 0 ? "" : "GET /metr").getBytes(UTF_8));
             }
-            assertTrue(scrape(server).contains("\nhearsay_up 0.0\n"));
+            engine.counters.set(CounterDescriptor.PEERS_LIVE, 3);
+
+            assertEquals(200, get(server, "/live").statusCode());
+            assertTrue(scrape(server).contains("\nhearsay_peers_live 3.0\n"));
+            assertEquals(-1, others.get(0).getInputStream().read(), "The oldest connection is closed");
         }
         finally
         {
             CloseHelper.closeAll(others);
+        }
+    }
+
+    @Test
+    void shouldCompressMetricsOnRequest() throws IOException, InterruptedException
+    {
+        try (MetricsServer server = start(0))
+        {
+            final HttpResponse<InputStream> response = client.send(
+                HttpRequest.newBuilder(request(server, "").uri()).header("Accept-Encoding", "gzip").build(),
+                HttpResponse.BodyHandlers.ofInputStream());
+
+            assertEquals("gzip", response.headers().firstValue("Content-Encoding").orElse(""));
+            assertEquals(scrape(server), new String(new GZIPInputStream(response.body()).readAllBytes(), UTF_8));
         }
     }
 

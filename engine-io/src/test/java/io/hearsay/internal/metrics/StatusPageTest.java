@@ -153,7 +153,8 @@ class StatusPageTest
         final StatusPage page = new StatusPage(directory, () -> EngineFileFixture.START_MS);
         final AtomicLong scrapeCount = new AtomicLong();
         final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.createContext("/", page);
+        serve(server, "/", StatusPage::html);
+        serve(server, "/status", () -> page.status().text());
         serve(server, "/inventory", () -> page.inventory() + "table\t" + HOSTILE + "\t2000\t" + (3 << 20) + "\n");
         serve(server, "/metrics", () ->
         {

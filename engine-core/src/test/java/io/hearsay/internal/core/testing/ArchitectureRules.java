@@ -34,7 +34,6 @@ public final class ArchitectureRules
     private static final String IO = "io.hearsay..";
     private static final String CLI = "io.hearsay.internal.cli..";
     private static final String PROMETHEUS = "io.prometheus..";
-    private static final String HTTP_SERVER = "com.sun.net.httpserver..";
     private static final String NAMING = "javax.naming..";
     private static final String CAFFEINE = "com.github.benmanes.caffeine.cache";
     private static final String AGRONA = "org.agrona..";
@@ -65,7 +64,7 @@ public final class ArchitectureRules
         checkModule(
             classes.that(resideOutsideOfPackages(CORE, CRYPTO, CLI, PERF + "..")),
             IO, "java..", AGRONA, CORE, CRYPTO, IO, "io.aeron..", "net.openhft.chronicle..", PROMETHEUS,
-            HTTP_SERVER, NAMING, "org.jspecify..", "com.fasterxml.jackson..", "tools.jackson..", CAFFEINE + "..");
+            NAMING, "org.jspecify..", "com.fasterxml.jackson..", "tools.jackson..", CAFFEINE + "..");
         checkModule(classes, CLI, "java..", AGRONA, IO, "picocli..", "com.fasterxml.jackson..");
     }
 

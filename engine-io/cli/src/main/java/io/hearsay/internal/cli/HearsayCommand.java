@@ -49,8 +49,6 @@ public final class HearsayCommand implements Runnable, ProcessContext.Owner
     {
         // Suppress SLF4J's warning about a missing provider. Only chronicle-bytes uses SLF4J.
         System.setProperty("slf4j.internal.verbosity", "ERROR");
-        // Idle connections to the metrics server would otherwise be able to use up the node's file descriptors.
-        System.getProperties().putIfAbsent("jdk.httpserver.maxConnections", "512");
         final PrintStream out = ProcessContext.REAL.output().buffered();
         System.setOut(out);
         final int code = commandLine().execute(args);
