@@ -3,11 +3,16 @@ package io.hearsay;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
+import io.hearsay.internal.codec.DefaultCodecs;
+import io.hearsay.internal.codec.ImmutableTypes;
 import io.hearsay.internal.codec.JsonMapping;
 
 /**
  * Converts the values of a topic, table or endpoint to and from bytes. All nodes must use compatible codecs for the
  * same name. Implementations must be thread-safe, and must treat the bytes that they decode as untrusted input.
+ * <p>
+ * Each caller and listener receives a separate value, which it may modify, unless the codec declares that its values
+ * are {@linkplain #hasImmutableValues() immutable}.
  *
  * @param <T> the type of the values.
  */
@@ -20,7 +25,31 @@ public interface Codec<T>
      */
     static Codec<String> text()
     {
-        return of(text -> text.getBytes(StandardCharsets.UTF_8), bytes -> new String(bytes, StandardCharsets.UTF_8));
+        /** Is a singleton, because a table shares its decoded values among the users of one codec instance. */
+        enum Text implements Codec<String>
+        {
+            INSTANCE;
+
+            @Override
+            public byte[] encode(final String value)
+            {
+                return value.getBytes(StandardCharsets.UTF_8);
+            }
+
+            @Override
+            public String decode(final byte[] bytes)
+            {
+                return new String(bytes, StandardCharsets.UTF_8);
+            }
+
+            @Override
+            public boolean hasImmutableValues()
+            {
+                return true;
+            }
+        }
+
+        return Text.INSTANCE;
     }
 
     /**
@@ -34,9 +63,14 @@ public interface Codec<T>
     }
 
     /**
-     * Returns a codec for JSON, which needs the <code>jackson-databind</code> artifact of Jackson 2 or 3. Unknown
-     * properties are ignored, so that a rolling upgrade can add fields. To use another mapper, pass its methods to
-     * {@link #of}.
+     * Returns a codec for JSON, which needs the <code>jackson-databind</code> artifact of Jackson 2 or 3.
+     * <p>
+     * A rolling upgrade can add and remove fields at any depth. Unknown properties are ignored. A missing property is
+     * null, zero or false in a record, and keeps its initial value in a bean.
+     * <p>
+     * The values count as {@linkplain #hasImmutableValues() immutable} if the type is a string, a primitive or its
+     * wrapper, an enum, a value of <code>java.time</code>, <code>UUID</code>, <code>URI</code>, <code>Locale</code>,
+     * <code>Currency</code>, <code>BigDecimal</code>, <code>BigInteger</code>, or a record of only such types.
      *
      * @param <T>  the type of the values.
      * @param type the class of the values, such as a record.
@@ -45,14 +79,30 @@ public interface Codec<T>
      */
     static <T> Codec<T> json(final Class<T> type)
     {
-        final JsonMapping<T> mapping = JsonMapping.of(type);
-        return of(mapping::encode, mapping::decode);
+        return DefaultCodecs.get(type, () -> json(type, JsonMapping.newMapper(type)));
     }
 
     /**
-     * Combines two functions into a codec.
+     * Works like {@link #json(Class)}, but uses the modules and settings of an application's mapper. The codec accepts
+     * added and removed fields even if the mapper does not. Create the codec once and reuse it.
+     *
+     * @param <T>    the type of the values.
+     * @param type   the class of the values, such as a record.
+     * @param mapper an <code>ObjectMapper</code> of Jackson 2 or 3, which is not modified. The parameter has the type
+     *     <code>Object</code>, because both versions are optional.
+     * @return the JSON codec.
+     * @throws IllegalArgumentException if the mapper is not an <code>ObjectMapper</code>.
+     */
+    static <T> Codec<T> json(final Class<T> type, final Object mapper)
+    {
+        final JsonMapping<T> mapping = JsonMapping.of(type, mapper);
+        return of(mapping::encode, mapping::decode, ImmutableTypes.contains(type));
+    }
+
+    /**
+     * Combines two functions into a codec whose values may be mutable.
      * <pre>{@code
-     * Codec<Order> codec = Codec.of(Order::toByteArray, Order::parseFrom);
+     * Codec<BitSet> codec = Codec.of(BitSet::toByteArray, BitSet::valueOf);
      * }</pre>
      *
      * @param <T>     the type of the values.
@@ -61,6 +111,31 @@ public interface Codec<T>
      * @return the codec.
      */
     static <T> Codec<T> of(final Conversion<? super T, byte[]> encoder, final Conversion<byte[], ? extends T> decoder)
+    {
+        return of(encoder, decoder, false);
+    }
+
+    /**
+     * Combines two functions into a codec whose values are {@linkplain #hasImmutableValues() immutable}.
+     * <pre>{@code
+     * Codec<Order> codec = Codec.ofImmutable(Order::toByteArray, Order::parseFrom);
+     * }</pre>
+     *
+     * @param <T>     the type of the values.
+     * @param encoder implements {@link #encode}.
+     * @param decoder implements {@link #decode}.
+     * @return the codec.
+     */
+    static <T> Codec<T> ofImmutable(
+        final Conversion<? super T, byte[]> encoder, final Conversion<byte[], ? extends T> decoder)
+    {
+        return of(encoder, decoder, true);
+    }
+
+    private static <T> Codec<T> of(
+        final Conversion<? super T, byte[]> encoder,
+        final Conversion<byte[], ? extends T> decoder,
+        final boolean isImmutable)
     {
         Objects.requireNonNull(encoder, "encoder");
         Objects.requireNonNull(decoder, "decoder");
@@ -76,6 +151,12 @@ public interface Codec<T>
             public T decode(final byte[] bytes) throws Exception
             {
                 return decoder.apply(bytes);
+            }
+
+            @Override
+            public boolean hasImmutableValues()
+            {
+                return isImmutable;
             }
         };
     }
@@ -97,6 +178,17 @@ public interface Codec<T>
      * @throws Exception if the bytes are invalid. Hearsay wraps the exception in a {@link CodecException}.
      */
     T decode(byte[] bytes) throws Exception;
+
+    /**
+     * Declares whether decoded values, including all objects that they reference, are immutable. A table caches
+     * immutable values and returns the same object to all threads. It decodes other values for each read.
+     *
+     * @return true if decoded values can be shared. The default is false.
+     */
+    default boolean hasImmutableValues()
+    {
+        return false;
+    }
 
     /**
      * A function that may throw a checked exception.

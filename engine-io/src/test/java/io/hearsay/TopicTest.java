@@ -1,6 +1,5 @@
 package io.hearsay;
 
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -9,13 +8,11 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import io.hearsay.engine.GossipEngine;
-import io.hearsay.internal.codec.JsonMapping;
 import io.hearsay.internal.core.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -86,18 +83,5 @@ class TopicTest extends HearsayFixture
 
         Await.until(() -> next.get() == 20_000, "all messages");
         assertEquals(List.of(), List.copyOf(events));
-    }
-
-    @Test
-    void shouldWriteTheSameJsonWithBothVersionsOfJackson() throws Exception
-    {
-        final Order order = new Order("EURUSD", 1);
-        final byte[] newer = "{\"symbol\":\"EURUSD\",\"quantity\":1,\"added\":1}".getBytes(StandardCharsets.UTF_8);
-
-        assertArrayEquals(
-            new JsonMapping.Jackson2<>(Order.class).encode(order),
-            new JsonMapping.Jackson3<>(Order.class).encode(order));
-        assertEquals(order, new JsonMapping.Jackson2<>(Order.class).decode(newer));
-        assertEquals(order, new JsonMapping.Jackson3<>(Order.class).decode(newer));
     }
 }

@@ -4,8 +4,15 @@ import java.io.IOException;
 import java.util.Objects;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.databind.type.TypeFactory;
+import com.fasterxml.jackson.databind.util.LRUMap;
+import com.fasterxml.jackson.databind.util.LookupCache;
 
 /**
  * Converts the values of one class to and from JSON. Each version of Jackson is confined to a nested class, because
@@ -17,71 +24,145 @@ public interface JsonMapping<T>
 
     T decode(byte[] bytes) throws IOException;
 
-    static <T> JsonMapping<T> of(final Class<T> type)
+    /** Creates a mapper of the newest available version of Jackson. The type is needed only for the error message. */
+    static Object newMapper(final Class<?> type)
     {
-        Objects.requireNonNull(type, "type");
-        if (isPresent("tools.jackson.databind.ObjectMapper"))
+        if (find(Jackson3.MAPPER_CLASS) != null)
         {
-            return new Jackson3<>(type);
+            return Jackson3.newMapper();
         }
-        if (isPresent("com.fasterxml.jackson.databind.ObjectMapper"))
+        if (find(Jackson2.MAPPER_CLASS) != null)
         {
-            return new Jackson2<>(type);
+            return Jackson2.newMapper();
         }
         throw new IllegalStateException("Cannot create a JSON codec for " + type.getName() + ", because Jackson is " +
             "missing. Add the dependency tools.jackson.core:jackson-databind, or use Codec.of with another library.");
     }
 
-    private static boolean isPresent(final String className)
+    /** Creates a mapping that accepts added and removed fields, regardless of the mapper's settings. */
+    static <T> JsonMapping<T> of(final Class<T> type, final Object mapper)
+    {
+        Objects.requireNonNull(type, "type");
+        Objects.requireNonNull(mapper, "mapper");
+        if (isInstance(Jackson3.MAPPER_CLASS, mapper))
+        {
+            return new Jackson3<>(type, mapper);
+        }
+        if (isInstance(Jackson2.MAPPER_CLASS, mapper))
+        {
+            return new Jackson2<>(type, mapper);
+        }
+        throw new IllegalArgumentException("Cannot create a JSON codec with a " + mapper.getClass().getName() +
+            ". Pass an ObjectMapper of Jackson 2 or 3, or use Codec.of with another library.");
+    }
+
+    private static boolean isInstance(final String className, final Object object)
+    {
+        final Class<?> type = find(className);
+        return type != null && type.isInstance(object);
+    }
+
+    private static Class<?> find(final String className)
     {
         try
         {
-            Class.forName(className, false, JsonMapping.class.getClassLoader());
-            return true;
+            return Class.forName(className, false, JsonMapping.class.getClassLoader());
         }
         catch (final ClassNotFoundException ignore)
         {
-            return false;
+            return null;
         }
     }
 
-    /** Uses the defaults of Jackson 3, which ignore unknown properties and write dates in ISO 8601. */
-    record Jackson3<T>(Class<T> type) implements JsonMapping<T>
+    /** The mapping for Jackson 3. */
+    final class Jackson3<T> implements JsonMapping<T>
     {
-        private static final tools.jackson.databind.ObjectMapper MAPPER = new tools.jackson.databind.json.JsonMapper();
+        private static final String MAPPER_CLASS = "tools.jackson.databind.ObjectMapper";
+
+        private final tools.jackson.databind.ObjectReader reader;
+        private final tools.jackson.databind.ObjectWriter writer;
+
+        private Jackson3(final Class<T> type, final Object untypedMapper)
+        {
+            final tools.jackson.databind.ObjectMapper mapper = (tools.jackson.databind.ObjectMapper)untypedMapper;
+            writer = mapper.writer().without(tools.jackson.databind.SerializationFeature.FAIL_ON_EMPTY_BEANS);
+            reader = mapper.reader().withoutFeatures(
+                tools.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+                tools.jackson.databind.DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES,
+                tools.jackson.databind.DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
+                tools.jackson.databind.DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
+                tools.jackson.databind.DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES).forType(type);
+        }
+
+        /** Replaces the default components that have static caches of the application's classes. */
+        public static Object newMapper()
+        {
+            return tools.jackson.databind.json.JsonMapper.builder()
+                .typeFactory(tools.jackson.databind.type.TypeFactory.createDefaultInstance())
+                .annotationIntrospector(new tools.jackson.databind.introspect.JacksonAnnotationIntrospector())
+                .build();
+        }
 
         @Override
         public byte[] encode(final T value)
         {
-            return MAPPER.writeValueAsBytes(value);
+            return writer.writeValueAsBytes(value);
         }
 
         @Override
         public T decode(final byte[] bytes)
         {
-            return MAPPER.readValue(bytes, type);
+            return reader.readValue(bytes);
         }
     }
 
-    /** Configures Jackson 2 to produce the same JSON as Jackson 3, so that nodes can use different versions. */
-    record Jackson2<T>(Class<T> type) implements JsonMapping<T>
+    /** The mapping for Jackson 2. */
+    final class Jackson2<T> implements JsonMapping<T>
     {
-        private static final ObjectMapper MAPPER = new ObjectMapper()
-            .findAndRegisterModules()
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
-            .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS);
+        private static final String MAPPER_CLASS = "com.fasterxml.jackson.databind.ObjectMapper";
+        private static final int TYPE_CACHE_SIZE = 200;
+
+        private final ObjectReader reader;
+        private final ObjectWriter writer;
+
+        private Jackson2(final Class<T> type, final Object untypedMapper)
+        {
+            final ObjectMapper mapper = (ObjectMapper)untypedMapper;
+            writer = mapper.writer().without(SerializationFeature.FAIL_ON_EMPTY_BEANS);
+            reader = mapper.reader().withoutFeatures(
+                DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
+                DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES,
+                DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
+                DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
+                DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES).forType(type);
+        }
+
+        /**
+         * Uses the formats of Jackson 3, so that nodes can use different versions. Replaces the default components that
+         * have static caches of the application's classes.
+         */
+        public static Object newMapper()
+        {
+            final LookupCache<Object, JavaType> types = new LRUMap<>(0, TYPE_CACHE_SIZE);
+            return new ObjectMapper()
+                .setTypeFactory(TypeFactory.defaultInstance().withCache(types))
+                .setAnnotationIntrospector(new JacksonAnnotationIntrospector())
+                .findAndRegisterModules()
+                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+                .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS);
+        }
 
         @Override
         public byte[] encode(final T value) throws IOException
         {
-            return MAPPER.writeValueAsBytes(value);
+            return writer.writeValueAsBytes(value);
         }
 
         @Override
         public T decode(final byte[] bytes) throws IOException
         {
-            return MAPPER.readValue(bytes, type);
+            return reader.readValue(bytes);
         }
     }
 }
