@@ -12,7 +12,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -23,12 +22,21 @@ import java.util.stream.Stream;
  */
 final class KeyText
 {
-    private static final ClassValue<Function<Object, String>> FORMATS = new ClassValue<>()
+    /**
+     * The accessors of each usable class, which are empty unless it is a record. The values are JDK objects, because a
+     * JDK class such as <code>UUID</code> would otherwise retain this library's class loader.
+     */
+    private static final ClassValue<List<Method>> ACCESSORS = new ClassValue<>()
     {
         @Override
-        protected Function<Object, String> computeValue(final Class<?> type)
+        protected List<Method> computeValue(final Class<?> type)
         {
-            return type.isRecord() ? recordFormat(type) : textFormat(type);
+            if (type.isRecord())
+            {
+                return accessorsOf(type);
+            }
+            requireToString(type);
+            return List.of();
         }
     };
 
@@ -78,7 +86,10 @@ final class KeyText
         {
             return join(IntStream.range(0, Array.getLength(key)).mapToObj(i -> of(Array.get(key, i))));
         }
-        return FORMATS.get(key.getClass()).apply(key);
+        final List<Method> accessors = ACCESSORS.get(key.getClass());
+        return key instanceof Record ?
+            key.getClass().getSimpleName() + join(accessors.stream().map(accessor -> of(invoke(accessor, key)))) :
+            key.toString();
     }
 
     private static String join(final Stream<String> parts)
@@ -86,7 +97,7 @@ final class KeyText
         return parts.collect(Collectors.joining(",", "[", "]"));
     }
 
-    private static Function<Object, String> recordFormat(final Class<?> type)
+    private static List<Method> accessorsOf(final Class<?> type)
     {
         final List<Method> accessors =
             Arrays.stream(type.getRecordComponents()).map(RecordComponent::getAccessor).toList();
@@ -95,7 +106,7 @@ final class KeyText
             throw new IllegalArgumentException("Cannot read the components of the cache key " + type.getName() +
                 ". Open its package to the module io.hearsay.");
         }
-        return key -> type.getSimpleName() + join(accessors.stream().map(accessor -> of(invoke(accessor, key))));
+        return accessors;
     }
 
     private static Object invoke(final Method accessor, final Object key)
@@ -110,7 +121,7 @@ final class KeyText
         }
     }
 
-    private static Function<Object, String> textFormat(final Class<?> type)
+    private static void requireToString(final Class<?> type)
     {
         if (Arrays.stream(type.getMethods())
             .anyMatch(method -> method.getName().equals("toString") && method.getDeclaringClass() == Object.class))
@@ -118,6 +129,5 @@ final class KeyText
             throw new IllegalArgumentException("Cannot use " + type.getName() + " in a cache key, because other " +
                 "members could not identify the key. Use a record, or override toString().");
         }
-        return Object::toString;
     }
 }

@@ -3,6 +3,7 @@ package io.hearsay.internal.client;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
+import io.hearsay.internal.host.SharedThreads;
 import org.agrona.collections.ArrayUtil;
 
 /**
@@ -23,7 +24,7 @@ final class ClientHeartbeat implements Runnable
 
     private ClientHeartbeat()
     {
-        thread = new Thread(this, "hearsay-client");
+        thread = SharedThreads.create(() -> new Thread(null, this, "hearsay-client", 0, false));
         thread.setDaemon(true);
     }
 

@@ -33,10 +33,9 @@ final class ClientRegistry implements MessageHandler
     private static final String UNKNOWN_COMMAND =
         "Received an unknown command from a local process. Use the same Hearsay version in all processes.";
 
-    private static final IOException MORE_REJECTED =
-        new IOException(
-            "More clients were rejected because their files are invalid. Only the first " + MAX_DETAILED +
-            " are logged individually. See the clients-rejected counter for the total.");
+    private static final String MORE_REJECTED =
+        "More clients were rejected because their files are invalid. Only the first " + MAX_DETAILED +
+        " are logged individually. See the clients-rejected counter for the total.";
 
     private final ArrayList<AttachedClient> clients = new ArrayList<>();
     private final Path directory;
@@ -153,7 +152,7 @@ final class ClientRegistry implements MessageHandler
         catch (final IOException ex)
         {
             counters.increment(CounterDescriptor.CLIENTS_REJECTED);
-            errorHandler.onError(detailedCount < MAX_DETAILED ? ex : MORE_REJECTED);
+            errorHandler.onError(detailedCount < MAX_DETAILED ? ex : new IOException(MORE_REJECTED));
             detailedCount = Math.min(detailedCount + 1, MAX_DETAILED);
             notifyRejected(clientId);
             return null;

@@ -7,6 +7,7 @@ import io.hearsay.internal.engine.EngineAgent;
 import io.hearsay.internal.host.HeapExhaustion;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.ServiceTask;
+import io.hearsay.internal.host.SharedThreads;
 import io.hearsay.internal.host.TimerSlack;
 import io.hearsay.internal.host.Wait;
 import org.agrona.ErrorHandler;
@@ -42,8 +43,9 @@ final class EngineThread implements AutoCloseable
             return;
         }
 
-        runner = new AgentRunner(
-            idleStrategy == null ? new BlockingIdleStrategy(agent) : idleStrategy, this::onFailedCycle, null, agent);
+        // The first use of AgentRunner creates a thread that it keeps in a static field.
+        runner = SharedThreads.create(() -> new AgentRunner(
+            idleStrategy == null ? new BlockingIdleStrategy(agent) : idleStrategy, this::onFailedCycle, null, agent));
         AgentRunner.startOnThread(runner, task -> threadFactory.newThread(new ServiceTask(
             () -> run(task), () -> {}, "the node and its clients are closing. Restart the node.", this::onTerminated)));
     }
