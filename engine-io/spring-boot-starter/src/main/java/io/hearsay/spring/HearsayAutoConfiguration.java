@@ -12,6 +12,7 @@ import io.hearsay.internal.spring.HearsayOptions;
 import io.hearsay.internal.spring.ListenerAnnotations;
 import io.hearsay.internal.spring.NodeHealth;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
@@ -63,9 +64,10 @@ public final class HearsayAutoConfiguration
     }
 
     @Bean
-    static HearsayListeners hearsayListeners(final ObjectProvider<Hearsay> node, final Environment environment)
+    static HearsayListeners hearsayListeners(
+        final ObjectProvider<Hearsay> node, final BeanFactory beans, final Environment environment)
     {
-        return new HearsayListeners(node, environment, ANNOTATIONS);
+        return new HearsayListeners(node, beans, environment, ANNOTATIONS);
     }
 
     /** Creates the beans that have listeners at startup, even with lazy initialization, so that they miss nothing. */

@@ -8,9 +8,11 @@ import java.lang.annotation.Target;
 
 /**
  * Calls a bean method for each message on a topic, including locally published messages. The method must have one
- * parameter of type <code>T</code> or <code>Message&lt;T&gt;</code>. If <code>T</code> is neither <code>String</code>
- * nor <code>byte[]</code>, the payload is decoded with {@link io.hearsay.Codec#json}. The listener is active from the
- * start of the node until shutdown begins, and follows the threading rules of {@link io.hearsay.Hearsay}.
+ * parameter of type <code>T</code> or <code>Message&lt;T&gt;</code>. The listener is active from the start of the node
+ * until shutdown begins, and follows the threading rules of {@link io.hearsay.Hearsay}.
+ * <p>
+ * If the application has a bean of type <code>Codec&lt;T&gt;</code>, that codec decodes the payload. Otherwise, types
+ * other than <code>String</code> and <code>byte[]</code> are decoded with {@link io.hearsay.Codec#json(Class)}.
  */
 @Documented
 @Target(ElementType.METHOD)

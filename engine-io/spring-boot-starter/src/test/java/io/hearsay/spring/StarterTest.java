@@ -234,7 +234,8 @@ class StarterTest
             }
         };
         final HearsayListeners listeners = new HearsayListeners(
-            null, new StandardEnvironment(), new ListenerAnnotations(HearsayListener.class, HearsayGapListener.class));
+            null, null, new StandardEnvironment(),
+            new ListenerAnnotations(HearsayListener.class, HearsayGapListener.class));
         assertThrows(IllegalStateException.class, () -> listeners.postProcessAfterInitialization(bean, "bean"));
     }
 

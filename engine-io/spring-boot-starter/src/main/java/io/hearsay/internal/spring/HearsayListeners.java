@@ -19,6 +19,7 @@ import io.hearsay.Hearsay;
 import io.hearsay.Message;
 import io.hearsay.Subscription;
 import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.SmartLifecycle;
@@ -27,6 +28,7 @@ import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
@@ -37,6 +39,7 @@ import org.springframework.util.ReflectionUtils;
 public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
 {
     private final ObjectProvider<Hearsay> node;
+    private final BeanFactory beans;
     private final Environment environment;
     private final ListenerAnnotations annotations;
     private final List<Supplier<Subscription>> subscribers = new CopyOnWriteArrayList<>();
@@ -53,9 +56,13 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
     }
 
     public HearsayListeners(
-        final ObjectProvider<Hearsay> node, final Environment environment, final ListenerAnnotations annotations)
+        final ObjectProvider<Hearsay> node,
+        final BeanFactory beans,
+        final Environment environment,
+        final ListenerAnnotations annotations)
     {
         this.node = node;
+        this.beans = beans;
         this.environment = environment;
         this.annotations = annotations;
     }
@@ -63,6 +70,7 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
     @Override
     public Object postProcessAfterInitialization(final Object bean, final String beanName)
     {
+        final int earlierCount = subscribers.size();
         final Class<?> type = AopUtils.getTargetClass(bean);
         if (AnnotationUtils.isCandidateClass(type, annotations.message()))
         {
@@ -75,7 +83,7 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
                     AnnotatedElementUtils.findMergedAnnotation(method, annotations.gap()) != null)
                 .forEach(method -> addGapListener(bean, AopUtils.selectInvocableMethod(method, bean.getClass())));
         }
-        if (isRunning)
+        if (isRunning && subscribers.size() > earlierCount)
         {
             subscribe(); // Beans created after startup, such as lazy beans, are subscribed immediately.
         }
@@ -94,12 +102,21 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
                 "T or Message<T>, where T is String, byte[] or a class without type parameters, such as a record.");
         }
 
-        final Class<?> type = payload.toClass();
-        final Codec<?> codec =
-            type == String.class ? Codec.text() : type == byte[].class ? Codec.bytes() : Codec.json(type);
         ReflectionUtils.makeAccessible(method);
-        subscribers.add(() -> node.getObject().topic(topic, codec).subscribe(message ->
+        subscribers.add(() -> node.getObject().topic(topic, codec(payload.toClass())).subscribe(message ->
             call(bean, method, isMessage ? message : message.value())));
+    }
+
+    /**
+     * Returns the application's codec bean for a type, or the default codec. The application's mapper bean is not a
+     * suitable default, because its settings would not match publishers that use {@link Codec#json(Class)}.
+     */
+    private Codec<?> codec(final Class<?> type)
+    {
+        final ResolvableType codecType =
+            ResolvableType.forClassWithGenerics(Codec.class, ClassUtils.resolvePrimitiveIfNecessary(type));
+        return beans.<Codec<?>>getBeanProvider(codecType).getIfAvailable(() ->
+            type == String.class ? Codec.text() : type == byte[].class ? Codec.bytes() : Codec.json(type));
     }
 
     private void addGapListener(final Object bean, final Method method)
