@@ -22,7 +22,13 @@ public interface Change<V>
         EXPIRED,
 
         /** The entry is ephemeral, and its owner has left or failed. */
-        OWNER_ABSENT
+        OWNER_ABSENT,
+
+        /**
+         * The entry was replaced with a value that the listener's codec cannot decode. The key counts as absent until
+         * the next {@link #PUT}, and the error handler receives a {@link CodecException}.
+         */
+        UNDECODABLE
     }
 
     /**
@@ -35,7 +41,7 @@ public interface Change<V>
     /**
      * Returns the value that the listener's previous event for this key contained.
      *
-     * @return the previous value, or null if the key was absent. Values that could not be decoded are skipped.
+     * @return the previous value, or null if the key was absent.
      */
     @Nullable V oldValue();
 
@@ -55,6 +61,9 @@ public interface Change<V>
 
     /**
      * Identifies the node that wrote the new value. Entries outlive their writers, so the node may not be a member.
+     * <p>
+     * Entries are not signed, so any member that may write tables can forge this ID. Do not use it for authorization or
+     * as evidence in an audit.
      *
      * @return the writer's {@linkplain Member#nodeId() node ID} if the cause is {@link Cause#PUT}, and otherwise 0.
      */

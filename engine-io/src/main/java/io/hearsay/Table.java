@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
  * have at most 256 bytes in UTF-8, and encoded values at most 64 KiB. Writes block and fail as described for
  * {@link Topic#publish}, and also fail with a {@link TableFullException} if this node has no space for the entry.
  * <p>
- * Each instance caches the values that it has decoded, so keep the instance and do not modify the returned values. Only
- * byte arrays are copied for each caller.
+ * The node caches values that are {@linkplain Codec#hasImmutableValues() immutable}, within a memory limit for all its
+ * tables. Other values are decoded for each read, so modifying a returned value affects neither the table nor other
+ * readers.
  *
  * @param <V> the type of the values.
  */
@@ -81,8 +82,9 @@ public interface Table<V>
     CompletableFuture<Receipt> putEphemeral(String key, V value);
 
     /**
-     * Sets many values. The operation is not atomic: readers can see some entries before the others, and a failure does
-     * not undo earlier entries. The remaining entries are skipped once a write has failed.
+     * Sets many values. All entries are validated first, so an invalid entry causes an exception that names its key,
+     * and nothing is written. The operation is not atomic: readers can see some entries before the others, and a failed
+     * write does not undo earlier entries. The remaining entries are skipped once a write has failed.
      *
      * @param entries the keys and values, which are written in iteration order.
      * @return a future that completes when every live member has all entries, or fails with the first failure.
@@ -106,8 +108,17 @@ public interface Table<V>
      * Returns a live view of this table that permits no null keys or values.
      * <p>
      * Writes through the view throw if the node rejects them, and do not wait for confirmation. A later failure goes to
-     * the error handler. No operation is atomic, not even <code>putIfAbsent</code>. An iterator works on a copy of the
-     * entries, in the order of their keys. Iteration and <code>size</code> scan the storage of all tables.
+     * the error handler. An iterator works on a copy of the entries, in the order of their keys. Iteration and
+     * <code>size</code> scan the storage of all tables.
+     * <p>
+     * A table cannot read and write atomically, so every operation whose write depends on a value throws an
+     * {@link UnsupportedOperationException}. These are <code>merge</code>, <code>putIfAbsent</code>, the
+     * <code>compute</code> and <code>replace</code> methods, <code>remove(key, value)</code>,
+     * <code>Entry.setValue</code>, and removals through <code>values()</code> or <code>entrySet()</code>.
+     * <p>
+     * If a value cannot be decoded, only getting that value throws a {@link CodecException}. Its key remains in
+     * <code>keySet()</code>, counts toward the size, and can be replaced or removed. Iteration over values or entries
+     * skips the value and reports it to the error handler.
      *
      * @return the view.
      */
@@ -116,8 +127,8 @@ public interface Table<V>
     /**
      * Adds a listener that receives every existing entry as a {@link Change.Cause#PUT}, and then each change. A slow
      * listener may skip intermediate values of a key, but always reaches the latest state and never applies back
-     * pressure. A value that cannot be decoded is skipped, and the error handler receives a {@link CodecException}. The
-     * node keeps a copy of the table on the heap for each listener.
+     * pressure. A value that cannot be decoded {@linkplain Change.Cause#UNDECODABLE counts as absent}. The node keeps a
+     * copy of the table on the heap for each listener.
      *
      * @param listener receives the changes on one of the {@linkplain Hearsay node's threads}.
      * @return the subscription, which is {@linkplain Subscription#ready() ready} after the existing entries.

@@ -3,6 +3,7 @@ package io.hearsay;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 import com.google.common.collect.testing.MapTestSuiteBuilder;
 import com.google.common.collect.testing.TestStringMapGenerator;
@@ -19,6 +20,11 @@ import org.junit.jupiter.api.TestFactory;
 /** Runs Guava's test suite for maps against {@link Table#asMap()}. */
 class TableMapTest extends HearsayFixture
 {
+    /** The tests of the operations that a table rejects, because it cannot read and write atomically. */
+    private static final Pattern READ_MODIFY_WRITE = Pattern.compile(
+        "Map(Compute|Merge|PutIfAbsent|Replace|RemoveEntry)\\w*Tester|testSetValue|testEntrySetIteratorRemove|" +
+        "(entrySet|values).*(Collection(Remove|Retain)\\w*|SetRemove|CollectionIterator)Tester");
+
     @TestFactory
     DynamicNode shouldBehaveLikeAMap()
     {
@@ -47,7 +53,10 @@ class TableMapTest extends HearsayFixture
     {
         return test instanceof TestSuite suite ?
             DynamicContainer.dynamicContainer(
-                suite.getName(), Collections.list(suite.tests()).stream().map(TableMapTest::convert)) :
+                suite.getName(),
+                Collections.list(suite.tests()).stream()
+                    .filter(each -> !(each instanceof TestCase && READ_MODIFY_WRITE.matcher(each.toString()).find()))
+                    .map(TableMapTest::convert)) :
             DynamicTest.dynamicTest(test.toString(), ((TestCase)test)::runBare);
     }
 }

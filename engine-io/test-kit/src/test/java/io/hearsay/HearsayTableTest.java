@@ -1,7 +1,5 @@
 package io.hearsay;
 
-import java.lang.ref.Reference;
-import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,7 +15,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -63,7 +60,7 @@ class HearsayTableTest extends SimulatedFixture
     }
 
     @Test
-    void shouldReportOldAndNewValuesAndSkipUndecodableOnes()
+    void shouldReportOldAndNewValuesAndTreatUndecodableOnesAsAbsent()
     {
         final Hearsay a = join("a");
         final Table<Integer> table = a.table("t", Codec.json(Integer.class));
@@ -89,7 +86,8 @@ class HearsayTableTest extends SimulatedFixture
         }
         table.remove("never decodable");
         table.put("k", 4);
-        assertEquals("PUT 3 4", take(events));
+        assertEquals("UNDECODABLE 3 null", take(events));
+        assertEquals("PUT null 4", take(events));
     }
 
     @Test
@@ -97,7 +95,7 @@ class HearsayTableTest extends SimulatedFixture
     {
         final Table<String> writer = join("a").table("t");
         final AtomicInteger decoded = new AtomicInteger();
-        final Table<String> reader = join("b").table("t", Codec.of(
+        final Table<String> reader = join("b").table("t", Codec.ofImmutable(
             Codec.text()::encode, bytes -> decoded.incrementAndGet() + ":" + Codec.text().decode(bytes)));
 
         for (int i = 1; i <= 200; i++)
@@ -107,37 +105,6 @@ class HearsayTableTest extends SimulatedFixture
             get(writer.put("other", ""));
             assertSame(reader.get("key"), reader.get("key"));
         }
-    }
-
-    @Test
-    void shouldReleaseCachedValuesOfRemovedKeys()
-    {
-        final Table<String> table = join("a").table("t");
-        table.put("first", "value");
-        final WeakReference<String> first = new WeakReference<>(table.get("first"));
-        table.remove("first");
-
-        for (int i = 0; i < 3_000; i++)
-        {
-            table.put("" + i, "value");
-            assertEquals("value", table.get("" + i));
-            table.remove("" + i);
-        }
-
-        System.gc();
-        assertTrue(first.refersTo(null));
-        Reference.reachabilityFence(table);
-    }
-
-    @Test
-    void shouldNotShareArraysBetweenReaders()
-    {
-        final Table<byte[]> table = join("a").table("t", Codec.bytes());
-        get(table.put("key", new byte[]{1}));
-
-        table.get("key")[0] = 2;
-
-        assertArrayEquals(new byte[]{1}, table.get("key"));
     }
 
     @Test
@@ -321,7 +288,7 @@ class HearsayTableTest extends SimulatedFixture
         {
             // Each reader caches a different record. All records have the same length, so their offsets are reused.
             get(writer.put("key", "" + (1_000 + i)));
-            readers.add(a.table("t"));
+            readers.add(a.table("t", Codec.ofImmutable(Codec.text()::encode, Codec.text()::decode)));
             for (final Table<String> reader : i % 100 == 99 ? readers : readers.subList(i, i + 1))
             {
                 assertEquals("" + (1_000 + i), reader.get("key"));

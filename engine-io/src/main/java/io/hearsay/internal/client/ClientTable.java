@@ -38,6 +38,7 @@ public final class ClientTable implements SharedTable
      */
     private ClientConnection connection;
     private TableReader reader;
+    private TableReader stampReader;
     private int pendingSlot;
 
     /** The version of the latest read's slot of pending writes, or -1 if the read has returned a pending write. */
@@ -116,6 +117,29 @@ public final class ClientTable implements SharedTable
         }
         entry.putBytes(valueAt, value, valueOffset, valueLength);
         return offer(valueAt + valueLength);
+    }
+
+    /** Returns true if a plain put would fail as {@link GossipClient#TOO_LONG}. Writes nothing. */
+    public boolean isTooLong(final DirectBuffer key, final int valueLength)
+    {
+        if (key.capacity() > MAX_KEY_LENGTH || valueLength > MAX_VALUE_LENGTH)
+        {
+            return true;
+        }
+        if (!enter())
+        {
+            return false;
+        }
+
+        try
+        {
+            final int length = EntryFlyweight.put(entry, 0, 0, name, key, 0, key.capacity()) + valueLength;
+            return !reader.isLengthAllowed(length) || length > connection.main.maxMessageLength();
+        }
+        finally
+        {
+            connection.exit();
+        }
     }
 
     @Override
@@ -205,7 +229,7 @@ public final class ClientTable implements SharedTable
     public ReadStamp lastRead()
     {
         return new RecordStamp(
-            attachment, connection, reader, reader.lastRecord(), reader.lastEpoch(), pendingSlot, pendingVersion);
+            attachment, connection, stampReader, reader.lastRecord(), reader.lastEpoch(), pendingSlot, pendingVersion);
     }
 
     @Override
@@ -330,6 +354,7 @@ public final class ClientTable implements SharedTable
             if (current != connection)
             {
                 reader = current.view.newTableReader();
+                stampReader = current.view.stampReader();
                 watcher.attach(
                     reader, connection != null && connection.engineGeneration() == current.engineGeneration());
                 connection = current;

@@ -33,6 +33,7 @@ final class EngineView implements AutoCloseable
     private EngineStatus status;
     /** The engine's table file, which is mapped on first use and guarded by this object. */
     private TableFile table;
+    private TableReader stampReader;
 
     EngineView(final Path directory, final EngineFile engine, final UseCount uses, final BooleanSupplier isConnected)
     {
@@ -58,6 +59,13 @@ final class EngineView implements AutoCloseable
             throw new IllegalStateException(
                 "Cannot read the table of the engine in " + directory + ": " + FileFailure.describe(ex), ex);
         }
+    }
+
+    /** Returns the reader that checks all record stamps. It never copies a value, so its buffer stays small. */
+    synchronized TableReader stampReader()
+    {
+        stampReader = stampReader == null ? newTableReader() : stampReader;
+        return stampReader;
     }
 
     /** Returns an engine counter, or 0 if the engine is not connected. */

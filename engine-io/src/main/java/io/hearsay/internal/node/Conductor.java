@@ -61,6 +61,7 @@ final class Conductor
     final Operations operations;
     final Registrations registrations;
     final Subscriptions subscriptions;
+    final TableCache tableCache;
     final Responders responders;
     final Requester requester;
     final MemberListeners members;
@@ -138,6 +139,7 @@ final class Conductor
         durableTopics = new DurableTopics(host, client, members, gaps, errors);
         subscriptions = new Subscriptions(
             registrations, new TopicSubscription.Context(mailboxes, rates, gaps, errors), durableTopics);
+        tableCache = new TableCache(client, options.settings().get(EngineOption.TABLE_LENGTH), nowNs);
         diagnosis = new Diagnosis(client, memberMap, rates);
         operations = new Operations(
             options, client, completions, new FutureLimit(completions, this::isCallbackThread), rates, diagnosis,
@@ -473,6 +475,7 @@ final class Conductor
             subscriptions.onTimer(mailboxes.excess() >= mailboxes.budget() / 4);
             diagnosis.onTimer(nowNs);
             operations.onTimer(nowNs);
+            final boolean isSweeping = tableCache.onTimer(nowNs);
             members.submitDeferred();
             gaps.onTimer(nowNs);
             if (!isClosing())
@@ -490,7 +493,7 @@ final class Conductor
             final boolean wasSynced = isSynced;
             isSynced = client.isConnected() && directory.isSynced();
             isQuiet = isSynced && wasSynced && !durableTopics.isResuming() && !monitor.hasDeliveryProblems() &&
-                mailboxes.isIdle() && errors.mailboxes.isIdle() &&
+                mailboxes.isIdle() && errors.mailboxes.isIdle() && !isSweeping &&
                 !subscriptions.hasBacklog() && !responders.hasDeferredRequests() && !responders.isEngineClosing();
         }
     }
@@ -595,6 +598,7 @@ final class Conductor
     private void stopWorkers()
     {
         subscriptions.clear();
+        tableCache.clear();
         responders.clear();
         members.clear();
         states.clear();

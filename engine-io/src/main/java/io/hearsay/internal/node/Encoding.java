@@ -36,7 +36,7 @@ record Encoding<T>(Codec<T> codec, Supplier<String> subject)
         {
             return Objects.requireNonNull(codec.encode(value), "The codec returned null.");
         }
-        catch (final Exception ex)
+        catch (final Exception | StackOverflowError ex)
         {
             throw new CodecException("Cannot encode " + subject.get() + ": " + ErrorLogger.describe(ex), ex);
         }
@@ -62,7 +62,7 @@ record Encoding<T>(Codec<T> codec, Supplier<String> subject)
         {
             return Objects.requireNonNull(codec.decode(bytes), "The codec returned null.");
         }
-        catch (final Exception ex)
+        catch (final Throwable ex) // Invalid nesting or lengths can exhaust the stack or the heap.
         {
             throw new CodecException("Cannot decode " + subject.get() + " (" + source + ", " + bytes.length +
                 " bytes). Check that all nodes use the same codec. The codec threw " + ErrorLogger.describe(ex), ex);

@@ -79,7 +79,8 @@ public final class Node implements Hearsay
     @Override
     public <V> Table<V> table(final String name, final Codec<V> codec)
     {
-        return new NodeTable<>(name, codec, client, conductor.operations, conductor.subscriptions);
+        return new NodeTable<>(
+            name, codec, client, conductor.operations, conductor.subscriptions, conductor.tableCache);
     }
 
     @Override

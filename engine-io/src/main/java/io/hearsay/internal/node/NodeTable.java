@@ -2,6 +2,8 @@ package io.hearsay.internal.node;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -9,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 import io.hearsay.Change;
 import io.hearsay.Codec;
@@ -16,6 +19,7 @@ import io.hearsay.Receipt;
 import io.hearsay.Subscription;
 import io.hearsay.Table;
 import io.hearsay.engine.SharedTable;
+import io.hearsay.internal.client.ClientTable;
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.table.TableLimits;
 import org.agrona.DirectBuffer;
@@ -48,7 +52,8 @@ final class NodeTable<V> implements Table<V>
         final Codec<V> codec,
         final EngineClient client,
         final Operations operations,
-        final Subscriptions subscriptions)
+        final Subscriptions subscriptions,
+        final TableCache cache)
     {
         TableLimits.requireValidName(name);
         this.name = name;
@@ -56,11 +61,14 @@ final class NodeTable<V> implements Table<V>
         this.operations = operations;
         this.subscriptions = subscriptions;
         encoding = new Encoding<>(codec, () -> "a value of table \"" + name + "\"");
-        reads = new TableReads<>(name, encoding, client);
+        reads = new TableReads<>(name, encoding, client, cache);
         view = new TableMap<>(
             reads,
             (key, value) -> writeOrThrow(key, encoding.encode(value), NodeTable::offerPut),
-            key -> writeOrThrow(key, EMPTY, NodeTable::offerRemoval));
+            entries -> encodeAll(entries)
+                .forEach(entry -> writeOrThrow(entry.getKey(), entry.getValue(), NodeTable::offerPut)),
+            key -> writeOrThrow(key, EMPTY, NodeTable::offerRemoval),
+            operations::report);
     }
 
     @Override
@@ -99,7 +107,36 @@ final class NodeTable<V> implements Table<V>
     @Override
     public CompletableFuture<Void> putAll(final Map<String, ? extends V> entries)
     {
-        return operations.all(entries.entrySet().iterator(), entry -> put(entry.getKey(), entry.getValue()));
+        return operations.all(
+            encodeAll(entries).iterator(), entry -> write(entry.getKey(), entry.getValue(), NodeTable::offerPut));
+    }
+
+    /** Encodes and validates all entries, so that an invalid entry cannot cause a partial write. */
+    private List<Map.Entry<String, byte[]>> encodeAll(final Map<? extends String, ? extends V> entries)
+    {
+        final List<Map.Entry<String, byte[]>> encoded = new ArrayList<>();
+        final ClientTable limits = client.isStarted() ? client.reservedTable(name) : null;
+        entries.forEach((key, value) ->
+        {
+            final byte[] keyBytes = keyBytes(key);
+            final Supplier<String> subject = () -> "the value of key " + quote(key) + " in table \"" + name + "\"";
+            Objects.requireNonNull(value, () -> "Cannot write " + subject.get() + ", because it is null.");
+            // A codec may return an array that it reuses for the next value.
+            final byte[] bytes = new Encoding<>(encoding.codec(), subject).encode(value).clone();
+            if (limits != null && limits.isTooLong(new UnsafeBuffer(keyBytes), bytes.length))
+            {
+                throw new IllegalArgumentException(
+                    "Cannot write " + subject.get() + ". " + TableLimits.explain(keyBytes.length, bytes.length));
+            }
+            encoded.add(Map.entry(key, bytes));
+        });
+        return encoded;
+    }
+
+    private static String quote(final String key)
+    {
+        final int limit = SharedTable.MAX_KEY_LENGTH;
+        return '"' + (key.length() > limit ? key.substring(0, limit) + "..." : key) + '"';
     }
 
     @Override
@@ -161,9 +198,9 @@ final class NodeTable<V> implements Table<V>
 
     private static byte[] keyBytes(final String key)
     {
-        if (!TableReads.isValidKey(key))
+        if (!TableReads.isValidKey(Objects.requireNonNull(key, "key")))
         {
-            throw new IllegalArgumentException("The table key \"" + key + "\" contains an unpaired surrogate.");
+            throw new IllegalArgumentException("The table key " + quote(key) + " contains an unpaired surrogate.");
         }
         return key.getBytes(StandardCharsets.UTF_8);
     }

@@ -3,8 +3,10 @@ package io.hearsay.internal.node;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -37,11 +39,8 @@ final class TableSubscription<V> implements ChangeHandler
     /** The delivered entries that the current snapshot has not contained so far. */
     private Map<String, byte[]> unconfirmed = new HashMap<>();
 
-    /**
-     * The keys whose current values cannot be decoded, each with the value that the listener received last, or null.
-     * Only the listener's calls use this map.
-     */
-    private final Map<String, byte[]> lastDecodable = new HashMap<>();
+    /** The keys that are absent for the listener, because their values cannot be decoded. Only its calls use this. */
+    private final Set<String> undecodable = new HashSet<>();
     private SharedTable table;
     private boolean isSnapshotComplete;
 
@@ -163,27 +162,43 @@ final class TableSubscription<V> implements ChangeHandler
     {
         submit(() ->
         {
-            final byte[] old = lastDecodable.containsKey(key) ? lastDecodable.remove(key) : before;
+            final byte[] old = undecodable.remove(key) ? null : before;
             final V newValue;
             try
             {
-                newValue = decode(key, after);
+                newValue = after == null ? null : decode(key, after);
             }
             catch (final CodecException ex)
             {
-                lastDecodable.put(key, old);
+                undecodable.add(key);
+                if (old != null)
+                {
+                    listener.accept(new TableChange<>(key, decodeOld(key, old), null, Change.Cause.UNDECODABLE, 0));
+                }
                 throw ex;
             }
             if (old != null || after != null)
             {
-                listener.accept(new TableChange<>(key, decode(key, old), newValue, cause, writerId));
+                listener.accept(new TableChange<>(key, decodeOld(key, old), newValue, cause, writerId));
             }
         });
     }
 
+    private V decodeOld(final String key, final byte[] bytes)
+    {
+        try
+        {
+            return bytes == null ? null : decode(key, bytes);
+        }
+        catch (final CodecException ignore) // The codec has accepted these bytes before. The change must not be lost.
+        {
+            return null;
+        }
+    }
+
     private V decode(final String key, final byte[] bytes)
     {
-        return bytes == null ? null : encoding.decode(bytes.clone(), "key " + key);
+        return encoding.decode(bytes.clone(), "key " + key);
     }
 
     /** The values do not count toward the mailbox's length, because this subscription retains them anyway. */
