@@ -227,6 +227,19 @@ public interface HearsayBuilder
     }
 
     /**
+     * Sets the file whose rules say which identities may publish to a topic, serve an endpoint, invalidate a cache and
+     * write tables. It needs {@link #certificates}, and is reloaded when it changes. By default, everything is allowed.
+     * An operation of this node that violates the rules fails with a {@link NotAuthorizedException}.
+     *
+     * @param file the file, which should be the same on all nodes. Its format is in AUTHORIZATION.md.
+     * @return this builder.
+     */
+    default HearsayBuilder authorizationFile(final Path file)
+    {
+        return option(EngineProperty.AUTHORIZATION_FILE.key(), file.toString());
+    }
+
+    /**
      * Sets the directory for the engine's shared-memory files. The default is named after the node.
      *
      * @param directory the directory, which should be on a memory file system.

@@ -60,7 +60,7 @@ public interface Table<V>
      *
      * @param key   the key.
      * @param value the value.
-     * @param ttl   the time to live. Each node removes the entry within about 50 ms after this time.
+     * @param ttl   the time to live, which begins with this call on all members, however late they receive the write.
      * @return a future that completes when every live member has stored the write.
      * @throws CodecException if the value cannot be encoded.
      * @throws IllegalArgumentException if the key or the value is too long, or the time to live is not positive.
@@ -70,7 +70,8 @@ public interface Table<V>
 
     /**
      * Sets a value that this member owns, for presence and service discovery. The entry disappears on the other members
-     * when this member leaves or fails, and returns if this member was only unreachable.
+     * when this member leaves or fails, and returns if this member was only unreachable. If another member replaces it
+     * with an ephemeral value and then leaves, this member's value returns.
      *
      * @param key   the key.
      * @param value the value.

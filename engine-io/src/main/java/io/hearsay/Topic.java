@@ -35,6 +35,7 @@ public interface Topic<T>
      * <li>{@link BackPressureException}: the message was not sent.</li>
      * <li>{@link NotConfirmedException}: the message was sent, but may not reach every member.</li>
      * <li>{@link NodeClosedException}: the node was already closed, and the message was not sent.</li>
+     * <li>{@link NotAuthorizedException}: the authorization rules forbid the message, which was not sent.</li>
      * </ul>
      *
      * @param value the value, whose encoding must fit into 1 MiB together with the name, unless

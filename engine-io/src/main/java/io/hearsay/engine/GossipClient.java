@@ -18,7 +18,8 @@ import org.agrona.DirectBuffer;
  * To publish a message, either offer a payload, or claim buffer space and write the payload into it. A successful offer
  * returns the end position of the message in this client's stream, which is always positive. A failed offer returns a
  * negative code that {@link OfferResult} describes. An offer that races with the engine's shutdown may report a failure
- * although the message was published.
+ * although the message was published. An offer, a commit, a request or a table write that the engine's authorization
+ * rules forbid throws a {@link io.hearsay.NotAuthorizedException}.
  * <p>
  * Any number of threads may publish concurrently, and any thread may close the client. Only one thread at a time may
  * poll for messages.

@@ -52,8 +52,8 @@ public interface SharedTable
         int valueLength);
 
     /**
-     * Sets a value that expires. Each node measures the time on its monotonic clock from when it receives the write,
-     * and removes the entry within about 50 ms after that time. A later write to the key cancels the expiry.
+     * Sets a value that expires. The time begins with this call on all nodes, however late they receive the write. A
+     * later write to the key cancels the expiry.
      *
      * @param key the buffer that contains the key.
      * @param keyOffset the offset of the key in its buffer, in bytes.

@@ -62,8 +62,14 @@ abstract class SimulatedFixture
     /** Returns the host with this name, and starts the host if necessary. */
     final SimulatedHost host(final String name)
     {
+        return host(name, Map.of());
+    }
+
+    /** Works like {@link #host(String)}, and gives a new host options that a test cannot set on the builder. */
+    final SimulatedHost host(final String name, final Map<String, String> options)
+    {
         final SimulatedHost host =
-            hosts.computeIfAbsent(name, key -> simulation.newHost(name, simulation.newAddress(), seed, Map.of()));
+            hosts.computeIfAbsent(name, key -> simulation.newHost(name, simulation.newAddress(), seed, options));
         seed = seed.isEmpty() ? host.address() : seed;
         return host;
     }

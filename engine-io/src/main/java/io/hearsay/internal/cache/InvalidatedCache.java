@@ -21,12 +21,14 @@ import io.hearsay.Codec;
 import io.hearsay.Hearsay;
 import io.hearsay.Member;
 import io.hearsay.Message;
+import io.hearsay.NotAuthorizedException;
 import io.hearsay.NotConfirmedException;
 import io.hearsay.Subscription;
 import io.hearsay.SubscriptionOptions;
 import io.hearsay.Topic;
 import io.hearsay.cache.NearCache;
 import io.hearsay.engine.TopicName;
+import io.hearsay.internal.core.wire.TopicPrefix;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.node.Node;
 
@@ -45,7 +47,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  */
 final class InvalidatedCache<K, V> implements NearCache<K, V>
 {
-    private static final String TOPIC_PREFIX = "hearsay.cache.";
+    private static final String TOPIC_PREFIX = TopicPrefix.CACHE_PREFIX;
     private static final int STRIPES = 1_024;
     private static final int HEADER_LENGTH = Long.BYTES + 1;
     private static final byte ALL_KEYS = 0;
@@ -288,7 +290,9 @@ final class InvalidatedCache<K, V> implements NearCache<K, V>
         return node.publishInvalidation(topic, encode(kind, text), failure ->
         {
             // An accepted message is delivered or reported as a gap, even if its receipt fails.
-            if (!(failure instanceof NotConfirmedException) || !node.isReceiving())
+            // Without the permission, the clear would be refused too.
+            if (!(failure instanceof NotAuthorizedException) &&
+                (!(failure instanceof NotConfirmedException) || !node.isReceiving()))
             {
                 isClearPending.set(true);
             }

@@ -200,6 +200,11 @@ public final class Attachment implements AutoCloseable
         }
     }
 
+    MemberMap members()
+    {
+        return connector.members;
+    }
+
     /** Claims space in the publication ring. The ring stays mapped until the claim is committed or aborted. */
     long tryClaim(final int length, final int topic, final int flags, final RingClaim claim)
     {

@@ -8,6 +8,7 @@ import io.hearsay.engine.CloseReason;
 import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.internal.core.spi.ClientPort;
+import io.hearsay.internal.core.spi.Permissions;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.shm.ClientEvents;
 import io.hearsay.internal.shm.ClientFile;
@@ -18,6 +19,7 @@ import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 import io.hearsay.internal.shm.HeartbeatMonitor;
 import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
 
 /**
  * A client's connection to an engine through memory-mapped files. The connection does not survive an engine restart.
@@ -33,6 +35,7 @@ final class ClientConnection implements Publication.Connection
     private final EngineFile engine;
     final EngineLink link;
     final EngineView view;
+    final ClientRules rules;
     final MessageReader reader;
     final PendingWrites pendingWrites;
     final List<Publication> publications;
@@ -61,8 +64,9 @@ final class ClientConnection implements Publication.Connection
         publications = file.publications().stream().map(memory -> new Publication(this, link, file, memory)).toList();
         main = publications.get(ClientFileDescriptor.MAIN_RING);
         pointToPoint = publications.size() == 1 ? main : publications.get(ClientFileDescriptor.POINT_TO_POINT_RING);
-        pendingWrites = new PendingWrites(main::consumerPosition);
-        view = new EngineView(connector.directory, engine, uses, this::isConnected);
+        pendingWrites = new PendingWrites(main::consumerPosition, host);
+        view = new EngineView(connector.directory, engine, uses, this::isConnected, host);
+        rules = new ClientRules(connector.directory, engine);
         reader = new MessageReader(connector, file, view, replay);
         reattaches = connector.context.reattaches();
         nodeId = engine.nodeId();
@@ -138,6 +142,42 @@ final class ClientConnection implements Publication.Connection
     int engineGeneration()
     {
         return engineGeneration;
+    }
+
+    /** Throws a {@link io.hearsay.NotAuthorizedException} unless the rules allow a message. */
+    @Override
+    public void requirePublish(final int topic, final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (!rules.isEmpty() && enter())
+        {
+            try
+            {
+                buffer.boundsCheck(offset, length);
+                rules.requirePublish(topic, buffer, offset, length);
+            }
+            finally
+            {
+                exit();
+            }
+        }
+    }
+
+    /** Works like {@link ClientRules#permissionsOf}, and returns null if the connection is closed. */
+    Permissions permissionsOf(final String identity)
+    {
+        if (rules.isEmpty() || !enter())
+        {
+            return null;
+        }
+
+        try
+        {
+            return rules.permissionsOf(identity);
+        }
+        finally
+        {
+            exit();
+        }
     }
 
     void readAheadLength(final int length)

@@ -9,6 +9,7 @@ import io.hearsay.engine.SharedTable;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.TableIterator;
+import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.core.table.TableWatcher;
 import io.hearsay.internal.core.wire.BatchFlyweight;
@@ -26,6 +27,9 @@ public final class ClientTable implements SharedTable
     private final Attachment attachment;
     private final Wait wait;
     private final byte[] name;
+
+    /** Every member may write the rates of its listeners. */
+    private final boolean isRates;
     private final ExpandableArrayBuffer entry = new ExpandableArrayBuffer(1_024);
     private final ExpandableArrayBuffer pendingValue = new ExpandableArrayBuffer();
     private final TableChanges changes = new TableChanges();
@@ -49,6 +53,7 @@ public final class ClientTable implements SharedTable
         this.attachment = attachment;
         this.wait = wait;
         this.name = name.getBytes(StandardCharsets.UTF_8);
+        isRates = name.equals(TableLimits.RATES_TABLE);
         watcher = new TableWatcher(this.name);
     }
 
@@ -79,8 +84,9 @@ public final class ClientTable implements SharedTable
             throw new IllegalArgumentException("The time to live must be positive, but is " + ttlNs + " ns.");
         }
 
-        final long ttlUs = (ttlNs - 1) / 1_000 + 1;
-        return write(EntryFlyweight.HAS_EXPIRY, ttlUs, key, keyOffset, keyLength, value, valueOffset, valueLength);
+        // The clock is rounded down to milliseconds, and an entry must not expire early.
+        final long deadlineUs = (wait.host().time() + 1) * 1_000 + ttlNs / 1_000;
+        return write(EntryFlyweight.HAS_EXPIRY, deadlineUs, key, keyOffset, keyLength, value, valueOffset, valueLength);
     }
 
     @Override
@@ -97,7 +103,7 @@ public final class ClientTable implements SharedTable
 
     private long write(
         final int flags,
-        final long ttlUs,
+        final long deadlineUs,
         final DirectBuffer key,
         final int keyOffset,
         final int keyLength,
@@ -111,9 +117,9 @@ public final class ClientTable implements SharedTable
         }
 
         final int valueAt = EntryFlyweight.put(entry, 0, flags, name, key, keyOffset, keyLength);
-        if (ttlUs > 0)
+        if (deadlineUs > 0)
         {
-            EntryFlyweight.expiry(entry, 0, ttlUs);
+            EntryFlyweight.expiry(entry, 0, deadlineUs);
         }
         entry.putBytes(valueAt, value, valueOffset, valueLength);
         return offer(valueAt + valueLength);
@@ -158,6 +164,10 @@ public final class ClientTable implements SharedTable
 
         try
         {
+            if (!isRates)
+            {
+                connection.rules.requireTableWrites();
+            }
             if (!reader.isLengthAllowed(length))
             {
                 return GossipClient.TOO_LONG;
@@ -229,7 +239,8 @@ public final class ClientTable implements SharedTable
     public ReadStamp lastRead()
     {
         return new RecordStamp(
-            attachment, connection, stampReader, reader.lastRecord(), reader.lastEpoch(), pendingSlot, pendingVersion);
+            attachment, connection, stampReader, reader.lastRecord(), reader.lastEpoch(), reader.lastDeadlineUs(),
+            pendingSlot, pendingVersion);
     }
 
     @Override

@@ -257,7 +257,8 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
 
                 final boolean isFragment = BatchFlyweight.isFragment(buffer, entryOffset);
                 header.topic = topicLength == 0 ? batchTopic : BatchFlyweight.ownTopic(buffer, entryOffset);
-                final boolean isComplete = (topics == null || Arrays.binarySearch(topics, header.topic) >= 0) &&
+                final boolean isComplete = !BatchFlyweight.isDenied(buffer, entryOffset) &&
+                    (topics == null || Arrays.binarySearch(topics, header.topic) >= 0) &&
                     (!isFragment ||
                     assembler.add(header.origin, firstSequence + i, buffer, payloadOffset, payloadLength));
                 entryOffset = payloadOffset + payloadLength;

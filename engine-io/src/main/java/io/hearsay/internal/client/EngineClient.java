@@ -1,6 +1,7 @@
 package io.hearsay.internal.client;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -8,6 +9,7 @@ import java.util.function.LongSupplier;
 
 import io.hearsay.Member;
 import io.hearsay.NodeClosedException;
+import io.hearsay.NotAuthorizedException;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.CloseReason;
 import io.hearsay.engine.ControlledMessageHandler;
@@ -18,7 +20,9 @@ import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.ResponseHandler;
 import io.hearsay.engine.SharedTable;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.spi.Permissions;
 import io.hearsay.internal.core.table.TableLimits;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.host.EventSource;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
@@ -29,6 +33,7 @@ import io.hearsay.internal.shm.JvmFlags;
 import io.hearsay.internal.shm.ReceiptOutcome;
 import io.hearsay.internal.status.Limit;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import static io.hearsay.internal.shm.ClientFileDescriptor.MAIN_RING;
 
@@ -143,6 +148,7 @@ public final class EngineClient implements GossipClient
     @Override
     public long offer(final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
     {
+        attachment().current().requirePublish(topic, buffer, offset, length);
         return attachment().offer(MAIN_RING, buffer, offset, length, topic, flags);
     }
 
@@ -228,7 +234,42 @@ public final class EngineClient implements GossipClient
         return attachment().current().minMembers();
     }
 
-    /** Offers a reliable broadcast to one of the publication rings. */
+    /** Throws a {@link NotAuthorizedException} unless the rules let this node send a payload on a topic. */
+    public void requirePublish(final int topic, final DirectBuffer payload)
+    {
+        attachment().current().requirePublish(topic, payload, 0, payload.capacity());
+    }
+
+    /** Returns the reason why an identity, or this node for null, may not serve an endpoint, or else null. */
+    public NotAuthorizedException checkServer(final String identity, final String endpoint)
+    {
+        final ClientConnection connection = attachment().current();
+        final Permissions permissions = connection.permissionsOf(identity);
+        return permissions == null || permissions.mayServe(endpoint) ?
+            null : connection.rules.servingViolation(identity, endpoint);
+    }
+
+    /** Returns true if the rules let an identity serve an endpoint. */
+    public boolean mayServe(final String identity, final String endpoint)
+    {
+        final Permissions permissions = attachment().current().permissionsOf(identity);
+        return permissions == null || permissions.mayServe(endpoint);
+    }
+
+    /** Lets the engine count and log a member that advertises an endpoint which it may not serve. */
+    public void reportUnauthorizedServer(final long nodeId, final String endpoint)
+    {
+        offerAuthorized(
+            nodeId, new UnsafeBuffer(endpoint.getBytes(StandardCharsets.UTF_8)), BatchFlyweight.MEMBER_TOPIC);
+    }
+
+    /** Offers a point-to-point message that was authorized when it was queued. */
+    public long offerAuthorized(final long nodeId, final DirectBuffer payload, final int topic)
+    {
+        return attachment().offerTo(nodeId, Requests.EMPTY, payload, 0, payload.capacity(), topic);
+    }
+
+    /** Offers a reliable broadcast, which was authorized when it was queued, to one of the publication rings. */
     public long offer(final int ring, final DirectBuffer payload, final int topic)
     {
         return attachment().offer(ring, payload, 0, payload.capacity(), topic, RELIABLE);
@@ -293,6 +334,7 @@ public final class EngineClient implements GossipClient
     public long offerTo(
         final long nodeId, final DirectBuffer buffer, final int offset, final int length, final int topic)
     {
+        attachment().current().requirePublish(topic, buffer, offset, length);
         return attachment().offerTo(nodeId, Requests.EMPTY, buffer, offset, length, topic);
     }
 
@@ -316,6 +358,44 @@ public final class EngineClient implements GossipClient
 
     @Override
     public long request(
+        final long nodeId,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final int topic,
+        final long timeoutNs,
+        final ResponseHandler handler)
+    {
+        final ClientConnection connection = attachment().current();
+        if (!connection.rules.isEmpty())
+        {
+            requireServer(connection, nodeId, topic, buffer, offset, length);
+        }
+        return requestAuthorized(nodeId, buffer, offset, length, topic, timeoutNs, handler);
+    }
+
+    /** The polled members are cheaper to read than the engine's list, but a client need not poll before it asks. */
+    private void requireServer(
+        final ClientConnection connection,
+        final long nodeId,
+        final int topic,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        final String polled = attachment().members().identityOf(nodeId);
+        final String identity = polled != null ? polled :
+            connection.view.members(nodeId).stream().map(Member::identity).findAny().orElse(null);
+        // The engine reports a request to an unknown node as undeliverable.
+        final Permissions permissions = identity == null ? null : connection.permissionsOf(identity);
+        if (permissions != null && !permissions.mayServe(topic, buffer, offset, length))
+        {
+            throw connection.rules.servingViolation(identity, Permissions.nameOf(topic, buffer, offset, length));
+        }
+    }
+
+    /** Offers a request whose server was authorized when the request was queued. */
+    public long requestAuthorized(
         final long nodeId,
         final DirectBuffer buffer,
         final int offset,

@@ -9,6 +9,7 @@ import java.util.function.BooleanSupplier;
 import io.hearsay.Member;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.table.TableReader;
+import io.hearsay.internal.host.Host;
 import io.hearsay.internal.member.MemberSnapshot;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.FileFailure;
@@ -28,6 +29,7 @@ final class EngineView implements AutoCloseable
     private final Path directory;
     private final EngineFile engine;
     private final UseCount uses;
+    private final Host host;
     private final BooleanSupplier isConnected;
     /** The reader of the engine's counters, which is created on first use and guarded by this object. */
     private EngineStatus status;
@@ -35,8 +37,14 @@ final class EngineView implements AutoCloseable
     private TableFile table;
     private TableReader stampReader;
 
-    EngineView(final Path directory, final EngineFile engine, final UseCount uses, final BooleanSupplier isConnected)
+    EngineView(
+        final Path directory,
+        final EngineFile engine,
+        final UseCount uses,
+        final BooleanSupplier isConnected,
+        final Host host)
     {
+        this.host = host;
         this.directory = directory;
         this.engine = engine;
         this.uses = uses;
@@ -52,7 +60,7 @@ final class EngineView implements AutoCloseable
             {
                 table = TableFile.openReadOnly(directory);
             }
-            return table.newReader();
+            return table.newReader(host, host);
         }
         catch (final IOException ex)
         {

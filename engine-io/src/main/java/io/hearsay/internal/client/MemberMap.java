@@ -113,6 +113,13 @@ public final class MemberMap
         return entry == null ? MemberEntry.UNKNOWN : ((MemberSnapshot)entry.member).entry();
     }
 
+    /** Returns a member's identity, or null if the member is unknown. */
+    synchronized String identityOf(final long nodeId)
+    {
+        final Entry entry = entries.get(nodeId);
+        return entry == null ? null : entry.member.identity();
+    }
+
     private synchronized Member addUnknown(final Member member)
     {
         if (unknown.size() == MAX_UNKNOWN)

@@ -10,6 +10,7 @@ import io.hearsay.internal.core.table.TableReader;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -40,6 +41,7 @@ final class PendingWrites
     private static final int ENTRY_OFFSET = LENGTH_OFFSET + Long.BYTES;
 
     private final LongSupplier appliedPosition;
+    private final EpochClock clock;
     private final AtomicLongArray newestBySlot = new AtomicLongArray(SLOT_COUNT);
 
     /** Allocated by the first write. A copy that starts near the end extends past the capacity instead of wrapping. */
@@ -56,8 +58,9 @@ final class PendingWrites
      *
      * @param appliedPosition returns the position in the publication ring up to which the engine has applied writes.
      */
-    PendingWrites(final LongSupplier appliedPosition)
+    PendingWrites(final LongSupplier appliedPosition, final EpochClock clock)
     {
+        this.clock = clock;
         this.appliedPosition = appliedPosition;
     }
 
@@ -138,7 +141,7 @@ final class PendingWrites
             {
                 final int valueOffset = EntryFlyweight.valueOffset(buffer, entry);
                 final int valueLength = Math.max(0, length - valueOffset);
-                final boolean isRemoved = EntryFlyweight.isRemoved(buffer, entry);
+                final boolean isRemoved = isRemoval(buffer, entry);
                 value.putBytes(0, buffer, entry + valueOffset, valueLength);
                 return !isIntact(position) ? NOT_PENDING : isRemoved ? TableReader.NO_VALUE : valueLength;
             }
@@ -172,6 +175,13 @@ final class PendingWrites
                 position = previous;
             }
         }
+    }
+
+    /** Returns true if a pending write removes its key, or has expired while it was waiting. */
+    boolean isRemoval(final DirectBuffer write, final int entry)
+    {
+        return EntryFlyweight.isRemoved(write, entry) ||
+            EntryFlyweight.hasExpiry(write, entry) && EntryFlyweight.expiry(write, entry) <= clock.time() * 1_000;
     }
 
     private boolean isIntact(final long position)

@@ -49,6 +49,8 @@ final class Publication
         boolean isConnected();
 
         long disconnectedResult();
+
+        void requirePublish(int topic, DirectBuffer buffer, int offset, int length);
     }
 
     Publication(
@@ -304,8 +306,20 @@ final class Publication
      * Commits a message that was written into reserved ring buffer space. Then releases the reference that kept the
      * ring buffer mapped during the write.
      */
-    boolean commit(final int index, final long claimant)
+    boolean commit(final int index, final int length, final long claimant)
     {
+        try
+        {
+            // The name of a topic is in the payload, so it is not known when the space is claimed.
+            final int topic = ring.buffer().getInt(index + PublicationDescriptor.TOPIC_OFFSET);
+            connection.requirePublish(topic, ring.buffer(), index + PublicationDescriptor.PAYLOAD_OFFSET, length);
+        }
+        catch (final RuntimeException ex)
+        {
+            abort(index, claimant);
+            throw ex;
+        }
+
         final boolean isPublished = release(index, true);
         connection.exit(claimant);
         return isPublished;

@@ -13,9 +13,16 @@ record RecordStamp(
     TableReader reader,
     int record,
     long epoch,
+    long deadlineUs,
     int pendingSlot,
     long pendingVersion) implements ReadStamp
 {
+    @Override
+    public boolean expires()
+    {
+        return deadlineUs != TableReader.NO_DEADLINE;
+    }
+
     @Override
     public boolean isCurrent()
     {
@@ -27,7 +34,7 @@ record RecordStamp(
 
         try
         {
-            return reader.isCurrent(record, epoch);
+            return reader.isCurrent(record, epoch) && !reader.hasPassed(deadlineUs);
         }
         finally
         {

@@ -30,8 +30,8 @@ final class RingClaim implements MessageClaim
     @Override
     public boolean commit()
     {
-        final Publication owner = release();
-        return owner.commit(index, claimant);
+        final int length = buffer.capacity();
+        return release().commit(index, length, claimant);
     }
 
     @Override

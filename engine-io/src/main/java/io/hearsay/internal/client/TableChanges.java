@@ -46,7 +46,7 @@ final class TableChanges implements TableWatcher.Handler
         }
         for (final DirectBuffer entry : pending.values())
         {
-            if (!EntryFlyweight.isRemoved(entry, 0))
+            if (!pendingWrites.isRemoval(entry, 0))
             {
                 count++;
                 deliver(handler, entry, 0, entry.capacity());

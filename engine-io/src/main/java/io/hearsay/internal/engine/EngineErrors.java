@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.spi.EventLog;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.ThreadTerminatedException;
 import org.agrona.ErrorHandler;
@@ -18,7 +19,7 @@ import org.agrona.concurrent.errors.DistinctErrorLog;
  * This class is thread-safe, and exceptions from the handler do not propagate to the caller. Synchronization prevents
  * writes to the error log after its memory has been unmapped.
  */
-public final class EngineErrors implements ErrorHandler, AutoCloseable
+public final class EngineErrors implements EventLog, AutoCloseable
 {
     /**
      * The maximum number of distinct error messages that are remembered in order to recognize repeated errors. Once the
@@ -64,6 +65,12 @@ public final class EngineErrors implements ErrorHandler, AutoCloseable
         {
             notifyHandler(next, throwable);
         }
+    }
+
+    @Override
+    public void onEvent(final String message)
+    {
+        (next instanceof EventLog events ? events : ErrorLogger.INSTANCE).onEvent(message);
     }
 
     /**

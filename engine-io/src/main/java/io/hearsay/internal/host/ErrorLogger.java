@@ -1,11 +1,11 @@
 package io.hearsay.internal.host;
 
-import org.agrona.ErrorHandler;
+import io.hearsay.internal.core.spi.EventLog;
 
 /**
  * The default error handler, which writes to the {@link System.Logger} named {@value #NAME}. Thread-safe.
  */
-public final class ErrorLogger implements ErrorHandler
+public final class ErrorLogger implements EventLog
 {
     public static final String NAME = "io.hearsay";
     public static final ErrorLogger INSTANCE = new ErrorLogger();
@@ -28,6 +28,7 @@ public final class ErrorLogger implements ErrorHandler
     }
 
     /** Logs a normal event at level INFO. */
+    @Override
     public void onEvent(final String message)
     {
         System.getLogger(NAME).log(System.Logger.Level.INFO, message);

@@ -159,7 +159,7 @@ final class RecordCursor
         {
             case RecordDescriptor.BATCH:
                 final int end = bodyOffset() + bodyLength();
-                return PacketValidator.endOfBatch(record, bodyOffset(), end, end) == end ? RECORD : CORRUPT;
+                return PacketValidator.endOfStoredBatch(record, bodyOffset(), end, end) == end ? RECORD : CORRUPT;
 
             case RecordDescriptor.GAP:
                 return bodyLength() == RecordDescriptor.GAP_LENGTH && gapCount() > 0 ? RECORD : CORRUPT;

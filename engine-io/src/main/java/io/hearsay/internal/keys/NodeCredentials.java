@@ -1,12 +1,15 @@
 package io.hearsay.internal.keys;
 
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.Credentials;
+import io.hearsay.internal.core.spi.EventLog;
 import io.hearsay.internal.crypto.certificate.CertificateFiles;
 import io.hearsay.internal.crypto.identity.CertificateContext;
 import io.hearsay.internal.crypto.identity.CertificateCredentials;
 import io.hearsay.internal.crypto.identity.TrustManager;
 import io.hearsay.internal.crypto.protection.Sessions;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.shm.FileFailure;
 import org.agrona.ErrorHandler;
 
@@ -19,13 +22,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 
 import static io.hearsay.internal.core.config.ProtocolParameters.MAX_CLOCK_SKEW_NS;
 
 /**
  * Runs the background threads of a node that uses certificates. The handshake thread also watches the certificate
- * files. Signatures of messages have a separate thread, so that a flood of handshakes cannot delay them.
+ * files and the authorization file. Signatures of messages have a separate thread, so that a flood of handshakes cannot
+ * delay them.
  */
 public final class NodeCredentials implements CertificateCredentials.Workers
 {
@@ -40,22 +44,31 @@ public final class NodeCredentials implements CertificateCredentials.Workers
     private final Queue<Throwable> earlyErrors = new ConcurrentLinkedQueue<>();
     private final WatchedFiles certificateFiles;
     private final WatchedFiles crlFile;
+
+    /** Both are null without authorization. */
+    private final Path rulesPath;
+    private final WatchedFiles rulesFile;
     private volatile ErrorHandler errorHandler = earlyErrors::add;
     private volatile Runnable agentWaker = () -> {};
     private ScheduledExecutorService handshakeThread;
     private ExecutorService signatureThread;
     private CertificateCredentials credentials;
-    private LongConsumer invalidGauge;
+    private ObjLongConsumer<CounterDescriptor> gauges;
+    private EngineDirectory engineDirectory;
+    private RulesFile rules;
+    private long rulesVersion;
 
     /**
      * Reads the certificates, and creates this node's keys.
      *
+     * @param rulesPath the authorization file, or null.
      * @param archive the directory in which credentials and CRLs outlive the process, or null.
      * @throws IllegalArgumentException if a file is unusable. The message names the file and the remedy.
      */
     public NodeCredentials(
         final Path directory,
         final List<String> allowedIdentities,
+        final Path rulesPath,
         final String clusterName,
         final Path archive,
         final Host host)
@@ -65,8 +78,11 @@ public final class NodeCredentials implements CertificateCredentials.Workers
         // A CA bundle that is still being written could disconnect nodes, but a CRL is safe to read at any time.
         certificateFiles = new WatchedFiles(List.of(files.chainFile(), files.keyFile(), files.bundleFile()), true);
         crlFile = new WatchedFiles(List.of(files.crlFile()), false);
+        this.rulesPath = rulesPath;
+        rulesFile = rulesPath == null ? null : new WatchedFiles(List.of(rulesPath), true);
         try
         {
+            rules = rulesPath == null ? null : RulesFile.read(rulesPath);
             trust = new TrustManager(new CertificateContext(
                 files, allowedIdentities, clusterName, TimeUnit.NANOSECONDS.toMillis(MAX_CLOCK_SKEW_NS), archive,
                 host.secureRandom(), host, error -> errorHandler.onError(error)));
@@ -87,11 +103,20 @@ public final class NodeCredentials implements CertificateCredentials.Workers
     /**
      * Starts the threads. The journal, if there is one, must have been opened.
      *
-     * @param invalidGauge periodically receives 1 if this node's certificate has expired or is revoked, otherwise 0.
+     * @param newGauges sets a gauge from any thread.
+     * @param directory the engine directory, through which clients receive the authorization rules.
      */
-    public void start(final ErrorHandler engineErrors, final LongConsumer invalidGauge)
+    public void start(
+        final ErrorHandler engineErrors,
+        final ObjLongConsumer<CounterDescriptor> newGauges,
+        final EngineDirectory directory) throws IOException
     {
-        this.invalidGauge = invalidGauge;
+        gauges = newGauges;
+        engineDirectory = directory;
+        if (rules != null)
+        {
+            apply(rules);
+        }
         errorHandler = engineErrors;
         earlyErrors.forEach(engineErrors::onError);
         credentials.start();
@@ -165,7 +190,30 @@ public final class NodeCredentials implements CertificateCredentials.Workers
             crlFile.invalidate(); // The new bundle may have the issuer of a CRL that was rejected.
         }
         crlFile.poll(nowNs, credentials::reloadCrls, this::onReloadFailure);
-        invalidGauge.accept(credentials.checkExpiry() ? 0 : 1);
+        if (rulesFile != null)
+        {
+            rulesFile.poll(nowNs, this::reloadRules, this::onReloadFailure);
+        }
+        gauges.accept(CounterDescriptor.CERTIFICATE_INVALID, credentials.checkExpiry() ? 0 : 1);
+    }
+
+    private void reloadRules() throws IOException
+    {
+        final RulesFile read = RulesFile.read(rulesPath);
+        if (!read.text().equals(rules.text()))
+        {
+            apply(read);
+            EventLog.log(errorHandler, "Loaded the authorization rules from " + rulesPath + ".");
+        }
+    }
+
+    /** Clients read the rules again when the version changes, so it is set last. */
+    private void apply(final RulesFile read) throws IOException
+    {
+        engineDirectory.rules(trust.identity(), read.text());
+        rules = read;
+        credentials.rules(read.rules());
+        gauges.accept(CounterDescriptor.AUTHORIZATION_VERSION, ++rulesVersion);
     }
 
     private void onReloadFailure(final IOException ex)

@@ -316,10 +316,14 @@ public final class EngineInputs implements EngineOptions
             algorithm = Algorithm.NONE;
         }
         secret.hasCertificates = !get(EngineProperty.CERTIFICATES).isEmpty();
-        if (!secret.hasCertificates && !get(EngineProperty.ALLOWED_IDENTITIES).isEmpty())
+        for (final EngineProperty option :
+            List.of(EngineProperty.ALLOWED_IDENTITIES, EngineProperty.AUTHORIZATION_FILE))
         {
-            throw new IllegalArgumentException("Option " + EngineProperty.ALLOWED_IDENTITIES.key() +
-                " has no effect without certificates. Set " + EngineProperty.CERTIFICATES.key() + " (--certificates).");
+            if (!secret.hasCertificates && !get(option).isEmpty())
+            {
+                throw new IllegalArgumentException("Option " + option.key() + " has no effect without certificates. " +
+                    "Set " + EngineProperty.CERTIFICATES.key() + " (--certificates).");
+            }
         }
         secret.validate(algorithm, accepted);
     }
@@ -341,11 +345,13 @@ public final class EngineInputs implements EngineOptions
     /** Loads this node's certificates, or returns null if it has none. */
     NodeCredentials openCredentials()
     {
+        final String rulesFile = get(EngineProperty.AUTHORIZATION_FILE);
         try
         {
             return !secret.hasCertificates ? null : new NodeCredentials(
                 Path.of(get(EngineProperty.CERTIFICATES)),
                 list(get(EngineProperty.ALLOWED_IDENTITIES)),
+                rulesFile.isEmpty() ? null : Path.of(rulesFile),
                 get(EngineProperty.CLUSTER),
                 journal == null ? null : journal.directory().resolve("credentials"),
                 host);

@@ -153,9 +153,7 @@ public final class EngineLauncher
 
         if (certificates != null)
         {
-            certificates.start(
-                resources.errors(),
-                value -> resources.counterReader().set(CounterDescriptor.CERTIFICATE_INVALID, value));
+            certificates.start(resources.errors(), resources.counterReader()::set, resources.directory());
         }
         final MemberEntry self = newMemberEntry();
         final GossipAgent gossip = new GossipAgent(new GossipContext(
@@ -171,7 +169,7 @@ public final class EngineLauncher
             resources.log().buffer(),
             resources.table(),
             resources.journal(),
-            credentials), self);
+            credentials != null && credentials.signsBroadcasts() ? credentials : null), self);
         final KeyRotation keys = undoable(
             new KeyRotation(protection, inputs.secret.files(), resources.file().keyTable(), resources.errors()));
         keys.start(inputs.host);

@@ -162,6 +162,7 @@ final class Conductor
         try
         {
             connect();
+            responders.requireAuthorized();
             final ConductorLoop loop = new ConductorLoop(client, this::doWork, this::idleNs, this::optionalEvents);
             if (!host.tryRun(loop::cycle, loop::sleepNs, this::abort))
             {
@@ -179,17 +180,17 @@ final class Conductor
 
         if (engine == null)
         {
-            errors.log("Attached to the engine of node " + Amounts.nodeId(client.nodeId()) + ".");
+            errors.onEvent("Attached to the engine of node " + Amounts.nodeId(client.nodeId()) + ".");
         }
         else if (engine.awaitMembers(1, ENGINE_GRACE_NS))
         {
-            errors.log("Started node " + Amounts.nodeId(engine.nodeId()) + " at " + engine.localAddress() +
+            errors.onEvent("Started node " + Amounts.nodeId(engine.nodeId()) + " at " + engine.localAddress() +
                 " with directory " + engine.directory() + ".");
             client.awaitMembers(1, ENGINE_GRACE_NS);
         }
         if (options.warmUp() != null)
         {
-            options.warmUp().startOnce(errors::log);
+            options.warmUp().startOnce(errors::onEvent);
         }
         isStarted = true;
         client.wakePoller();
@@ -333,7 +334,7 @@ final class Conductor
         members.onMember(event, member);
         if (event != Member.Event.UPDATED)
         {
-            errors.log("Member " + member + " " + event.name().toLowerCase(Locale.ROOT) + ". Live members: " +
+            errors.onEvent("Member " + member + " " + event.name().toLowerCase(Locale.ROOT) + ". Live members: " +
                 members.present().size() + ".");
         }
     }
@@ -569,7 +570,7 @@ final class Conductor
         }
 
         CloseHelper.close(options.warmUp());
-        errors.log("Closed node " + Amounts.nodeId(client.nodeId()) + ".");
+        errors.onEvent("Closed node " + Amounts.nodeId(client.nodeId()) + ".");
         stopWorkers();
         CloseHelper.close(engine);
         isTerminated = true;

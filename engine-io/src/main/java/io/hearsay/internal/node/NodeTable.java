@@ -93,8 +93,11 @@ final class NodeTable<V> implements Table<V>
     public CompletableFuture<Receipt> put(final String key, final V value, final Duration ttl)
     {
         final long ttlNs = TimeUnit.NANOSECONDS.convert(ttl);
-        return write(key, encoding.encode(value), (table, keyBytes, bytes) ->
-            table.put(keyBytes, 0, keyBytes.capacity(), bytes, 0, bytes.capacity(), ttlNs));
+        final long startNs = operations.nanoTime();
+        // The time for which back pressure blocks the caller counts too.
+        return write(key, encoding.encode(value), (table, keyBytes, bytes) -> table.put(
+            keyBytes, 0, keyBytes.capacity(), bytes, 0, bytes.capacity(),
+            ttlNs <= 0 ? ttlNs : Math.max(1, ttlNs - (operations.nanoTime() - startNs))));
     }
 
     @Override

@@ -257,6 +257,7 @@ final class Operations
     private long tryOffer(final Broadcast message, final long deadlineNs)
     {
         final int length = message.payload.capacity();
+        client.requirePublish(message.name.number(), message.payload);
         return length > client.maxMessageLength() ? GossipClient.TOO_LONG : paced(
             message.name, TopicRates.ALL_NODES, length,
             () -> topics.offer(message.name, length, deadlineNs, false, message));
@@ -286,7 +287,7 @@ final class Operations
             @Override
             public long offer()
             {
-                return client.offerTo(nodeId, payload, 0, payload.capacity(), name.number());
+                return client.offerAuthorized(nodeId, payload, name.number());
             }
 
             @Override
@@ -295,6 +296,7 @@ final class Operations
                 droppedCount.incrementAndGet();
             }
         };
+        client.requirePublish(name.number(), payload);
         rates.refresh();
         final int length = payload.capacity();
         final long result = length > client.maxMessageLength() ? GossipClient.TOO_LONG : offer(
@@ -326,6 +328,11 @@ final class Operations
     boolean isQueueFull(final long nodeId)
     {
         return destinations.isFull(nodeId);
+    }
+
+    long nanoTime()
+    {
+        return host.nanoTime();
     }
 
     /** Returns a deadline that never passes. */

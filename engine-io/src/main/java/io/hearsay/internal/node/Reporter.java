@@ -2,6 +2,7 @@ package io.hearsay.internal.node;
 
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.hearsay.internal.core.spi.EventLog;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import org.agrona.ErrorHandler;
@@ -10,7 +11,7 @@ import org.agrona.ErrorHandler;
  * Passes errors to the application's error handler, and events to the logger. Both may block, so each has a mailbox.
  * While the error handler is blocked, errors are also logged. Thread-safe.
  */
-final class Reporter implements ErrorHandler
+final class Reporter implements EventLog
 {
     /** The estimated heap usage of an exception in bytes. */
     private static final int ERROR_LENGTH = 1024;
@@ -55,7 +56,8 @@ final class Reporter implements ErrorHandler
     }
 
     /** Logs an event at level INFO. A simulation logs no events, because its nodes would share one log. */
-    void log(final String message)
+    @Override
+    public void onEvent(final String message)
     {
         if (logsEvents)
         {

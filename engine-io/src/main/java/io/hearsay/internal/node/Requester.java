@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,6 +20,7 @@ import io.hearsay.Member;
 import io.hearsay.MemberUnreachableException;
 import io.hearsay.NoResponderException;
 import io.hearsay.NodeClosedException;
+import io.hearsay.NotAuthorizedException;
 import io.hearsay.RemoteFailureException;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.ResponseHandler;
@@ -33,6 +35,7 @@ final class Requester
 {
     /** The bytes of a message that the header of a request occupies. */
     private static final int HEADER_LENGTH = 16;
+    private static final int MAX_REPORTED = 4_096;
 
     private final Host host;
     private final EngineClient client;
@@ -41,6 +44,7 @@ final class Requester
     private final EndpointDirectory directory;
     private final MemberListeners members;
     private final ServerLoads loads = new ServerLoads();
+    private final Set<ServerLoads.Server> reported = ConcurrentHashMap.newKeySet();
 
     /** Is seeded by the host, so that simulations are reproducible. */
     private final Random random;
@@ -84,7 +88,7 @@ final class Requester
         {
             final long remainingNs = remainingNs(request);
             queuedNs = request.timeoutNs - remainingNs;
-            return client.request(
+            return client.requestAuthorized(
                 member.nodeId(), request.payload, 0, request.payload.capacity(), request.name.number(), remainingNs,
                 this);
         }
@@ -202,7 +206,21 @@ final class Requester
     private boolean isServer(final TopicName name, final Member member)
     {
         return directory.isServedBy(name, member) &&
-            !(member.nodeId() == client.nodeId() ? isDraining : client.isClosing(member.nodeId()));
+            !(member.nodeId() == client.nodeId() ? isDraining : client.isClosing(member.nodeId())) &&
+            isAuthorized(name, member);
+    }
+
+    /** Reports each violation once, although it is found again for every request. */
+    private boolean isAuthorized(final TopicName name, final Member member)
+    {
+        final boolean isAuthorized = client.mayServe(member.identity(), name.toString());
+        if (!isAuthorized && member.nodeId() != client.nodeId() &&
+            reported.add(new ServerLoads.Server(member.nodeId(), name)))
+        {
+            client.reportUnauthorizedServer(member.nodeId(), name.toString());
+            reported.removeIf(server -> reported.size() > MAX_REPORTED);
+        }
+        return isAuthorized;
     }
 
     /** Stops selecting this node as a server. */
@@ -225,6 +243,13 @@ final class Requester
     private <R> Call<R> start(final Member member, final Request<R> request)
     {
         final Call<R> call = new Call<>(member, request);
+        final NotAuthorizedException violation = client.checkServer(member.identity(), request.name.toString());
+        if (violation != null)
+        {
+            call.future.completeExceptionally(violation);
+            return call;
+        }
+
         final long result = operations.offer(
             () -> operations.withPermit(member.nodeId(), FutureLimit.REQUEST_WEIGHT, call::tryStart),
             remainingNs(request));

@@ -16,6 +16,7 @@ import java.util.function.Function;
 
 import io.hearsay.Member;
 import io.hearsay.Message;
+import io.hearsay.NotAuthorizedException;
 import io.hearsay.Subscription;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.MessageHandler;
@@ -121,6 +122,10 @@ final class Responders implements MessageHandler
 
         final TopicName topic = TopicName.of(name);
         directory.requireCapacity(topic);
+        if (client.isStarted())
+        {
+            requireAuthorized(name);
+        }
         final Registration registration =
             registrations.create("the handler of endpoint \"" + name + "\"", executor).deferReady();
         final DeferredRequests<Request> deferred = new DeferredRequests<>(
@@ -129,6 +134,21 @@ final class Responders implements MessageHandler
             registration, requests, responses, handler, deferred, new AtomicBoolean(), new Accepted()));
         directory.add(topic, registration::completeReady);
         return registration.onClose(() -> remove(name));
+    }
+
+    /** Throws a {@link NotAuthorizedException} unless this node may serve the endpoints added before its start. */
+    synchronized void requireAuthorized()
+    {
+        responders.keySet().forEach(this::requireAuthorized);
+    }
+
+    private void requireAuthorized(final String name)
+    {
+        final NotAuthorizedException violation = client.checkServer(null, name);
+        if (violation != null)
+        {
+            throw violation;
+        }
     }
 
     private synchronized void remove(final String name)

@@ -103,7 +103,10 @@ final class TableCache
             {
                 return false;
             }
-            generation = currentGeneration;
+            if (!stamp.expires())
+            {
+                generation = currentGeneration;
+            }
             return true;
         }
 

@@ -36,7 +36,6 @@ final class TopicRates implements ChangeHandler
     static final long ALL_NODES = 0;
     static final long REFRESH_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private static final String TABLE_NAME = TableLimits.RESERVED_PREFIX + "rates";
     private static final long LIFETIME_NS = 3 * REFRESH_NS;
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long MAX_AGE_NS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -155,7 +154,7 @@ final class TopicRates implements ChangeHandler
 
     private SharedTable table()
     {
-        table = table == null ? client.reservedTable(TABLE_NAME) : table;
+        table = table == null ? client.reservedTable(TableLimits.RATES_TABLE) : table;
         return table;
     }
 }

@@ -1,5 +1,6 @@
 package io.hearsay.internal.shm;
 
+import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +31,7 @@ public final class EngineDirectory implements AutoCloseable
 {
     private static final String JOURNAL_PATH_FILE_NAME = "journal.path";
     private static final int MAX_PATH_LENGTH = 4_096;
+    private static final String RULES_FILE_NAME = "authorization.rules";
     private static final String LOCK_FILE_NAME = "engine.lock";
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
     private static final int LOCK_ATTEMPTS = 100;
@@ -221,7 +224,7 @@ public final class EngineDirectory implements AutoCloseable
             {
                 final String name = file.getFileName().toString();
                 if (name.startsWith(EngineFileDescriptor.FILE_NAME) ||
-                    name.startsWith(TableFile.FILE_NAME) ||
+                    name.startsWith(TableFile.FILE_NAME) || name.startsWith(RULES_FILE_NAME) ||
                     name.equals(JOURNAL_PATH_FILE_NAME) || name.equals(EngineFileDescriptor.SOCKET_NAME) ||
                     ClientFileDescriptor.isFileName(name))
                 {
@@ -237,6 +240,32 @@ public final class EngineDirectory implements AutoCloseable
         final Path file = path.resolve(JOURNAL_PATH_FILE_NAME);
         Files.createFile(file, MappedFiles.ownerOnly(file, "rw-------"));
         Files.writeString(file, journal.toAbsolutePath().toString());
+    }
+
+    /** Passes the engine's identity and the text of its authorization rules to the clients. */
+    public void rules(final String identity, final String text) throws IOException
+    {
+        final Path temporary = path.resolve(RULES_FILE_NAME + ".new");
+        Files.deleteIfExists(temporary);
+        Files.createFile(temporary, MappedFiles.ownerOnly(temporary, "rw-------"));
+        Files.writeString(temporary, identity + "\n" + text);
+        Files.move(temporary, path.resolve(RULES_FILE_NAME), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Returns true if the engine in a directory has authorization rules, which is fixed at its start. */
+    public static boolean hasRules(final Path directory)
+    {
+        return Files.exists(directory.resolve(RULES_FILE_NAME), NOFOLLOW_LINKS);
+    }
+
+    /** Returns the identity of the engine in a directory as one line, followed by up to a limit of its rules. */
+    public static String rulesOf(final Path directory, final int maxLength) throws IOException
+    {
+        // Unlike a channel, this stream is not closed by an interrupt of the application's thread.
+        try (InputStream in = new FileInputStream(directory.resolve(RULES_FILE_NAME).toFile()))
+        {
+            return new String(in.readNBytes(MAX_PATH_LENGTH + maxLength), StandardCharsets.UTF_8);
+        }
     }
 
     /** Returns the journal path that an engine has recorded in its directory, or null if the engine has no journal. */

@@ -1,9 +1,11 @@
 package io.hearsay.internal.shm;
 
 /** Checks whether a value that was read from a table has changed since, without reading it again. Thread-safe. */
-@FunctionalInterface
 public interface ReadStamp
 {
     /** Returns true if a new read would return the same value. A false result does not imply a change. */
     boolean isCurrent();
+
+    /** Returns true if the stamp can stop being current although the table has not changed. */
+    boolean expires();
 }

@@ -19,6 +19,8 @@ import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.host.Disk;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import static java.nio.channels.FileChannel.MapMode.READ_ONLY;
@@ -229,9 +231,15 @@ public final class TableFile implements TableMemory, AutoCloseable
     }
 
     /** Creates a reader, which must not be used after this file has been closed. */
+    public TableReader newReader(final NanoClock nanoClock, final EpochClock epochClock)
+    {
+        return new TableReader(memory, tableLength, nanoClock, epochClock);
+    }
+
+    /** Creates a reader that returns each entry until the engine has expired it. */
     public TableReader newReader()
     {
-        return new TableReader(memory, tableLength);
+        return newReader(() -> Long.MIN_VALUE, () -> 0);
     }
 
     public int tableLength()

@@ -22,7 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class PendingWritesTest
 {
     private final AtomicLong applied = new AtomicLong();
-    private final PendingWrites writes = new PendingWrites(applied::get);
+    private final PendingWrites writes = new PendingWrites(applied::get, () -> 0);
     private final ExpandableArrayBuffer entry = new ExpandableArrayBuffer();
     private long position;
 

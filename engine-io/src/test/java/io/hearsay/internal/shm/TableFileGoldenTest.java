@@ -47,7 +47,7 @@ class TableFileGoldenTest
         {
             final TableReplica replica = replicaOf(file);
             EntryFlyweight.stamp(entry, 0, NOW_US, 42, 1);
-            replica.apply(entry, 0, length);
+            replica.apply(entry, 0, length, NOW_US);
         }
 
         GoldenFiles.check(FORMAT, GoldenFiles.filesOf(directory));

@@ -7,6 +7,8 @@ import io.hearsay.internal.core.membership.Members;
 import io.hearsay.internal.core.membership.SeedRetry;
 import io.hearsay.internal.core.node.Timer;
 import io.hearsay.internal.core.node.TimerId;
+import io.hearsay.internal.core.replication.RewriteBroadcaster;
+import io.hearsay.internal.core.replication.SyncSources;
 import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.MemberEntry;
@@ -33,18 +35,26 @@ final class MembershipWiring
         final MemberEntry self)
     {
         tableSync = new TableSync(
-            node.env, node.topology, node.peers, node.sender, node.table, node.tableHealth, push.publisher);
-        tableMaintenance = new TableMaintenance(node.table, node.localNode::id, push.streams::isLive);
+            node.env, node.topology, node.peers, node.sender, node.table, node.tableHealth, push.publisher,
+            new SyncSources(node.localNode, node.authorization, this::entryOf));
+        final RewriteBroadcaster rewrites = new RewriteBroadcaster(push.publisher, node.sender);
+        tableMaintenance = new TableMaintenance(node.table, node.localNode::id, push.streams::isLive, rewrites);
         // The table has its own clock, so the timer is armed on its behalf.
         final Timer timer = node.env.timer(TimerId.TABLE_MAINTENANCE);
         timer.poller(() -> timer.arm(node.clock.nowNs() + tableMaintenance.idleNs())).handler(() ->
         {
             timer.armDeferrable(TableMaintenance.TICK_US * 1_000);
-            return tableMaintenance.onCycle();
+            final int work = tableMaintenance.onCycle();
+            if (!rewrites.flush())
+            {
+                timer.retry();
+            }
+            return work;
         });
         members = new Members(
             node.env, node.localNode, node.peers, probes.security, transport,
             push.publisher.newBroadcastOutbox(BatchFlyweight.MEMBER_TOPIC), node.store, self);
+        node.tableHealth.describer(members::describe);
         memberSync = new MemberSync(node.env, node.topology, node.sender, members, push.publisher, probes.security);
         pull.syncWriter.memberDigestWriter(memberSync::putDigest);
         pull.startPositions.hasLeft(members::hasLeft);
@@ -60,5 +70,10 @@ final class MembershipWiring
             // With certificates, a publisher cannot open packets from this node before a handshake.
             pull.ackSender.memberAddresses(addressBook::addressOf);
         }
+    }
+
+    private MemberEntry entryOf(final long nodeId)
+    {
+        return members.entryOf(nodeId);
     }
 }

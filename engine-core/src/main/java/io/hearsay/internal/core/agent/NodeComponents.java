@@ -2,6 +2,7 @@ package io.hearsay.internal.core.agent;
 
 import java.util.random.RandomGenerator;
 
+import io.hearsay.internal.core.authorization.Authorization;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -16,6 +17,7 @@ import io.hearsay.internal.core.node.TimerTable;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.replication.EntryReceiver;
+import io.hearsay.internal.core.replication.PeerClocks;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.PairwiseProtection;
@@ -44,8 +46,9 @@ public final class NodeComponents
     public final EntryReceiver entryReceiver;
     /** Is null unless the cluster uses certificates. */
     public final Credentials credentials;
-    /** Signs and verifies broadcasts. Is null unless the cluster uses certificates. */
+    /** Signs and verifies broadcasts. Is null unless the cluster admits several identities. */
     public final OriginAuthenticator authenticator;
+    public final Authorization authorization;
     public final RandomGenerator random;
     public final Settings settings;
     public final EngineCounters counters;
@@ -66,17 +69,19 @@ public final class NodeComponents
         store = new MessageStore(env, context.journal(), context.logMemory());
         localNode = new LocalNode(store.origins().add(nodeId, CycleClock.START_NS));
         localNode.origin().start(0, CycleClock.START_NS);
-        final TableClock tableClock = new TableClock(clock.readNs(), context.epochClock().microTime());
+        final TableClock tableClock =
+            new TableClock(context.nanoClock().nanoTime(), context.epochClock().microTime());
         clock.listener(tableClock::update);
         table = new TableReplica(
             settings.getInt(EngineOption.TABLE_LENGTH),
             context.tableMemory() == null ? new PrivateTableMemory(nodeId) : context.tableMemory(),
             tableClock);
         tableHealth = new TableHealth(table, counters, errorHandler);
-        entryReceiver = new EntryReceiver(table, tableHealth, store.origins(), clock::nowNs);
+        authorization = new Authorization(env, credentials);
 
         peers = new PeerTable(context.transport(), settings, random, counters);
         peers.localId(nodeId);
+        entryReceiver = new EntryReceiver(table, tableHealth, store.origins(), new PeerClocks(clock, peers));
         topology = new Topology(localNode, peers);
         rtt = new RttStats();
 

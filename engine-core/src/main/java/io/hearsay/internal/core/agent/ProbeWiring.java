@@ -37,7 +37,8 @@ final class ProbeWiring implements KeyExchange.Probes
             node.env, node.localNode, node.peers, node.sender, node.credentials, transport);
         final CredentialExchange exchange = new CredentialExchange(node.env, node.peers, node.sender, node.credentials);
         final RecordVerifier verifier = new RecordVerifier(node.env, node.peers, node.credentials, exchange);
-        return new CertificatePolicy(node.credentials, keyExchange, exchange, verifier, node.counters);
+        return new CertificatePolicy(
+            node.env, node.credentials, keyExchange, exchange, verifier, node.authorization, transport);
     }
 
     @Override

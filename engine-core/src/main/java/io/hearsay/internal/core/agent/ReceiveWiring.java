@@ -13,6 +13,7 @@ import io.hearsay.internal.core.receive.PacketDispatcher;
 import io.hearsay.internal.core.receive.PacketReceiver;
 import io.hearsay.internal.core.receive.ProbeReceiver;
 import io.hearsay.internal.core.receive.Rejections;
+import io.hearsay.internal.core.receive.RelayingAcceptor;
 import io.hearsay.internal.core.receive.Releaser;
 import io.hearsay.internal.core.receive.RequestReceiver;
 import io.hearsay.internal.core.receive.StatusReceiver;
@@ -51,8 +52,9 @@ final class ReceiveWiring
             node.env, node.localNode, node.store.origins(), node.peers, node.sender, onRenewal, probes.security,
             clockOffsetUs);
         final Releaser releaser = new Releaser(
-            node.env, node.store, membership.members.list(), node.entryReceiver, membership.tableSync,
-            membership.memberSync, pull.responder, pull.ackSender);
+            node.env, node.store, membership.members.list(), node.authorization,
+            new Releaser.Readers(node.entryReceiver, membership.tableSync, membership.memberSync), pull.responder,
+            pull.ackSender);
         final Acceptor acceptor = new Acceptor(
             node.env, node.localNode, node.store, releaser, pull.lifecycle, pull.startPositions, pull.requester,
             pull.ackSender);
@@ -70,11 +72,11 @@ final class ReceiveWiring
         final MembershipWiring membership,
         final Acceptor acceptor)
     {
+        final RelayingAcceptor relaying = new RelayingAcceptor(node.localNode, push.relay, acceptor);
         final OriginGate originGate = node.authenticator == null ? null : new OriginGate(
-            node.env, node.localNode, node.store.origins(), node.peers, node.authenticator, acceptor,
+            node.env, node.localNode, node.store.origins(), node.peers, node.authenticator, relaying,
             probes.security::requestCredential);
-        final MessageReceiver messageReceiver = new MessageReceiver(
-            node.localNode, node.peers, push.relay, pull.ackSender, acceptor, originGate);
+        final MessageReceiver messageReceiver = new MessageReceiver(node.peers, pull.ackSender, relaying, originGate);
         final ProbeReceiver probeReceiver = new ProbeReceiver(
             node.clock, node.rtt, node.peers, node.sender, pull.ackSender, probes.prober, probes.multicastProber,
             pull.advertiser);

@@ -14,6 +14,7 @@ import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.core.spi.PublicationPort;
+import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.MutableDirectBuffer;
@@ -239,6 +240,13 @@ final class ClientPublication implements ControlledMessageHandler
         {
             return onAdvertisement(buffer, payload, payloadLength);
         }
+        if (topic == BatchFlyweight.MEMBER_TOPIC && flags == PublicationDescriptor.POINT_TO_POINT)
+        {
+            endpoints.onUnauthorizedServer(
+                buffer.getLong(payload - PublicationDescriptor.TO_LENGTH),
+                buffer.getStringWithoutLengthUtf8(payload, payloadLength));
+            return Action.CONTINUE;
+        }
         if (BatchFlyweight.isInternalTopic(topic) && (topic != BatchFlyweight.TABLE_TOPIC || isPointToPoint))
         {
             return reject();
@@ -404,7 +412,11 @@ final class ClientPublication implements ControlledMessageHandler
         {
             publisher.removeLast(length);
             fragmented.end();
-            return reject();
+            reject();
+            if (counters.get(CounterDescriptor.TABLE_WRITERS) == TableLimits.MAX_WRITERS)
+            {
+                ReceiptFailure.TOO_MANY_WRITERS.record(counters, 0);
+            }
         }
         return Action.CONTINUE;
     }

@@ -11,6 +11,9 @@ public interface EndpointRegistry
     /** Removes the endpoints of a client that has gone. */
     void withdraw(long clientId);
 
+    /** Handles a client's finding that another member advertises an endpoint without the permission to serve it. */
+    void onUnauthorizedServer(long nodeId, String endpoint);
+
     /** Returns true while the latest change has yet to enter the broadcast stream. */
     boolean isAnnouncing();
 }

@@ -73,6 +73,10 @@ public enum EngineProperty
         "Comma-separated patterns for the URI or DNS names of the certificates that may join, such as " +
         "spiffe://example.org/ns/prod/sa/*. By default, only this node's own name is allowed."),
 
+    AUTHORIZATION_FILE("authorizationFile", "",
+        "File with the rules that say which identities may publish, serve, invalidate caches and write tables. It " +
+        "needs certificates, and is reloaded when it changes. By default, everything is allowed."),
+
     JOURNAL("journal", "",
         "Dedicated directory in which messages are persisted. The journal is disabled if this option is empty."),
 
@@ -87,7 +91,8 @@ public enum EngineProperty
 
     private static final Set<EngineProperty> SUPPORTED = EnumSet.of(
         BIND, ADVERTISE, MULTICAST, DISCOVERY, DIRECTORY, NODE_NAME, ZONE, TAGS, CLUSTER, ALGORITHM,
-        KEY_FILE, PASSPHRASE_FILE, INSECURE, CERTIFICATES, ALLOWED_IDENTITIES, JOURNAL, JOURNAL_SYNC);
+        KEY_FILE, PASSPHRASE_FILE, INSECURE, CERTIFICATES, ALLOWED_IDENTITIES, AUTHORIZATION_FILE, JOURNAL,
+        JOURNAL_SYNC);
 
     private final String name;
     private final String defaultValue;

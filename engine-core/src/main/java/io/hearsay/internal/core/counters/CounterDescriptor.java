@@ -42,7 +42,8 @@ public enum CounterDescriptor
         "Datagrams and addresses dropped because the sender, peer or address table was full, by the rate limit on " +
         "key derivations, or because they were older than the replay window."),
     HANDSHAKES_REJECTED(28, "handshakes-rejected", "handshakes",
-        "Handshakes, credentials and CRLs rejected because they were invalid or exceeded a limit."),
+        "Handshakes, credentials and CRLs rejected because they were invalid or exceeded a limit, and packets that " +
+        "arrived before this node had compared its CRLs."),
     CERTIFICATE_EXPIRY(GAUGE, 192, "certificate-expiry", "ms",
         "Unix time at which this node's certificate or one of its CAs expires, or 0 without certificates."),
     CERTIFICATE_INVALID(GAUGE, 193, "certificate-invalid", "boolean",
@@ -75,6 +76,10 @@ public enum CounterDescriptor
         "stream could not be tracked or verified yet. Genuine messages are requested again."),
     REJECTED_SIGNATURE(124, "rejected-signature", "messages",
         "Relayed or pulled messages rejected because their publisher's signature was missing or invalid."),
+    UNAUTHORIZED(194, "unauthorized", "violations",
+        "Messages, table writes and endpoints of other members that were ignored because of the authorization rules."),
+    AUTHORIZATION_VERSION(GAUGE, 195, "authorization-version", "versions",
+        "Number of times that the authorization rules have been loaded, or 0 without rules."),
     MESSAGES_DELIVERED(40, "messages-delivered", "messages",
         "Messages delivered to local clients, counted once per client. Each fragment counts as a message."),
     DELIVERY_BACK_PRESSURED(41, "delivery-back-pressured", "attempts",
@@ -173,6 +178,10 @@ public enum CounterDescriptor
     TABLE_DEGRADED(GAUGE, 130, "table-degraded", "boolean",
         "1 while this node is missing table writes for which it had no space, or table.dat cannot grow."),
     TABLE_SYNCS(126, "table-syncs", "sessions", "Anti-entropy sessions in which this node pulled from a peer."),
+    TABLE_SYNC_DELETIONS(133, "table-sync-deletions", "keys",
+        "Table keys deleted in anti-entropy sessions, because the peer reported them as removed."),
+    TABLE_WRITERS(GAUGE, 134, "table-writers", "writers",
+        "Node IDs that the tables remember as writers. Writes of new nodes fail if all 32768 have values."),
     TABLE_FUTURE_DATED(128, "table-future-dated", "entries",
         "Table entries received with a timestamp more than a second ahead of this node's clock."),
 

@@ -7,10 +7,12 @@ public enum ReceiptFailure
     NO_MEMBER("no other member was reachable. Check that the other members are running and reachable"),
     TIMEOUT("member %s did not acknowledge the message in time. Check its load and its network connection"),
     LOSS("member %s has lost this message or one that was pending with it. Its log has the gap"),
-    TABLE_REFUSED("member %s could not store this table write or one that was pending with it, usually because " +
-        "its table is full. Remove entries, or increase hearsay.tableLength"),
+    TABLE_REFUSED("member %s could not store this table write or one that was pending with it. Its log has the " +
+        "reason. Usually its table is full: remove entries, or increase hearsay.tableLength"),
     INVALID("the local engine rejected this message or table write, or one next to it. The error log has the reason"),
-    ID_CHANGED("this node changed its ID while the message was pending");
+    ID_CHANGED("this node changed its ID while the message was pending"),
+    TOO_MANY_WRITERS("the tables contain values from 32768 node IDs, which is the limit. Remove or rewrite the keys " +
+        "that former members have written");
 
     private final String template;
 

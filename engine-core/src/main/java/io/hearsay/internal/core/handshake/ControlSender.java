@@ -31,6 +31,12 @@ final class ControlSender
 
     void send(final int address, final int kind, final byte[] message)
     {
+        send(address, 0, kind, message);
+    }
+
+    /** Sends a message in the session with a node, which need not be a peer. */
+    void send(final int address, final long nodeId, final int kind, final byte[] message)
+    {
         final long id = idOf(message);
         final int count = ControlFlyweight.fragmentCount(message.length);
         // A full queue on the path drops the end of a burst, so each transmission starts with a different fragment.
@@ -39,7 +45,7 @@ final class ControlSender
         {
             final int length = ControlFlyweight.put(
                 sender.packet(), PacketFlyweight.BODY_OFFSET, kind, id, message, (first + i) % count);
-            sender.seal(ControlFlyweight.packetType(kind), length, clock.nowUs());
+            sender.sealFor(nodeId, ControlFlyweight.packetType(kind), length, clock.nowUs());
             sender.sendTo(address, clock.nowNs());
         }
     }

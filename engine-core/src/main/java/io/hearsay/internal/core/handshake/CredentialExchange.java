@@ -69,7 +69,7 @@ public final class CredentialExchange
     /** Requests a node's credential from a peer, unless it has just been requested there. */
     public void requestCredential(final Peer peer, final long nodeId)
     {
-        if (isDue(peer, nodeId, REQUEST_INTERVAL_NS))
+        if (isDue(peer.id(), nodeId, REQUEST_INTERVAL_NS))
         {
             sender.send(
                 peer.address(), ControlFlyweight.CREDENTIAL_REQUEST,
@@ -91,6 +91,44 @@ public final class CredentialExchange
         {
             onResult(onMessage(peer, ControlFlyweight.kind(buffer, body), message));
         }
+    }
+
+    /** Responds to a starting node, which is not a peer yet. The response is empty if it is missing no CRL. */
+    public void onQuery(final int address, final long nodeId, final DirectBuffer buffer, final int body)
+    {
+        final byte[] status = assembler.add(nodeId, buffer, body);
+        if (status != null && isDue(nodeId, ControlFlyweight.CRL_QUERY, FAST_GOSSIP_NS / 2))
+        {
+            final byte[] crls =
+                credentials.hasNewerCrl(credentials.crlStatus(), status) ? credentials.crls() : new byte[0];
+            sender.send(address, nodeId, ControlFlyweight.CRLS, crls);
+        }
+    }
+
+    /** Handles a fragment of the response to this node's query, and runs the callback once the CRLs are in force. */
+    public void onCrls(final long nodeId, final DirectBuffer buffer, final int body, final Runnable callback)
+    {
+        final byte[] crls = assembler.add(nodeId, buffer, body);
+        if (crls != null)
+        {
+            onResult(addCrls(nodeId, crls, callback));
+        }
+    }
+
+    private boolean addCrls(final long nodeId, final byte[] crls, final Runnable callback)
+    {
+        if (verifying.size() >= KeyExchange.MAX_PENDING || !verifying.add(nodeId))
+        {
+            return false;
+        }
+
+        credentials.addCrls(crls, isValid ->
+        {
+            verifying.remove(nodeId);
+            onResult(isValid);
+            callback.run();
+        });
+        return true;
     }
 
     /** Starts spreading a new CRL. The node on which it was installed notifies all of its peers. */
@@ -144,14 +182,9 @@ public final class CredentialExchange
         {
             onStatus(peer, message);
         }
-        else if (kind == ControlFlyweight.CRLS && verifying.size() < KeyExchange.MAX_PENDING &&
-            verifying.add(peer.id()))
+        else if (kind == ControlFlyweight.CRLS)
         {
-            credentials.addCrls(message, isValid ->
-            {
-                verifying.remove(peer.id());
-                onResult(isValid);
-            });
+            return addCrls(peer.id(), message, () -> {});
         }
         else if (kind == ControlFlyweight.CREDENTIAL && hasCapacity)
         {
@@ -173,12 +206,12 @@ public final class CredentialExchange
     private void onStatus(final Peer peer, final byte[] status)
     {
         if (credentials.hasNewerCrl(credentials.crlStatus(), status) &&
-            isDue(peer, ControlFlyweight.CRLS, FAST_GOSSIP_NS))
+            isDue(peer.id(), ControlFlyweight.CRLS, FAST_GOSSIP_NS))
         {
             send(peer, ControlFlyweight.CRLS, credentials.crls());
         }
         if (credentials.hasNewerCrl(status, credentials.crlStatus()) &&
-            isDue(peer, ControlFlyweight.CRL_STATUS, FAST_GOSSIP_NS))
+            isDue(peer.id(), ControlFlyweight.CRL_STATUS, FAST_GOSSIP_NS))
         {
             sendStatus(peer);
         }
@@ -197,9 +230,9 @@ public final class CredentialExchange
         }
     }
 
-    private boolean isDue(final Peer peer, final long subject, final long intervalNs)
+    private boolean isDue(final long peerId, final long subject, final long intervalNs)
     {
-        final long key = SecretHash.mix(SecretHash.mix(peer.id()) + subject);
+        final long key = SecretHash.mix(SecretHash.mix(peerId) + subject);
         if (clock.nowNs() - recent.get(key) < intervalNs)
         {
             return false;

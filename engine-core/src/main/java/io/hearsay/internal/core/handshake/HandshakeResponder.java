@@ -27,6 +27,9 @@ final class HandshakeResponder
     private static final int MAX_RESPONSES = 4_096;
     private static final int MAX_TRANSMISSIONS = 16;
 
+    /** The limit on the bytes sent to an unverified address for each byte received, as in RFC 9000, section 8. */
+    private static final int AMPLIFICATION_FACTOR = 3;
+
     private final CycleClock clock;
     private final PeerTable peers;
     private final Credentials credentials;
@@ -43,7 +46,9 @@ final class HandshakeResponder
         private String address;
         private long createdNs;
         private byte[] message;
+        private long peerId;
         private int transmissions;
+        private long credit;
     }
 
     HandshakeResponder(
@@ -67,7 +72,7 @@ final class HandshakeResponder
         final Response known = responses.get(id);
         if (known != null)
         {
-            transmit(known, address);
+            transmit(known, address, request.length);
         }
         else if (credentials.pendingCount() >= KeyExchange.MAX_PENDING / (peers.contains(address) ? 1 : 2) ||
             !busyAddresses.add(address))
@@ -79,6 +84,7 @@ final class HandshakeResponder
             final Response response = new Response();
             response.address = transport.describe(address);
             response.createdNs = clock.nowNs();
+            response.credit = (long)AMPLIFICATION_FACTOR * request.length;
             responses.put(id, response);
             peers.pin(address);
             credentials.respond(request, outcome -> onOutcome(address, id, response, outcome));
@@ -97,18 +103,31 @@ final class HandshakeResponder
         {
             response.message =
                 ByteBuffer.allocate(Long.BYTES + outcome.response().length).putLong(id).put(outcome.response()).array();
-            transmit(response, address);
+            response.peerId = outcome.peerId();
+            transmit(response, address, 0);
             evictOldest();
         }
         peers.unpin(address);
     }
 
-    private void transmit(final Response response, final int address)
+    /** Returns true if the response to a node's handshake was sent to an address. */
+    boolean hasResponded(final int address, final long nodeId)
     {
-        if (response.message != null && response.transmissions < MAX_TRANSMISSIONS &&
-            response.address.equals(transport.describe(address)))
+        final String text = transport.describe(address);
+        return responses.values().stream()
+            .anyMatch(response -> response.peerId == nodeId && response.address.equals(text));
+    }
+
+    /** A response that is much longer than its request is sent once the retransmissions have paid for it. */
+    private void transmit(final Response response, final int address, final int requestLength)
+    {
+        final boolean isSameAddress = response.address.equals(transport.describe(address));
+        response.credit += isSameAddress ? (long)AMPLIFICATION_FACTOR * requestLength : 0;
+        if (response.message != null && response.transmissions < MAX_TRANSMISSIONS && isSameAddress &&
+            (response.credit >= response.message.length || peers.isDiscovered(address)))
         {
             response.transmissions++;
+            response.credit -= response.message.length;
             sender.send(address, ControlFlyweight.HANDSHAKE_RESPONSE, response.message);
         }
         else

@@ -50,6 +50,7 @@ public final class KeyExchange
     private final ControlSender sender;
     private final HandshakeFailures failures;
     private final HandshakeResponder responder;
+    private final CrlBarrier barrier;
     private final ControlAssembler knownFragments;
     private final ControlAssembler unknownFragments;
     private final Int2ObjectHashMap<Attempt> attemptByAddress = new Int2ObjectHashMap<>();
@@ -105,6 +106,7 @@ public final class KeyExchange
         sender = new ControlSender(env, packetSender);
         failures = new HandshakeFailures(env, peers, transport);
         responder = new HandshakeResponder(env, peers, credentials, sender, failures, transport);
+        barrier = new CrlBarrier(env, peers, credentials, sender);
         knownFragments = new ControlAssembler(failures::count);
         unknownFragments = new ControlAssembler(failures::count);
     }
@@ -112,6 +114,17 @@ public final class KeyExchange
     public void probes(final Probes newProbes)
     {
         probes = newProbes;
+    }
+
+    public CrlBarrier barrier()
+    {
+        return barrier;
+    }
+
+    /** Returns true if a node that has used its session is known to receive what is sent to an address. */
+    public boolean hasVerified(final int address, final long nodeId)
+    {
+        return peers.isDiscovered(address) || responder.hasResponded(address, nodeId);
     }
 
     public boolean hasSession(final long nodeId)
@@ -349,7 +362,10 @@ public final class KeyExchange
 
     private void probe(final Attempt attempt)
     {
-        probes.probe(attempt.address, attempt.peerId);
+        if (!barrier.holdResponder(attempt.address, attempt.peerId))
+        {
+            probes.probe(attempt.address, attempt.peerId);
+        }
         schedule(attempt, clock.nowNs() + RETRY_NS);
     }
 

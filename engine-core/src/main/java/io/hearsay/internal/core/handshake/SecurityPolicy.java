@@ -22,6 +22,18 @@ public interface SecurityPolicy
     /** Handles the well-formed body of a KeyExchange packet. */
     void onHandshake(int address, DirectBuffer buffer, int body);
 
+    /** Sees each valid packet of a session first. Returns true if the packet must not make its sender a peer. */
+    boolean intercept(int address, DirectBuffer buffer, int packet);
+
+    /** Records that a node has become a peer. */
+    void onAdmitted(Peer peer);
+
+    /** Reports a member that advertises an endpoint which it may not serve. */
+    void onUnauthorizedServer(long nodeId, String endpoint);
+
+    /** Returns the serial number of a node's certificate, or null if there is none. */
+    String serial(long nodeId);
+
     /** Handles the well-formed body of a Credentials packet. The peer is null if its address is unverified. */
     void onCredentials(Peer peer, DirectBuffer buffer, int body);
 

@@ -1,8 +1,10 @@
 package io.hearsay.internal.core.membership;
 
+import java.util.HexFormat;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
+import io.hearsay.internal.core.authorization.Authorization;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.handshake.CredentialExchange;
@@ -12,8 +14,13 @@ import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.Credentials;
+import io.hearsay.internal.core.spi.EventLog;
+import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.wire.ControlFlyweight;
+import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
 
 /** Admits nodes by their certificates, establishes a session with each peer, and signs and verifies member records. */
 public final class CertificatePolicy implements SecurityPolicy
@@ -22,24 +29,32 @@ public final class CertificatePolicy implements SecurityPolicy
     private final KeyExchange keyExchange;
     private final CredentialExchange credentialExchange;
     private final RecordVerifier verifier;
+    private final Authorization authorization;
+    private final PacketTransport transport;
     private final EngineCounters counters;
+    private final ErrorHandler errorHandler;
 
     /** A new ID is generated in the background. It is 0 until it is ready. */
     private long generatedId;
     private boolean isGeneratingId;
 
     public CertificatePolicy(
+        final Env env,
         final Credentials credentials,
         final KeyExchange keyExchange,
         final CredentialExchange credentialExchange,
         final RecordVerifier verifier,
-        final EngineCounters counters)
+        final Authorization authorization,
+        final PacketTransport transport)
     {
         this.credentials = credentials;
         this.keyExchange = keyExchange;
         this.credentialExchange = credentialExchange;
         this.verifier = verifier;
-        this.counters = counters;
+        this.authorization = authorization;
+        this.transport = transport;
+        counters = env.counters();
+        errorHandler = env.errorHandler();
     }
 
     /** Completes the policy with the components that depend on it. Must be called before the first duty cycle. */
@@ -71,6 +86,49 @@ public final class CertificatePolicy implements SecurityPolicy
     public void onHandshake(final int address, final DirectBuffer buffer, final int body)
     {
         keyExchange.onPacket(address, buffer, body);
+    }
+
+    @Override
+    public boolean intercept(final int address, final DirectBuffer buffer, final int packet)
+    {
+        final long nodeId = PacketFlyweight.sender(buffer, packet);
+        final int body = packet + PacketFlyweight.BODY_OFFSET;
+        final int kind = PacketFlyweight.type(buffer, packet) == PacketFlyweight.CREDENTIALS ?
+            ControlFlyweight.kind(buffer, body) : 0;
+        final boolean isHeld = keyExchange.barrier().hold(address, nodeId);
+        if (kind == ControlFlyweight.CRL_QUERY && keyExchange.hasVerified(address, nodeId))
+        {
+            credentialExchange.onQuery(address, nodeId, buffer, body);
+        }
+        else if (kind == ControlFlyweight.CRLS && isHeld)
+        {
+            credentialExchange.onCrls(nodeId, buffer, body, () -> keyExchange.barrier().onCompared(nodeId));
+        }
+        else if (isHeld)
+        {
+            counters.increment(CounterDescriptor.HANDSHAKES_REJECTED);
+        }
+        return isHeld || kind == ControlFlyweight.CRL_QUERY;
+    }
+
+    @Override
+    public void onAdmitted(final Peer peer)
+    {
+        EventLog.log(errorHandler, "Admitted " + identity(peer.id()) + " with the certificate serial number " +
+            serial(peer.id()) + " as node " + HexFormat.of().toHexDigits(peer.id()) + " at " +
+            transport.describe(peer.address()) + ".");
+    }
+
+    @Override
+    public void onUnauthorizedServer(final long nodeId, final String endpoint)
+    {
+        authorization.onUnauthorizedServer(nodeId, endpoint);
+    }
+
+    @Override
+    public String serial(final long nodeId)
+    {
+        return credentials.serial(nodeId);
     }
 
     @Override

@@ -16,6 +16,7 @@ final class KnownMember
     private long digest;
     private MemberEntry entry = MemberEntry.UNKNOWN;
     private String address = "";
+    private String serial;
     private int unreachableCount;
 
     /** The latest time at which any node is known to have considered the member live. */
@@ -90,6 +91,29 @@ final class KnownMember
         entry = newEntry;
         address = newEntry.get(MemberEntry.ADDRESS);
         unreachableCount = newEntry.unreachable().size();
+    }
+
+    /** Describes a peer that has not sent a record. The description is only for this node's member list. */
+    void describe(final MemberEntry placeholder)
+    {
+        entry = placeholder;
+        address = placeholder.get(MemberEntry.ADDRESS);
+    }
+
+    boolean hasRecord()
+    {
+        return version > 0;
+    }
+
+    /** Returns the serial number in the member's row, or null. */
+    String serial()
+    {
+        return serial;
+    }
+
+    void serial(final String value)
+    {
+        serial = value;
     }
 
     /** Writes the record for a peer, and returns its length. */

@@ -112,6 +112,12 @@ final class MemberAnnouncer implements EndpointRegistry
     }
 
     @Override
+    public void onUnauthorizedServer(final long nodeId, final String endpoint)
+    {
+        security.onUnauthorizedServer(nodeId, endpoint);
+    }
+
+    @Override
     public boolean isAnnouncing()
     {
         return needsReceipt && !isLeaving;

@@ -52,7 +52,7 @@ final class MemberRegistry
     Map<Long, byte[]> descriptions()
     {
         final Map<Long, byte[]> descriptions = new LinkedHashMap<>();
-        members.stream().filter(member -> member.version() > 0).sorted(Comparator.comparing(KnownMember::isCurrent))
+        members.stream().filter(KnownMember::hasRecord).sorted(Comparator.comparing(KnownMember::isCurrent))
             .forEach(member -> descriptions.put(member.id(), member.description()));
         return descriptions;
     }

@@ -1,6 +1,9 @@
 package io.hearsay.internal.core.membership;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
@@ -35,7 +38,25 @@ final class MemberRows
     {
         if (member.row() != CounterTable.NO_ROW)
         {
-            descriptions.put(member.row(), member.id(), member.description());
+            // The serial number comes first, so that a member can neither replace it nor push it out.
+            final Map<String, String> attributes = new LinkedHashMap<>();
+            if (member.serial() != null)
+            {
+                attributes.put(MemberEntry.SERIAL, member.serial());
+            }
+            member.entry().attributes().forEach((name, value) ->
+                attributes.putIfAbsent(name, name.equals(MemberEntry.SERIAL) ? "" : value));
+            descriptions.put(member.row(), member.id(), new MemberEntry(attributes, member.entry().metadata()).value());
+        }
+    }
+
+    /** Shows the serial number of the certificate with which a member was last admitted, which may be null. */
+    void onSerial(final KnownMember member, final String serial)
+    {
+        if (!Objects.equals(serial, member.serial()))
+        {
+            member.serial(serial);
+            onDescriptionChanged(member);
         }
     }
 

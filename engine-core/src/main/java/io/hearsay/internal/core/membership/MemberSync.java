@@ -146,12 +146,18 @@ public final class MemberSync
             }
             sendRequest(peer, count);
         }
-        else if (isDigestDifferent && registry.find(peer.id()) == null)
+        else if (isDigestDifferent && !hasRecord(peer.id()))
         {
             lookUp(peer, peer.id());
         }
         isDigestDifferent = false;
         isHistoryWanted = false;
+    }
+
+    private boolean hasRecord(final long nodeId)
+    {
+        final KnownMember member = registry.find(nodeId);
+        return member != null && member.hasRecord();
     }
 
     private boolean isRequestDue()
@@ -295,21 +301,18 @@ public final class MemberSync
 
     private void enqueue(final Transfer transfer, final KnownMember member)
     {
-        final int flags = transfer.includesHistory && !member.isCurrent() ? MemberRecordFlyweight.HISTORY : 0;
-        transfer.outbox.add(record, member.encode(record, flags, clock.nowNs()));
+        if (member.hasRecord())
+        {
+            final int flags = transfer.includesHistory && !member.isCurrent() ? MemberRecordFlyweight.HISTORY : 0;
+            transfer.outbox.add(record, member.encode(record, flags, clock.nowNs()));
+        }
     }
 
-    /**
-     * Merges the records in consecutive messages of a stream.
-     *
-     * @param first the sequence number of the first message.
-     * @param at the offset of the first message's length field.
-     */
-    public void onMessages(
-        final Origin stream, final long first, final int count, final DirectBuffer buffer, final int at)
+    /** Merges the records in the next batch of a stream. */
+    public void onBatch(final Origin stream, final DirectBuffer buffer, final int batch)
     {
         source = stream;
-        reader.read(stream.id(), first, count, buffer, at);
+        reader.read(stream.id(), buffer, batch);
     }
 
     private void onRecord(final DirectBuffer buffer, final int offset, final int length)

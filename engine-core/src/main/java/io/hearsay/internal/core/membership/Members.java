@@ -86,6 +86,7 @@ public final class Members
     /** Members whose liveness is checked in the next duty cycle, without waiting for the periodic scan. */
     private final ArrayDeque<KnownMember> urgent = new ArrayDeque<>();
     private long checkNs;
+    private long recordsDueNs = CycleClock.NEVER;
     private long unreachableUpdatedNs;
     private int next;
     private int presentCount;
@@ -189,7 +190,7 @@ public final class Members
     }
 
     /** Returns the description of a member, or {@link MemberEntry#UNKNOWN}. */
-    MemberEntry entryOf(final long id)
+    public MemberEntry entryOf(final long id)
     {
         final KnownMember member = registry.find(id);
         return member != null ? member.entry() : id == localNode.id() ? announcer.entry() : MemberEntry.UNKNOWN;
@@ -314,8 +315,13 @@ public final class Members
         final KnownMember member = known == null ? registry.add(id, clock.nowNs(), aliveNs) : known;
         final String previousAddress = member.address();
         firstRecordCount += member.version() == 0 ? 1 : 0;
+        final boolean wasListedWithoutRecord = member.wasPresent() && !member.hasRecord();
         if (registry.merge(member, version, description))
         {
+            if (wasListedWithoutRecord)
+            {
+                sharedOptions.reportDifferences(announcer.entry(), member.entry());
+            }
             rows.onDescriptionChanged(member);
             if (!member.address().equals(previousAddress))
             {
@@ -349,8 +355,39 @@ public final class Members
         }
     }
 
+    /** Lists the live peers whose records are overdue, because they receive every broadcast and count in receipts. */
+    private void listPeersWithoutRecord()
+    {
+        recordsDueNs = CycleClock.NEVER;
+        for (int i = 0; i < peers.candidateCount(); i++)
+        {
+            final Peer peer = peers.candidatePeer(i);
+            if (peer == null || !peers.isLive(peer) || registry.find(peer.id()) != null)
+            {
+                continue;
+            }
+
+            final long dueNs = peer.liveSinceNs() + peerTimeoutNs / 2;
+            if (clock.nowNs() >= dueNs)
+            {
+                final KnownMember member = registry.add(peer.id(), clock.nowNs(), clock.nowNs());
+                member.describe(placeholderOf(peer.id()).with(MemberEntry.ADDRESS, transport.describe(peer.address())));
+                urgent.add(member);
+            }
+            else
+            {
+                recordsDueNs = Math.min(recordsDueNs, dueNs);
+            }
+        }
+        timer.arm(recordsDueNs);
+    }
+
     private int checkMembers()
     {
+        if (timer.await(recordsDueNs))
+        {
+            listPeersWithoutRecord();
+        }
         for (int i = urgent.size(); i > 0; i--)
         {
             final KnownMember member = urgent.poll();
@@ -396,6 +433,7 @@ public final class Members
     public void checkAll()
     {
         uncheckedCount = registry.all().size();
+        recordsDueNs = Math.min(recordsDueNs, clock.nowNs() + peerTimeoutNs / 2);
         timer.arm(clock.nowNs() + CHECK_INTERVAL_NS);
     }
 
@@ -517,6 +555,7 @@ public final class Members
         else if (isListed)
         {
             final boolean isResponsive = peer != null && peer.unackedProbes() < 2;
+            rows.onSerial(member, security.serial(member.id()));
             rows.write(member, peers.expected().contains(member.id()), hasLeft(member), isResponsive);
         }
         else

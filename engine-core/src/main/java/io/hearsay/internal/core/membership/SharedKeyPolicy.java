@@ -34,6 +34,28 @@ public final class SharedKeyPolicy implements SecurityPolicy
     }
 
     @Override
+    public boolean intercept(final int address, final DirectBuffer buffer, final int packet)
+    {
+        return false;
+    }
+
+    @Override
+    public void onAdmitted(final Peer peer)
+    {
+    }
+
+    @Override
+    public void onUnauthorizedServer(final long nodeId, final String endpoint)
+    {
+    }
+
+    @Override
+    public String serial(final long nodeId)
+    {
+        return null;
+    }
+
+    @Override
     public void onCredentials(final Peer peer, final DirectBuffer buffer, final int body)
     {
     }

@@ -58,7 +58,7 @@ public final class CycleClock
         return source.nanoTime() - offsetNs;
     }
 
-    /** Sets the function that receives the monotonic and the wall-clock time whenever the cached time advances. */
+    /** Sets the function that receives the source's time and the wall-clock time whenever the cached time advances. */
     public void listener(final LongLongConsumer function)
     {
         listener = function;
@@ -80,7 +80,7 @@ public final class CycleClock
         nowNs = monotonicNs;
         nowUs = epochUs;
         nowMs = epochUs / 1_000;
-        listener.accept(monotonicNs, epochUs);
+        listener.accept(monotonicNs + offsetNs, epochUs);
     }
 
     /** Records that the agent sleeps until a deadline or until input arrives. Such a sleep is not a pause. */

@@ -334,6 +334,12 @@ public final class PacketSender
         return seal(type, id, bodyLength, 0, requestsAck ? PacketFlyweight.ACK_NOW : 0, nowUs);
     }
 
+    /** Seals a packet for a node that need not be a peer. An ID of 0 selects the peer at the destination address. */
+    public void sealFor(final long id, final byte type, final int bodyLength, final long nowUs)
+    {
+        seal(type, id, bodyLength, 0, 0, nowUs);
+    }
+
     /** Seals a PushAck. */
     public void sealAck(final int bodyLength, final boolean isOverloaded, final long nowUs)
     {

@@ -34,6 +34,8 @@ public enum TimerId
     STREAM_EVICTION,
     /** Applies changes of certificates and the results of public-key operations, before any probe is sent. */
     ADMISSION,
+    /** Lets a starting node accept peers once it has compared its certificate revocation lists. */
+    CRL_BARRIER,
     /** Spreads certificate revocation lists. */
     CRL_GOSSIP,
     /** Probes silent peers and new addresses. */

@@ -77,6 +77,7 @@ public final class Origin
      */
     private int firstAcceptedMs;
     private MemberEntry publisherEntry;
+    private int fragmentTopic;
     private boolean isPublisherListed;
     private boolean isRestored;
     private long rereadFrom;
@@ -108,6 +109,7 @@ public final class Origin
         retainedCount = 0;
         firstAcceptedMs = 0;
         publisherEntry = MemberEntry.UNKNOWN;
+        fragmentTopic = BatchFlyweight.MEMBER_TOPIC;
         isPublisherListed = false;
         isRestored = false;
         rereadFrom = 0;
@@ -250,6 +252,17 @@ public final class Origin
     public MemberEntry publisherEntry()
     {
         return publisherEntry;
+    }
+
+    /** Returns the topic of the latest fragmented message that was authorized, or an internal topic if none was. */
+    public int fragmentTopic()
+    {
+        return fragmentTopic;
+    }
+
+    public void fragmentTopic(final int topic)
+    {
+        fragmentTopic = topic;
     }
 
     public void publisherEntry(final MemberEntry entry)

@@ -13,6 +13,7 @@ import io.hearsay.internal.core.wire.RouteFlyweight;
  */
 public final class Peer extends Liveness<Peer>
 {
+    private static final long UNKNOWN_OFFSET = Long.MIN_VALUE;
     /** The value of {@link #responseSlot()} while no response is in progress. */
     public static final int NONE = -1;
 
@@ -47,6 +48,8 @@ public final class Peer extends Liveness<Peer>
     private byte responseSlot = NONE;
     /** True if the peer has not yet finished its initial sync of the replicated table. */
     private boolean isNew;
+    /** The peer's wall clock minus this node's monotonic clock. It is too low by the one-way delay. */
+    private long clockOffsetUs = UNKNOWN_OFFSET;
     private long liveSinceNs;
     /** True if the peer receives the datagrams that this node sends to the multicast group. */
     private boolean isMulticastReachable;
@@ -290,6 +293,29 @@ public final class Peer extends Liveness<Peer>
     public void onNewFlag(final boolean isSet)
     {
         isNew = isSet;
+    }
+
+    /**
+     * Updates the estimate of the peer's clock with the timestamp of a packet.
+     *
+     * @param maxDelayNs the longest time for which the packet may have waited on this node.
+     */
+    public void onTimestamp(final long sentAtUs, final long nowNs, final long maxDelayNs)
+    {
+        final long lowestUs = sentAtUs - nowNs / 1_000;
+        clockOffsetUs = clockOffsetUs <= lowestUs ? lowestUs : Math.min(clockOffsetUs, lowestUs + maxDelayNs / 1_000);
+    }
+
+    /** Returns true once {@link #onTimestamp} has been called. */
+    public boolean hasTimestamp()
+    {
+        return clockOffsetUs != UNKNOWN_OFFSET;
+    }
+
+    /** Returns the time that the peer's wall clock shows at a time of this node's monotonic clock. */
+    public long clockUs(final long nowNs)
+    {
+        return nowNs / 1_000 + clockOffsetUs;
     }
 
     public boolean isMulticastReachable()

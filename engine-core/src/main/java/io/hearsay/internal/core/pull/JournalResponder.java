@@ -343,7 +343,8 @@ final class JournalResponder implements MessageJournal.ReadHandler
         final Read read, final DirectBuffer buffer, final int offset, final int length)
     {
         return length >= BatchFlyweight.HEADER_LENGTH &&
-            PacketValidator.endOfBatch(buffer, offset, offset + length) == offset + length &&
+            PacketValidator.endOfStoredBatch(buffer, offset, offset + length, BatchFlyweight.MAX_PAYLOAD_LENGTH) ==
+            offset + length &&
             BatchFlyweight.origin(buffer, offset) == read.origin;
     }
 

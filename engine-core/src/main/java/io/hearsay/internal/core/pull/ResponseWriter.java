@@ -80,7 +80,9 @@ final class ResponseWriter
         final int available = (int)Math.min(to - from + 1, BatchFlyweight.count(buffer, batch) - skipped);
         if (BatchFlyweight.hasAuthenticator(buffer, batch))
         {
-            slice.selectRest(buffer, batch, PacketValidator.endOfBatch(buffer, batch, buffer.capacity()), 0);
+            final int end =
+                PacketValidator.endOfStoredBatch(buffer, batch, buffer.capacity(), BatchFlyweight.MAX_PAYLOAD_LENGTH);
+            slice.selectRest(buffer, batch, end, 0);
         }
         else
         {
@@ -93,6 +95,7 @@ final class ResponseWriter
 
         final int hops = Math.min(BatchFlyweight.hops(buffer, batch) + 1, 255);
         slice.copyTo(sender.packet(), PacketFlyweight.BODY_OFFSET + length, hops);
+        BatchFlyweight.clearDenied(sender.packet(), PacketFlyweight.BODY_OFFSET + length);
         length += slice.length();
         return Math.min(slice.count(), available);
     }

@@ -22,7 +22,7 @@ import org.agrona.ExpandableRingBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Authenticates the batches of a packet before the {@link Acceptor} stores them. The packet's encryption authenticates
+ * Authenticates the batches of a packet before they are relayed or stored. The packet's encryption authenticates
  * the batches that its sender has published. Any other batch needs its publisher's signature.
  * <p>
  * Signatures are verified in the background. Meanwhile, packets wait in a bounded queue that preserves their order.
@@ -38,7 +38,7 @@ public final class OriginGate
     private final PeerTable peers;
     private final EngineCounters counters;
     private final BurstVerifier verifier;
-    private final Acceptor acceptor;
+    private final RelayingAcceptor acceptor;
     private final ObjLongConsumer<Peer> credentialRequester;
     private final ExpandableRingBuffer queue = new ExpandableRingBuffer(0, QUEUE_CAPACITY, true);
     private final ExpandableRingBuffer.MessageConsumer onQueued = this::onQueued;
@@ -58,7 +58,7 @@ public final class OriginGate
         final OriginTable origins,
         final PeerTable peers,
         final OriginAuthenticator authenticator,
-        final Acceptor acceptor,
+        final RelayingAcceptor acceptor,
         final ObjLongConsumer<Peer> credentialRequester)
     {
         clock = env.clock();
@@ -167,7 +167,7 @@ public final class OriginGate
         return isComplete;
     }
 
-    /** Batches that the acceptor discards in any case, such as duplicates, pass without the cost of verification. */
+    /** Batches that are neither stored nor relayed, such as most duplicates, pass without the cost of verification. */
     private boolean needsSignature(final Packet packet, final int batch)
     {
         final long id = BatchFlyweight.origin(packet.buffer, batch);
@@ -178,7 +178,7 @@ public final class OriginGate
 
         final Origin origin = origins.find(id);
         final long first = BatchFlyweight.firstSequence(packet.buffer, batch);
-        return origin == null || !origin.window.isStarted() ||
+        return origin == null || !origin.window.isStarted() || acceptor.relays(packet) ||
             origin.window.nextMissing(first) < first + BatchFlyweight.count(packet.buffer, batch);
     }
 }

@@ -150,6 +150,19 @@ final class Packet
         return rejections[index];
     }
 
+    /** Returns true if any batch was marked as not authentic. */
+    boolean hasRejection()
+    {
+        for (int i = 0; i < batchCount; i++)
+        {
+            if (rejections[i] != null)
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private Validity readBatches()
     {
         final int end = body + bodyLength;

@@ -7,6 +7,7 @@ import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.PacketProtection;
@@ -107,16 +108,26 @@ public final class PacketReceiver implements PacketHandler
             peers.onBytes(address, length);
             security.onHandshake(address, buffer, packet.body);
         }
-        else
+        else if (!security.intercept(address, buffer, offset))
         {
             packet.peer = peers.onPacket(address, packet.sender, length, clock.nowNs());
             if (packet.peer != null)
             {
-                packet.peer.onNewFlag(PacketFlyweight.isNew(buffer, offset));
+                onHeader(packet.peer, PacketFlyweight.isNew(buffer, offset));
             }
             counters.histogram(LatencyDescriptor.HOP).record(clock.nowUs() - packet.sentAtUs);
             dispatcher.onPacket(packet);
         }
+    }
+
+    private void onHeader(final Peer peer, final boolean isNew)
+    {
+        if (!peer.hasTimestamp())
+        {
+            security.onAdmitted(peer);
+        }
+        peer.onNewFlag(isNew);
+        peer.onTimestamp(packet.sentAtUs, clock.nowNs(), clock.receiveDelayNs());
     }
 
     private boolean isHeaderValid(final DirectBuffer buffer, final int offset, final int length)

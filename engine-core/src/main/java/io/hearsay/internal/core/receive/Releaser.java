@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.receive;
 
+import io.hearsay.internal.core.authorization.Authorization;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.membership.MemberList;
@@ -30,32 +31,34 @@ public final class Releaser
     private final Timer timer;
     private final MessageStore store;
     private final MemberList members;
-    private final EntryReceiver entryReceiver;
-    private final TableSync tableSync;
-    private final MemberSync memberSync;
+    private final Authorization authorization;
+    private final Readers readers;
     private final AckSender ackSender;
     private final FragmentRereader rereader;
     private final UnsafeBuffer log;
     private final IntArrayList indexes = new IntArrayList();
 
+    /** The readers of the internal topics. */
+    public record Readers(EntryReceiver entries, TableSync tableSync, MemberSync members)
+    {
+    }
+
     public Releaser(
         final Env env,
         final MessageStore store,
         final MemberList members,
-        final EntryReceiver entryReceiver,
-        final TableSync tableSync,
-        final MemberSync memberSync,
+        final Authorization authorization,
+        final Readers readers,
         final PullResponder responder,
         final AckSender ackSender)
     {
         timer = env.timer(TimerId.RELEASE).handler(this::onCycle);
         this.store = store;
         this.members = members;
-        this.entryReceiver = entryReceiver;
-        this.tableSync = tableSync;
-        this.memberSync = memberSync;
+        this.authorization = authorization;
+        this.readers = readers;
         this.ackSender = ackSender;
-        rereader = new FragmentRereader(store, responder, env.counters(), this::onReleased);
+        rereader = new FragmentRereader(store, responder, env.counters(), this::onReread);
         log = store.log().buffer();
     }
 
@@ -79,30 +82,35 @@ public final class Releaser
         return false;
     }
 
-    /** Passes a batch that has become visible to the engine's own readers. */
+    /** Authorizes a batch that has become visible, before any reader has seen it, and passes it on. */
     void onReleased(final Origin origin, final int record)
+    {
+        authorization.check(origin, log, record + RecordDescriptor.BODY_OFFSET);
+        read(origin, record);
+    }
+
+    /** Passes on fragments from the journal, which were authorized before the restart. */
+    private void onReread(final Origin origin, final int record)
+    {
+        authorization.onReread(origin, log, record + RecordDescriptor.BODY_OFFSET);
+        read(origin, record);
+    }
+
+    private void read(final Origin origin, final int record)
     {
         final int batch = record + RecordDescriptor.BODY_OFFSET;
         final int topic = BatchFlyweight.topic(log, batch);
-        if (!BatchFlyweight.isInternalTopic(topic))
-        {
-            return;
-        }
-
-        final long first = BatchFlyweight.firstSequence(log, batch);
-        final int count = BatchFlyweight.count(log, batch);
-        final int entries = batch + BatchFlyweight.HEADER_LENGTH;
         if (topic == BatchFlyweight.MEMBER_TOPIC)
         {
-            memberSync.onMessages(origin, first, count, log, entries);
+            readers.members.onBatch(origin, log, batch);
         }
         else if (topic == BatchFlyweight.TABLE_TOPIC)
         {
-            entryReceiver.onMessages(origin, first, count, log, entries);
+            readers.entries.onBatch(origin, log, batch);
         }
-        else if (origin.isPointToPoint())
+        else if (topic == BatchFlyweight.TABLE_SYNC_TOPIC && origin.isPointToPoint())
         {
-            tableSync.onMessages(origin, first, count, log, entries);
+            readers.tableSync.onBatch(origin, log, batch);
         }
     }
 

@@ -7,8 +7,8 @@ import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.MergeResult;
 import io.hearsay.internal.core.table.TableHealth;
 import io.hearsay.internal.core.table.TableReplica;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.NanoClock;
 
 /** Reassembles and stores the table writes that peers broadcast. */
 public final class EntryReceiver
@@ -17,33 +17,31 @@ public final class EntryReceiver
     private final TableHealth health;
     private final OriginTable origins;
     private final BatchReader reader;
+    private final PeerClocks clocks;
     private long publisherId;
+    private long publisherUs;
     private boolean hasRejected;
 
     public EntryReceiver(
-        final TableReplica replica, final TableHealth health, final OriginTable origins, final NanoClock clock)
+        final TableReplica replica, final TableHealth health, final OriginTable origins, final PeerClocks clocks)
     {
         this.origins = origins;
         this.replica = replica;
         this.health = health;
-        reader = new BatchReader(EntryFlyweight.MAX_LENGTH, clock, this::onEntry, this::onIncomplete);
+        this.clocks = clocks;
+        reader = new BatchReader(EntryFlyweight.MAX_LENGTH, clocks.clock()::nowNs, this::onEntry, this::onIncomplete);
     }
 
-    /**
-     * Applies consecutive messages of a stream. If a write is not stored, the stream's ACKs fail its receipt.
-     *
-     * @param first the sequence number of the first message.
-     * @param at the offset of the first message's length field.
-     */
-    public void onMessages(
-        final Origin stream, final long first, final int count, final DirectBuffer buffer, final int at)
+    /** Applies the next batch of a stream. If a write is not stored, the stream's ACKs fail its receipt. */
+    public void onBatch(final Origin stream, final DirectBuffer buffer, final int batch)
     {
         publisherId = stream.publisher();
+        publisherUs = clocks.nowUs(publisherId, buffer, batch);
         hasRejected = false;
-        reader.read(stream.id(), first, count, buffer, at);
+        reader.read(stream.id(), buffer, batch);
         if (hasRejected)
         {
-            stream.window.onRefused(first + count - 1);
+            stream.window.onRefused(BatchFlyweight.lastSequence(buffer, batch));
         }
     }
 
@@ -51,7 +49,8 @@ public final class EntryReceiver
     {
         final boolean isByPublisher =
             length >= EntryFlyweight.HEADER_LENGTH && EntryFlyweight.writer(buffer, entry) == publisherId;
-        final MergeResult result = isByPublisher ? replica.apply(buffer, entry, length) : MergeResult.INVALID;
+        final MergeResult result =
+            isByPublisher ? replica.apply(buffer, entry, length, publisherUs) : MergeResult.INVALID;
         hasRejected |= result.isRejected();
         health.onMerged(result, publisherId, buffer, entry);
     }

@@ -13,6 +13,9 @@ import org.agrona.MutableDirectBuffer;
 /** Encodes the messages of one side of a sync session into an {@link Outbox} for the peer. */
 final class SyncChannel implements DifferenceScan.Output
 {
+    /** The length of the queue from which nothing more should be added. */
+    static final int MAX_QUEUED_LENGTH = 64 * 1024;
+
     /** The longest payload that fits into a batch with a signature. */
     private static final int MAX_LENGTH = FragmentFlyweight.BYTES_LENGTH;
 
@@ -21,6 +24,11 @@ final class SyncChannel implements DifferenceScan.Output
 
     private int session;
     private int itemCount;
+
+    /** The summary whose remaining parts have yet to be queued, or null. */
+    private TableSummary summary;
+    private byte summaryType;
+    private int summaryOffset;
 
     SyncChannel(final Publisher publisher)
     {
@@ -33,6 +41,7 @@ final class SyncChannel implements DifferenceScan.Output
         outbox.open(peerId);
         session = newSession;
         itemCount = 0;
+        summary = null;
     }
 
     Outbox outbox()
@@ -50,16 +59,32 @@ final class SyncChannel implements DifferenceScan.Output
         return session;
     }
 
-    void addSummary(final byte type, final TableSummary summary)
+    /** Queues a summary, which must not change until it has been sent. Its parts are copied as they are needed. */
+    void addSummary(final byte type, final TableSummary newSummary)
     {
-        final int maxPartLength = MAX_LENGTH - TableSyncFlyweight.PART_OFFSET;
-        for (int offset = 0; offset < summary.length(); offset += maxPartLength)
+        summaryType = type;
+        summary = newSummary;
+        summaryOffset = 0;
+    }
+
+    /** Appends queued messages to the peer's stream, and returns their number. */
+    int flush()
+    {
+        while (summary != null && outbox.usedLength() < MAX_QUEUED_LENGTH)
         {
-            final int length = Math.min(maxPartLength, summary.length() - offset);
-            final int message = add(type, TableSyncFlyweight.PART_OFFSET + length);
-            TableSyncFlyweight.putPartHeader(queue, message, summary.length(), offset);
-            queue.putBytes(message + TableSyncFlyweight.PART_OFFSET, summary.buffer(), offset, length);
+            final int length = Math.min(MAX_LENGTH - TableSyncFlyweight.PART_OFFSET, summary.length() - summaryOffset);
+            final int message = add(summaryType, TableSyncFlyweight.PART_OFFSET + length);
+            TableSyncFlyweight.putPartHeader(queue, message, summary.length(), summaryOffset);
+            queue.putBytes(message + TableSyncFlyweight.PART_OFFSET, summary.buffer(), summaryOffset, length);
+            summaryOffset += length;
+            summary = summaryOffset < summary.length() ? summary : null;
         }
+        return outbox.flush();
+    }
+
+    boolean isEmpty()
+    {
+        return summary == null && outbox.isEmpty();
     }
 
     @Override

@@ -15,9 +15,12 @@ import org.agrona.DirectBuffer;
 /** Runs the one sync session in which this node pulls from a peer, and passes the response to a reconciliation. */
 final class SyncRequester
 {
-    /** A session ends if it makes no progress for this long. Retransmission is left to the point-to-point stream. */
+    /** A session ends if its peer is silent for this long. Retransmission is left to the point-to-point stream. */
     static final long TIMEOUT_NS = 5_000 * CycleClock.MS_NS;
 
+    /** The time that each byte of progress earns, which demands at least 1 kB/s. */
+    private static final long NS_PER_BYTE = CycleClock.MS_NS;
+    private static final int MAX_BACKOFF = 8;
     private static final int SLOTS_PER_CYCLE = 1_024;
     private static final int UNKNOWN = -1;
 
@@ -34,6 +37,14 @@ final class SyncRequester
     private final EngineCounters counters;
     private State state = State.IDLE;
     private long activeNs;
+
+    /** The time up to which the session's progress has paid. Messages that change nothing do not count. */
+    private long progressNs;
+
+    /** The number of consecutive sessions that were too slow. Each doubles the time that the next may fall behind. */
+    private int slowCount;
+    private long slowPeerId;
+    private long avoidedUntilNs;
     private int receivedCount;
     private int expectedCount;
     private long overheadLength;
@@ -75,6 +86,7 @@ final class SyncRequester
         channel.addSummary(TableSyncFlyweight.REQUEST, reconciliation.begin(peerId));
         state = State.RECEIVING;
         activeNs = clock.nowNs();
+        progressNs = clock.nowNs();
         receivedCount = 0;
         expectedCount = UNKNOWN;
         overheadLength = 0;
@@ -84,25 +96,39 @@ final class SyncRequester
     /** Acknowledges that the session has finished or failed. */
     void reset()
     {
+        health.onReconciled(reconciliation, channel.peerId());
+        slowCount = state == State.FINISHED ? 0 : slowCount;
         state = State.IDLE;
     }
 
-    void onResponse(final long peerId, final DirectBuffer buffer, final int offset, final int length)
+    /** Returns true while other peers get their turn, after a session with this one was too slow. */
+    boolean isAvoided(final long peerId)
+    {
+        return peerId == slowPeerId && clock.nowNs() < avoidedUntilNs;
+    }
+
+    void onResponse(
+        final long peerId, final long peerUs, final DirectBuffer buffer, final int offset, final int length)
     {
         if (state != State.RECEIVING || peerId != channel.peerId())
         {
             return;
         }
 
-        // The rest of an abandoned session precedes the current one in the stream, so it also counts as progress.
+        // The rest of an abandoned session precedes the current one in the stream, so it also counts as activity.
         activeNs = clock.nowNs();
-        if (TableSyncFlyweight.session(buffer, offset) == channel.session() && !read(buffer, offset, length))
+        final long progress = reconciliation.progress();
+        if (TableSyncFlyweight.session(buffer, offset) == channel.session() && !read(buffer, offset, length, peerUs))
         {
             state = State.FAILED;
         }
+        if (reconciliation.progress() != progress)
+        {
+            progressNs = Math.min(clock.nowNs(), progressNs + length * NS_PER_BYTE);
+        }
     }
 
-    private boolean read(final DirectBuffer buffer, final int offset, final int length)
+    private boolean read(final DirectBuffer buffer, final int offset, final int length, final long peerUs)
     {
         overheadLength += length;
         final byte type = TableSyncFlyweight.type(buffer, offset);
@@ -110,7 +136,8 @@ final class SyncRequester
         if (type == TableSyncFlyweight.ENTRY)
         {
             final int entry = offset + TableSyncFlyweight.BODY_OFFSET;
-            final MergeResult result = reconciliation.onEntry(buffer, entry, length - TableSyncFlyweight.BODY_OFFSET);
+            final MergeResult result =
+                reconciliation.onEntry(buffer, entry, length - TableSyncFlyweight.BODY_OFFSET, peerUs);
             health.onMerged(result, channel.peerId(), buffer, entry);
             if (result == MergeResult.STORED)
             {
@@ -164,8 +191,18 @@ final class SyncRequester
             return 0;
         }
 
-        final int work = channel.outbox().flush();
+        if (clock.nowNs() - progressNs > TIMEOUT_NS << slowCount)
+        {
+            slowCount = Math.min(MAX_BACKOFF, slowCount + 1);
+            slowPeerId = channel.peerId();
+            avoidedUntilNs = clock.nowNs() + TIMEOUT_NS;
+            state = State.FAILED;
+            return 0;
+        }
+
+        final int work = channel.flush();
         activeNs = work > 0 ? clock.nowNs() : activeNs;
+        progressNs = work > 0 ? clock.nowNs() : progressNs;
         return work;
     }
 }

@@ -11,6 +11,7 @@ import io.hearsay.internal.core.push.Outbox;
 import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.table.DifferenceScan;
 import io.hearsay.internal.core.table.TableReplica;
+import io.hearsay.internal.core.table.TableSummary;
 import io.hearsay.internal.core.wire.TableSyncFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongArrayList;
@@ -21,7 +22,10 @@ final class SyncResponder
     private static final int MAX_SESSIONS = 8;
     private static final int MAX_REFUSALS = 1_024;
     private static final int SLOTS_PER_CYCLE = 1_024;
-    private static final int MAX_QUEUED_LENGTH = 64 * 1024;
+
+    /** The limit for the summaries of all sessions, which the two longest possible summaries just reach. */
+    private static final int MAX_SUMMARIES_LENGTH = 2 * TableSummary.MAX_LENGTH;
+    private static final int MAX_REUSED_LENGTH = 128 * 1024;
 
     private final CycleClock clock;
     private final Topology topology;
@@ -49,6 +53,9 @@ final class SyncResponder
         private final DifferenceScan scan = new DifferenceScan(replica);
         private State state;
         private long activeNs;
+
+        /** The most memory that the two summaries have needed since this object was created. */
+        private int reservedLength;
     }
 
     SyncResponder(final Env env, final Topology topology, final TableReplica replica, final Publisher publisher)
@@ -82,11 +89,25 @@ final class SyncResponder
         else if (session.channel.session() == number && session.state == State.RECEIVING)
         {
             session.activeNs = clock.nowNs();
-            if (!session.scan.remote().addPart(buffer, offset, length))
+            if (!reserve(session, TableSyncFlyweight.summaryLength(buffer, offset)) ||
+                !session.scan.remote().addPart(buffer, offset, length))
             {
                 refuse(session);
             }
         }
+    }
+
+    /** Returns false if the summaries of a session do not fit beside those of the others. */
+    private boolean reserve(final Session session, final int remoteLength)
+    {
+        final long length = Math.max(session.reservedLength, (long)remoteLength + replica.maxSummaryLength());
+        long total = length;
+        for (int i = 0; i < activeCount; i++)
+        {
+            total += sessions.get(i) == session ? 0 : sessions.get(i).reservedLength;
+        }
+        session.reservedLength = total <= MAX_SUMMARIES_LENGTH ? (int)length : session.reservedLength;
+        return total <= MAX_SUMMARIES_LENGTH;
     }
 
     private Session findOrOpen(final long peerId, final int number)
@@ -138,11 +159,15 @@ final class SyncResponder
         final boolean isAbsent = topology.isAbsent(outbox.peerId());
         final int work = isAbsent || outbox.isBroken() ? 0 : serve(session);
         session.activeNs = work > 0 ? clock.nowNs() : session.activeNs;
-        if (session.state == State.FLUSHING && outbox.isEmpty() || outbox.isBroken() ||
+        if (session.state == State.FLUSHING && session.channel.isEmpty() || outbox.isBroken() ||
             isAbsent && session.state != State.RECEIVING ||
             clock.nowNs() - session.activeNs >= SyncRequester.TIMEOUT_NS)
         {
             sessions.set(next, sessions.set(--activeCount, session));
+            if (session.reservedLength > MAX_REUSED_LENGTH)
+            {
+                sessions.remove(activeCount);
+            }
         }
         return refusedCount + work;
     }
@@ -178,12 +203,13 @@ final class SyncResponder
         }
 
         final Outbox outbox = channel.outbox();
-        final int flushed = outbox.flush();
-        if (session.state != State.SCANNING || !outbox.isEmpty())
+        final int flushed = channel.flush();
+        if (session.state != State.SCANNING || !channel.isEmpty())
         {
             return flushed;
         }
-        for (int i = 0; i < SLOTS_PER_CYCLE && !scan.isDone() && outbox.usedLength() < MAX_QUEUED_LENGTH; i++)
+        for (int i = 0;
+            i < SLOTS_PER_CYCLE && !scan.isDone() && outbox.usedLength() < SyncChannel.MAX_QUEUED_LENGTH; i++)
         {
             scan.advance(channel);
         }

@@ -68,6 +68,8 @@ public final class TableSync
     private final SyncRequester requester;
     private final SyncResponder responder;
     private final BatchReader reader;
+    private final SyncSources sources;
+    private final PeerClocks clocks;
 
     /**
      * The time before which this node does not conclude that no node has the tables. Members that knew its address
@@ -85,6 +87,10 @@ public final class TableSync
     private long digestAtStart;
     private boolean isPeerNew;
     private long sourceId;
+    private long sourceUs;
+
+    /** Is true if the latest digest from a running peer that cannot be a source differed from the local one. */
+    private boolean differsFromReadOnlyPeer;
 
     public TableSync(
         final Env env,
@@ -93,8 +99,11 @@ public final class TableSync
         final PacketSender sender,
         final TableReplica table,
         final TableHealth health,
-        final Publisher publisher)
+        final Publisher publisher,
+        final SyncSources sources)
     {
+        this.sources = sources;
+        clocks = new PeerClocks(env.clock(), peers);
         clock = env.clock();
         timer = env.timer(TimerId.TABLE_SYNC).handler(this::onCycle).poller(this::pollTable);
         errorHandler = env.errorHandler();
@@ -141,6 +150,11 @@ public final class TableSync
             completeWithoutSource();
         }
 
+        if (!table.isComplete() && hasPeersButNoSource() && !mayHaveSyncedPeer())
+        {
+            completeWithoutWriter();
+        }
+
         final int work = responder.onCycle() + requester.onCycle();
         if (requester.state() == SyncRequester.State.FINISHED)
         {
@@ -180,7 +194,11 @@ public final class TableSync
     {
         table.confirmClock();
         final long difference = difference(digest);
-        if (digest == table.digest())
+        if (!sources.contains(peer.id()))
+        {
+            differsFromReadOnlyPeer = peer.isNew() ? differsFromReadOnlyPeer : digest != table.digest();
+        }
+        else if (digest == table.digest())
         {
             health.onCaughtUp(peer.id());
             onCompared(peer.isNew(), true);
@@ -203,6 +221,7 @@ public final class TableSync
         final long nowNs = clock.nowNs();
         final boolean isBusy = nowNs - changedNs < MIN_PAUSE_NS && nowNs - finishedNs < BUSY_INTERVAL_NS;
         return requester.state() == SyncRequester.State.IDLE && nowNs >= nextSessionNs && peers.isLive(peer) &&
+            !requester.isAvoided(peer.id()) &&
             !(table.isComplete() && (isBusy || peer.isNew() && nowNs - peer.liveSinceNs() < NEW_PEER_GRACE_NS));
     }
 
@@ -210,7 +229,6 @@ public final class TableSync
     {
         requester.reset();
         finishedNs = clock.nowNs();
-        health.onReconciled(reconciliation);
         if (table.digest() == digestAtStart && !reconciliation.hasDeferred() &&
             (!reconciliation.hasRejected() || health.isMissingWrite()))
         {
@@ -245,6 +263,37 @@ public final class TableSync
         }
     }
 
+    private boolean hasPeersButNoSource()
+    {
+        for (int i = 0; i < livePeers.size(); i++)
+        {
+            if (sources.contains(livePeers.get(i).id()))
+            {
+                return false;
+            }
+        }
+        return !livePeers.isEmpty();
+    }
+
+    /** A read-only replica waits for a writer as long as for a seed, unless it has the same tables as its peers. */
+    private void completeWithoutWriter()
+    {
+        final boolean awaitsWriter = differsFromReadOnlyPeer && sources.isReadOnlyReplica();
+        if (awaitsWriter && !timer.await(SEED_DEADLINE_NS))
+        {
+            return;
+        }
+
+        if (awaitsWriter || differsFromReadOnlyPeer && table.writerCount() == 0 &&
+            sources.authorization().hasTableWriters())
+        {
+            errorHandler.onError(new IllegalStateException("Starting without the tables of the other members, " +
+                "because none of them may write tables, which the source of a sync must. Keep a member with the " +
+                "write-tables permission running, or give it a journal."));
+        }
+        completeWithoutSource();
+    }
+
     private void completeWithoutSource()
     {
         if (!table.hasSynced() && peers.discovery().hasSilentSeed())
@@ -275,7 +324,7 @@ public final class TableSync
         for (int i = 0; i < peers.candidateCount(); i++)
         {
             final Peer peer = peers.candidatePeer(i);
-            if (peer == null || !peer.isNew())
+            if (peer == null || !peer.isNew() && sources.contains(peer.id()))
             {
                 return true;
             }
@@ -296,18 +345,13 @@ public final class TableSync
         return (int)difference & fruitless.length - 1;
     }
 
-    /**
-     * Handles consecutive messages of a peer's point-to-point stream.
-     *
-     * @param first the sequence number of the first message.
-     * @param at the offset of the first message's length field.
-     */
-    public void onMessages(
-        final Origin stream, final long first, final int count, final DirectBuffer buffer, final int at)
+    /** Handles the next batch of a peer's point-to-point stream. */
+    public void onBatch(final Origin stream, final DirectBuffer buffer, final int batch)
     {
         timer.wake();
         sourceId = stream.publisher();
-        reader.read(stream.id(), first, count, buffer, at);
+        sourceUs = clocks.nowUs(sourceId, buffer, batch);
+        reader.read(stream.id(), buffer, batch);
     }
 
     private void onMessage(final DirectBuffer buffer, final int offset, final int length)
@@ -322,7 +366,7 @@ public final class TableSync
         }
         else
         {
-            requester.onResponse(sourceId, buffer, offset, length);
+            requester.onResponse(sourceId, sourceUs, buffer, offset, length);
         }
     }
 }

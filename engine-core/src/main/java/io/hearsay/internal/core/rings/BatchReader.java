@@ -46,20 +46,24 @@ public final class BatchReader
             rejectionHandler);
     }
 
-    /**
-     * Reads consecutive messages of one stream.
-     *
-     * @param first the sequence number of the first message.
-     * @param at the offset of the first message's length field.
-     */
-    public void read(final long streamId, final long first, final int count, final DirectBuffer buffer, final int at)
+    /** Reads the next batch of a stream, except for the messages that its publisher was not authorized to send. */
+    public void read(final long streamId, final DirectBuffer buffer, final int batch)
     {
-        int next = at;
+        final long first = BatchFlyweight.firstSequence(buffer, batch);
+        final int count = BatchFlyweight.count(buffer, batch);
+        int next = batch + BatchFlyweight.HEADER_LENGTH;
         for (int i = 0; i < count; i++)
         {
-            final int length = BatchFlyweight.entryLength(buffer, next);
-            final int payload = next + BatchFlyweight.ENTRY_HEADER_LENGTH;
-            if (!BatchFlyweight.isFragment(buffer, next))
+            final int entry = next;
+            final int length = BatchFlyweight.entryLength(buffer, entry);
+            final int payload = entry + BatchFlyweight.ENTRY_HEADER_LENGTH;
+            next = payload + length;
+            if (BatchFlyweight.isDenied(buffer, entry))
+            {
+                continue;
+            }
+
+            if (!BatchFlyweight.isFragment(buffer, entry))
             {
                 handler.onMessage(buffer, payload, length);
             }
@@ -72,7 +76,6 @@ public final class BatchReader
                 handler.onMessage(assembler.message(), 0, assembler.length());
                 assembler.release();
             }
-            next = payload + length;
         }
     }
 }

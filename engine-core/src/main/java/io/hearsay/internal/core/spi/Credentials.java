@@ -77,8 +77,17 @@ public interface Credentials extends OriginAuthenticator
     /** Returns true if a node's certificate is known, and a CRL revokes it. */
     boolean isRevoked(long nodeId);
 
-    /** Returns the subject alternative name under which a node was authenticated, or null if it is unknown. */
+    /** Returns the subject alternative name under which a node was admitted, or null if it is unknown. */
     String identity(long nodeId);
+
+    /** Returns the serial number of a node's certificate in hexadecimal, or null if it is unknown. */
+    String serial(long nodeId);
+
+    /** Returns true if more than one identity is allowed, so that broadcasts must prove their publisher. */
+    boolean signsBroadcasts();
+
+    /** Returns the authorization rules that are in force, or null if everything is allowed. */
+    AuthorizationRules rules();
 
     /** Returns the time at which this node's certificate chain expires, in milliseconds since the epoch. */
     long expiryMs();

@@ -21,7 +21,7 @@ public final class CheckpointReader implements TableArchive.Handler
     private int summaryOffset;
     private boolean isIntact = true;
     private long publisherId;
-    private long writtenUs;
+    private long clockOffsetUs;
 
     public CheckpointReader(final TableReplica replica)
     {
@@ -95,10 +95,10 @@ public final class CheckpointReader implements TableArchive.Handler
     public void onBatch(final long timeMs, final DirectBuffer buffer, final int offset)
     {
         publisherId = BatchFlyweight.origin(buffer, offset);
-        writtenUs = Math.min(clock.nowUs(), timeMs * 1_000 + clock.wallOffsetUs());
-        reader.read(
-            publisherId, BatchFlyweight.firstSequence(buffer, offset), BatchFlyweight.count(buffer, offset), buffer,
-            offset + BatchFlyweight.HEADER_LENGTH);
+        // The writer's clock is assumed to have agreed with this node's, unless the batch shows that it was ahead.
+        clockOffsetUs = Math.min(clock.nowUs(), timeMs * 1_000 + clock.wallOffsetUs()) -
+            Math.max(timeMs, BatchFlyweight.publishedMs(buffer, offset)) * 1_000;
+        reader.read(publisherId, buffer, offset);
     }
 
     /** A write that cannot be stored stays uncovered, so that anti-entropy fetches it. */
@@ -106,7 +106,7 @@ public final class CheckpointReader implements TableArchive.Handler
     {
         if (EntryFlyweight.isValid(buffer, entry, length) && EntryFlyweight.writer(buffer, entry) == publisherId)
         {
-            replica.restoreWrite(buffer, entry, length, writtenUs);
+            replica.restoreWrite(buffer, entry, length, clockOffsetUs);
         }
     }
 }

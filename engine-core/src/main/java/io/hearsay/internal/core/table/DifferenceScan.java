@@ -85,7 +85,7 @@ public final class DifferenceScan
             if (!remote.covers(writer, counter))
             {
                 staged.copyRecord(memory, record);
-                staged.shiftExpiry(-replica.clock().nowUs());
+                staged.shiftExpiry(replica.clock().wallUs() - replica.clock().nowUs());
                 output.onEntry(staged.buffer(), StagedEntry.ENTRY, staged.length());
             }
             else if (!isTombstone)

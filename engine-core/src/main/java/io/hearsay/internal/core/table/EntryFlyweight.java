@@ -24,8 +24,8 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  *  +---------------+---------------+-------------------------------+
  *  |       table name, key, expiry (8, only with a TTL), value    ...
  * </pre>
- * In a message, the expiry field is the remaining time in microseconds. In table memory, it is the deadline according
- * to the {@link TableClock}.
+ * The expiry field is a deadline in microseconds. In a message, it refers to the publisher's wall clock, so that it
+ * stays correct however long the message is delayed. In table memory, it refers to the {@link TableClock}.
  */
 public final class EntryFlyweight
 {
@@ -154,7 +154,7 @@ public final class EntryFlyweight
         return hasFlag(buffer, offset, EPHEMERAL);
     }
 
-    static boolean hasExpiry(final DirectBuffer buffer, final int offset)
+    public static boolean hasExpiry(final DirectBuffer buffer, final int offset)
     {
         return hasFlag(buffer, offset, HAS_EXPIRY);
     }
@@ -165,7 +165,7 @@ public final class EntryFlyweight
         return hasFlag(buffer, offset, HAS_EXPIRY | EPHEMERAL);
     }
 
-    static long expiry(final DirectBuffer buffer, final int offset)
+    public static long expiry(final DirectBuffer buffer, final int offset)
     {
         return buffer.getLong(offset + keyEnd(buffer, offset), BIG_ENDIAN);
     }

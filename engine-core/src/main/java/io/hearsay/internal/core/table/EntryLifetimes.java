@@ -16,6 +16,7 @@ final class EntryLifetimes
     private final TableClock clock;
     private final VersionVector vector;
     private final long[] dueUs;
+    private LongPredicate isLocal = id -> false;
     private LongPredicate isAlive = id -> false;
     private long earliestDueUs = Long.MAX_VALUE;
     private boolean hasEphemeralValues;
@@ -31,10 +32,16 @@ final class EntryLifetimes
         Arrays.fill(dueUs, Long.MAX_VALUE);
     }
 
-    /** Sets the function that returns true for the IDs of the nodes whose ephemeral entries are visible. */
-    void liveness(final LongPredicate function)
+    /** Sets the functions that recognize the IDs of this node and of its live peers, whose entries are visible. */
+    void owners(final LongPredicate isLocalId, final LongPredicate isLivePeer)
     {
-        isAlive = function;
+        isLocal = isLocalId;
+        isAlive = isLocalId.or(isLivePeer);
+    }
+
+    boolean isLocal(final long nodeId)
+    {
+        return isLocal.test(nodeId);
     }
 
     boolean isAlive(final long nodeId)

@@ -66,6 +66,12 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
     /** The comma-separated numbers of the CRLs that the member enforces. */
     public static final String CRL = "crl";
 
+    /** The serial number of the member's certificate. It is not sent, but added to the member list by each engine. */
+    public static final String SERIAL = "serial";
+
+    /** Is <code>none</code> if the member is a minimal implementation that does not replicate tables. */
+    public static final String TABLES = "tables";
+
     public static final int MAX_METADATA_LENGTH = 1_024;
 
     /** Member state: this node recently received a packet from the member. */

@@ -33,6 +33,8 @@ public final class Reconciliation
     private boolean hasDeferred;
     private int outdatedCount;
     private int suspectCount;
+    private int deletedCount;
+    private long storedCount;
 
     public Reconciliation(final TableReplica replica)
     {
@@ -50,6 +52,7 @@ public final class Reconciliation
         hasDeferred = false;
         outdatedCount = 0;
         suspectCount = 0;
+        deletedCount = 0;
         remote.clear();
         replica.beginSession(local);
         return local;
@@ -61,12 +64,22 @@ public final class Reconciliation
         return remote;
     }
 
-    public MergeResult onEntry(final DirectBuffer buffer, final int offset, final int length)
+    /** Returns a number that changes whenever a message has stored or confirmed a value, or extended the summary. */
+    public long progress()
     {
-        final MergeResult result = replica.merge(buffer, offset, length);
+        return storedCount + replica.markedCount() + remote.receivedLength();
+    }
+
+    /** Merges an entry, given the current time on the peer's clock. */
+    public MergeResult onEntry(final DirectBuffer buffer, final int offset, final int length, final long peerUs)
+    {
+        final boolean wasVisible = EntryFlyweight.isValid(buffer, offset, length) && replica.hasValue(buffer, offset);
+        final MergeResult result = replica.merge(buffer, offset, length, peerUs);
+        deletedCount += wasVisible && !replica.hasValue(buffer, offset) ? 1 : 0;
         hasRejected |= result.isRejected();
         if (result == MergeResult.STORED)
         {
+            storedCount++;
             replica.onUnjournaledChange();
         }
         if (result == MergeResult.STORED && replica.isComplete() && predatesHorizon(buffer, offset))
@@ -187,8 +200,10 @@ public final class Reconciliation
         final int entry = TableRecord.entry(record);
         replica.onUnjournaledChange();
         outdatedCount += remote.indexOf(EntryFlyweight.writer(memory, entry)) < 0 ? 1 : 0;
-        return replica.discard(record, EntryFlyweight.hasExpiry(memory, entry) &&
-            EntryFlyweight.expiry(memory, entry) <= clock.nowUs() + EXPIRY_TOLERANCE_US);
+        final boolean isExpired = EntryFlyweight.hasExpiry(memory, entry) &&
+            EntryFlyweight.expiry(memory, entry) <= clock.nowUs() + EXPIRY_TOLERANCE_US;
+        deletedCount += isExpired || TableRecord.isHidden(memory, record) ? 0 : 1;
+        return replica.discard(record, isExpired);
     }
 
     /** Returns true if an entry could not be stored, so that this replica is still missing writes. */
@@ -207,6 +222,12 @@ public final class Reconciliation
     public int outdatedCount()
     {
         return outdatedCount;
+    }
+
+    /** Returns the number of visible values that the peer's response has deleted, other than by their expiry. */
+    public int deletedCount()
+    {
+        return deletedCount;
     }
 
     /** Returns the number of stored values that are so old that their removal may have been pruned. */

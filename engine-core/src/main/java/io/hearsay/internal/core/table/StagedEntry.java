@@ -83,7 +83,7 @@ final class StagedEntry
         computeDigest();
     }
 
-    /** Adds to the expiry field, if there is one, to convert between a remaining time and a deadline. */
+    /** Adds to the expiry field, if there is one, to convert the deadline from one clock to another. */
     void shiftExpiry(final long deltaUs)
     {
         if (EntryFlyweight.hasExpiry(buffer, ENTRY))

@@ -37,6 +37,11 @@ public final class TableClock
         return monotonicUs + monotonicOffsetUs;
     }
 
+    long monotonicNs()
+    {
+        return monotonicUs * 1_000;
+    }
+
     long wallUs()
     {
         return wallUs;

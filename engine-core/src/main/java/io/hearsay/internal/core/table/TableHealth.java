@@ -1,17 +1,18 @@
 package io.hearsay.internal.core.table;
 
+import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.ReceiptFailure;
+import io.hearsay.internal.core.spi.EventLog;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 
 /**
  * Counts and reports the problems of a replica, and maintains its gauges. A replica is <em>degraded</em> while it is
  * missing a write for which it had no space, or while its file system is too full for local writes.
- * <p>
- * The error messages are constant, because each distinct message uses space in the error log.
  */
 public final class TableHealth
 {
@@ -25,8 +26,10 @@ public final class TableHealth
     private final TableClock clock;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
+    private LongFunction<String> describer = Long::toHexString;
     private boolean isMissingWrite;
     private boolean isCaughtUp;
+    private boolean hasReportedOverflow;
     private boolean isWaitingForMemory;
     private long missingWriter;
     private long missingCounter;
@@ -41,6 +44,12 @@ public final class TableHealth
         this.counters = counters;
         this.errorHandler = errorHandler;
         clock = replica.clock();
+    }
+
+    /** Sets the function that describes a member for the log. */
+    public void describer(final LongFunction<String> function)
+    {
+        describer = function;
     }
 
     /** Records the result of merging an entry that a peer has sent. */
@@ -97,7 +106,9 @@ public final class TableHealth
         if (clock.nowUs() >= nextFullReportUs)
         {
             nextFullReportUs = clock.nowUs() + REPORT_INTERVAL_US;
-            report(replica.store().isOutOfMemory() ?
+            report(replica.writerCount() == TableLimits.MAX_WRITERS ?
+                "This node rejected a table entry, because " + ReceiptFailure.TOO_MANY_WRITERS.explain("") + "." :
+                replica.store().isOutOfMemory() ?
                 "The table cannot grow because the file system of table.dat is full, so this node rejected an " +
                 "entry. Enlarge the file system, or remove keys." :
                 "The table is full, so this node rejected an entry. Set a larger hearsay.tableLength on all nodes, " +
@@ -105,14 +116,20 @@ public final class TableHealth
         }
     }
 
-    /** Reports the findings of a reconciliation that has finished. */
-    public void onReconciled(final Reconciliation reconciliation)
+    /** Reports the findings of a reconciliation that has finished or was abandoned. */
+    public void onReconciled(final Reconciliation reconciliation, final long peerId)
     {
+        counters.add(CounterDescriptor.TABLE_SYNC_DELETIONS, reconciliation.deletedCount());
         if (reconciliation.outdatedCount() > 0)
         {
-            report("This node's table was older than the cluster's record of removals, so " +
-                reconciliation.outdatedCount() + " keys that the cluster no longer has were discarded. No action is " +
-                "required.");
+            report("Deleted " + reconciliation.deletedCount() + " keys, because member " + describer.apply(peerId) +
+                " does not have them and its record of removals begins after this node's last sync. This is " +
+                "expected if this node was stopped or cut off for weeks. Otherwise, investigate that member.");
+        }
+        else if (reconciliation.deletedCount() > 0)
+        {
+            EventLog.log(errorHandler, "Deleted " + reconciliation.deletedCount() + " table keys, which member " +
+                describer.apply(peerId) + " has reported as removed.");
         }
         if (reconciliation.suspectCount() > 0)
         {
@@ -160,6 +177,13 @@ public final class TableHealth
         counters.set(CounterDescriptor.TABLE_DEGRADED, isMissingWrite || clock.nowUs() < outOfMemoryEndUs ? 1 : 0);
         counters.set(CounterDescriptor.TABLE_USED, replica.usedLength());
         counters.set(CounterDescriptor.TABLE_CAPACITY, replica.capacity());
+        counters.set(CounterDescriptor.TABLE_WRITERS, replica.writerCount());
+        if (replica.displaced().pollOverflow() && !hasReportedOverflow)
+        {
+            hasReportedOverflow = true;
+            report("Other members have replaced so many of this node's ephemeral entries that it cannot keep them " +
+                "all, so some keys will not return when those members leave. Use a separate key for each member.");
+        }
     }
 
     private void report(final String message)

@@ -123,7 +123,8 @@ public final class TableIterator
                     return false;
                 }
                 // While a slot is being split, its chain also contains the entries of the other half.
-                end = TableIndex.slot(reader.hash(copies, copy), slotCount) == slot ? copy + entryLength : end;
+                final boolean isInSlot = TableIndex.slot(reader.hash(copies, copy), slotCount) == slot;
+                end = isInSlot && !reader.isExpired(copies, copy) ? copy + entryLength : end;
             }
             record = reader.next(record);
         }

@@ -10,6 +10,12 @@ public final class TableLimits
     /** The prefix of the names of the tables that Hearsay uses itself. */
     public static final String RESERVED_PREFIX = "hearsay.";
 
+    /** The table in which slow listeners advertise the rates of their topics. */
+    public static final String RATES_TABLE = RESERVED_PREFIX + "rates";
+
+    /** The number of node IDs whose values the tables can contain. */
+    public static final int MAX_WRITERS = 32_768;
+
     private TableLimits()
     {
     }

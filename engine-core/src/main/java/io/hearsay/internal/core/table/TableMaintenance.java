@@ -30,6 +30,7 @@ public final class TableMaintenance
     private final SegmentLog log;
     private final EntryLifetimes lifetimes;
     private final LongSupplier localId;
+    private final EntryHandler rewrites;
 
     /** The previous IDs of this node whose ephemeral entries have yet to be written under the current ID. */
     private final LongHashSet formerIds = new LongHashSet();
@@ -47,10 +48,13 @@ public final class TableMaintenance
      *
      * @param localId returns this node's current ID.
      * @param isLive returns true if the failure detector considers a peer live.
+     * @param rewrites receives each ephemeral entry that this node has written again, for broadcasting.
      */
     public TableMaintenance(
-        final TableReplica replica, final LongSupplier localId, final LongPredicate isLive)
+        final TableReplica replica, final LongSupplier localId, final LongPredicate isLive,
+        final EntryHandler rewrites)
     {
+        this.rewrites = rewrites;
         this.replica = replica;
         this.localId = localId;
         memory = replica.memory();
@@ -59,7 +63,8 @@ public final class TableMaintenance
         log = replica.store().log();
         lifetimes = replica.lifetimes();
         currentId = localId.getAsLong();
-        lifetimes.liveness(id -> id == localId.getAsLong() || formerIds.contains(id) || isLive.test(id));
+        lifetimes.owners(id -> id == currentId || id == localId.getAsLong() || formerIds.contains(id), isLive);
+        replica.publishClock();
     }
 
     /** Reviews at most one segment, and returns 1 if it did. */
@@ -112,6 +117,7 @@ public final class TableMaintenance
 
     private void onTick()
     {
+        replica.publishClock();
         if (!formerIds.isEmpty())
         {
             formerIds.removeIfLong(id -> replica.vector().find(id) == null ||
@@ -157,14 +163,27 @@ public final class TableMaintenance
         final WriterState writer = replica.vector().find(EntryFlyweight.writer(memory, entry));
         final boolean isEphemeral = EntryFlyweight.isEphemeral(memory, entry);
         final boolean isEvicted = isEphemeral && EntryFlyweight.counter(memory, entry) <= writer.evictedCounter();
+        final DisplacedEntries.Entry displaced =
+            isEphemeral && !writer.isPresent() ? replica.displaced().find(memory, entry) : null;
         boolean isDone = true;
+        if (displaced != null && (displaced.dueUs() <= clock.nowUs() || isEvicted) &&
+            replica.rewrite(record, displaced.buffer(), 0, displaced.buffer().capacity(), currentId, rewrites))
+        {
+            return;
+        }
+        if (displaced != null)
+        {
+            lifetimes.schedule(record, Math.max(displaced.dueUs(), clock.nowUs() + MAX_IDLE_US));
+        }
+
         if (isExpired && (!clock.isProvisional() || writer.id() == currentId) || isEvicted && !writer.isPresent())
         {
             isDone = replica.discard(record, isExpired);
         }
         else if (isEvicted && writer.id() == currentId || isEphemeral && formerIds.contains(writer.id()))
         {
-            isDone = replica.rewrite(record, currentId);
+            isDone =
+                replica.rewrite(record, memory, entry, TableRecord.entryLength(memory, record), currentId, rewrites);
         }
         else if (lifetimes.isHidden(memory, entry) != TableRecord.isHidden(memory, record))
         {

@@ -1,10 +1,13 @@
 package io.hearsay.internal.core.table;
 
 import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -17,11 +20,17 @@ public final class TableReader
     /** Result of {@link #get}: the key has no value. */
     public static final int NO_VALUE = -1;
 
+    /** The deadline of a value that does not expire. */
+    public static final long NO_DEADLINE = Long.MAX_VALUE;
+
     private static final int INCONSISTENT = -2;
 
     private final UnsafeBuffer memory;
     private final TableLayout layout;
     private final ExpandableArrayBuffer valueBuffer = new ExpandableArrayBuffer();
+    private final NanoClock nanoClock;
+    private final EpochClock epochClock;
+    private long lastDeadlineUs;
     private int lastRecord;
     private long lastEpoch;
 
@@ -31,9 +40,12 @@ public final class TableReader
      * @param memory the table memory.
      * @param tableLength the engine's <code>tableLength</code>.
      */
-    public TableReader(final UnsafeBuffer memory, final int tableLength)
+    public TableReader(
+        final UnsafeBuffer memory, final int tableLength, final NanoClock nanoClock, final EpochClock epochClock)
     {
         this.memory = memory;
+        this.nanoClock = nanoClock;
+        this.epochClock = epochClock;
         layout = new TableLayout(tableLength);
     }
 
@@ -57,6 +69,30 @@ public final class TableReader
     {
         final int flags = memory.getIntVolatile(record);
         return (flags & (TableRecord.REPLACED | TableRecord.RELOCATED | TableRecord.HIDDEN)) == 0 && epoch() == epoch;
+    }
+
+    /** Returns the table time at which {@link #lastRecord()} expires, or {@link #NO_DEADLINE}. */
+    public long lastDeadlineUs()
+    {
+        return lastDeadlineUs;
+    }
+
+    /**
+     * Returns true if a deadline has passed, which a paused engine may not have noticed. Both clocks must agree,
+     * because the wall clock can jump, and another process can have another monotonic clock. Any thread may call this
+     * method.
+     */
+    public boolean hasPassed(final long deadlineUs)
+    {
+        return deadlineUs != NO_DEADLINE &&
+            deadlineUs <= nanoClock.nanoTime() / 1_000 + memory.getLongVolatile(TableLayout.MONOTONIC_CLOCK_OFFSET) &&
+            deadlineUs <= (epochClock.time() + 1) * 1_000 + memory.getLongVolatile(TableLayout.WALL_CLOCK_OFFSET);
+    }
+
+    /** Returns true if a valid entry has expired. */
+    boolean isExpired(final DirectBuffer buffer, final int entry)
+    {
+        return EntryFlyweight.hasExpiry(buffer, entry) && hasPassed(EntryFlyweight.expiry(buffer, entry));
     }
 
     /** Returns the number of bytes that the table's values occupy. */
@@ -197,8 +233,11 @@ public final class TableReader
             return length;
         }
 
+        // The flags can change while the engine reuses the memory, so the field is located by the checked offset.
+        lastDeadlineUs = EntryFlyweight.hasExpiry(memory, entry) ?
+            memory.getLong(entry + valueOffset - Long.BYTES, ByteOrder.BIG_ENDIAN) : NO_DEADLINE;
         valueBuffer.putBytes(0, memory, entry + valueOffset, length - valueOffset);
-        return length - valueOffset;
+        return hasPassed(lastDeadlineUs) ? NO_VALUE : length - valueOffset;
     }
 
     UnsafeBuffer memory()

@@ -17,6 +17,8 @@ import static io.hearsay.internal.core.table.StagedEntry.ENTRY;
  */
 public final class TableReplica
 {
+    private static final long CLOCK_RESOLUTION_US = 1_000;
+
     private final UnsafeBuffer memory;
     private final TableLayout layout;
     private final TableClock clock;
@@ -25,10 +27,12 @@ public final class TableReplica
     private final EntryLifetimes lifetimes;
     private final StagedEntry staged = new StagedEntry();
     private final TableStore store;
+    private final DisplacedEntries displaced;
 
     /** The mark of the latest sync session. A new record has this mark, so that the session does not delete it. */
     private short mark;
     private long syncedUs = VersionVector.NEVER;
+    private long markedCount;
     private long unjournaledCount;
     private long localWriter;
     private long localCounter;
@@ -47,6 +51,7 @@ public final class TableReplica
         {
             throw new IllegalStateException("Cannot allocate " + layout.initialLength() + " bytes for the table.");
         }
+        displaced = new DisplacedEntries(layout.tableLength, lifetimes);
         store = new TableStore(tableMemory, layout, clock, new StoreListener());
     }
 
@@ -64,10 +69,10 @@ public final class TableReplica
         syncedUs = lastSyncedUs;
     }
 
-    /** Applies a valid write from the journal, whose time to live began at the given table time. */
-    void restoreWrite(final DirectBuffer buffer, final int offset, final int length, final long writtenUs)
+    /** Applies a valid write from the journal, given table time minus the writer's clock. */
+    void restoreWrite(final DirectBuffer buffer, final int offset, final int length, final long clockOffsetUs)
     {
-        if (!merge(buffer, offset, length, writtenUs).isRejected())
+        if (!shiftAndMerge(buffer, offset, length, clockOffsetUs).isRejected())
         {
             cover(buffer, offset);
         }
@@ -89,7 +94,22 @@ public final class TableReplica
     /** Creates a reader, which other threads may use only if the memory does not move. */
     public TableReader newReader()
     {
-        return new TableReader(memory, layout.tableLength);
+        return new TableReader(memory, layout.tableLength, clock::monotonicNs, () -> clock.wallUs() / 1_000);
+    }
+
+    /** Tells the readers how to compute table time, so that they need not wait for the engine to expire an entry. */
+    void publishClock()
+    {
+        publishOffset(TableLayout.MONOTONIC_CLOCK_OFFSET, clock.nowUs() - clock.monotonicNs() / 1_000);
+        publishOffset(TableLayout.WALL_CLOCK_OFFSET, clock.nowUs() - clock.wallUs());
+    }
+
+    private void publishOffset(final int field, final long offsetUs)
+    {
+        if (Math.abs(memory.getLong(field) - offsetUs) > CLOCK_RESOLUTION_US)
+        {
+            memory.putLongRelease(field, offsetUs);
+        }
     }
 
     /** Records that this replica has the cluster's tables. */
@@ -176,10 +196,12 @@ public final class TableReplica
 
     /**
      * Merges a write that its writer has broadcast, or that this node has just stamped, and adds its dot to the vector.
+     *
+     * @param sourceUs the current time on the clock to which the entry's deadline refers.
      */
-    public MergeResult apply(final DirectBuffer buffer, final int offset, final int length)
+    public MergeResult apply(final DirectBuffer buffer, final int offset, final int length, final long sourceUs)
     {
-        final MergeResult result = merge(buffer, offset, length);
+        final MergeResult result = merge(buffer, offset, length, sourceUs);
         if (!result.isRejected())
         {
             cover(buffer, offset);
@@ -188,12 +210,13 @@ public final class TableReplica
     }
 
     /** Merges an entry without adding its dot to the vector, which a sync session does when it finishes. */
-    MergeResult merge(final DirectBuffer buffer, final int offset, final int length)
+    MergeResult merge(final DirectBuffer buffer, final int offset, final int length, final long sourceUs)
     {
-        return merge(buffer, offset, length, clock.nowUs());
+        return shiftAndMerge(buffer, offset, length, clock.nowUs() - sourceUs);
     }
 
-    private MergeResult merge(final DirectBuffer buffer, final int offset, final int length, final long receivedUs)
+    private MergeResult shiftAndMerge(
+        final DirectBuffer buffer, final int offset, final int length, final long clockOffsetUs)
     {
         if (!EntryFlyweight.isValid(buffer, offset, length) ||
             !EntryFlyweight.isPlausible(EntryFlyweight.version(buffer, offset), clock.wallUs()) ||
@@ -203,7 +226,7 @@ public final class TableReplica
         }
 
         staged.copyEntry(buffer, offset, length);
-        staged.shiftExpiry(receivedUs);
+        staged.shiftExpiry(clockOffsetUs);
         return mergeStaged();
     }
 
@@ -239,11 +262,18 @@ public final class TableReplica
     boolean confirmAlive(final int record, final long digest)
     {
         final boolean isSame = TableRecord.digest(memory, record) == digest;
-        if (isSame)
+        if (isSame && !isMarked(record))
         {
             memory.putShort(record + TableRecord.MARK_OFFSET, mark);
+            markedCount++;
         }
         return isSame;
+    }
+
+    /** Returns the number of times that a record has been confirmed for the first time in a session. */
+    long markedCount()
+    {
+        return markedCount;
     }
 
     /** Stores the staged entry in the place of a record, if there is one, and adds that record's dot to the vector. */
@@ -253,6 +283,10 @@ public final class TableReplica
             old == TableRecord.NONE ? null : vector.find(EntryFlyweight.writer(memory, TableRecord.entry(old)));
         final long counter = loser == null ? 0 : EntryFlyweight.counter(memory, TableRecord.entry(old));
         final int flags = lifetimes.isHidden(staged.buffer(), ENTRY) ? TableRecord.HIDDEN : 0;
+        if (old != TableRecord.NONE && EntryFlyweight.isEphemeral(memory, TableRecord.entry(old)))
+        {
+            displaced.onReplacing(memory, old, staged.buffer(), ENTRY, clock.nowUs());
+        }
         if (!store.put(staged, flags, newMark))
         {
             return false;
@@ -279,19 +313,34 @@ public final class TableReplica
         return replace(record, TableRecord.mark(memory, record));
     }
 
-    /** Writes a value again as a new write of the given writer. Invalidates all record offsets. */
-    boolean rewrite(final int record, final long writer)
+    /**
+     * Replaces a record with a value, as a new write of the given writer. Invalidates all record offsets.
+     *
+     * @param handler receives the write if it has been stored.
+     */
+    boolean rewrite(
+        final int record,
+        final DirectBuffer buffer,
+        final int entry,
+        final int length,
+        final long writer,
+        final EntryHandler handler)
     {
-        if (vector.findOrAdd(writer) == null)
+        staged.copyEntry(buffer, entry, length);
+        if (!store.admit(staged, record) || vector.findOrAdd(writer) == null)
         {
             return false;
         }
 
+        // The lowest possible version lets any later write win that this node has not received yet.
+        staged.stamp(EntryFlyweight.version(memory, TableRecord.entry(record)) + 1, writer, nextCounter(writer));
         unjournaledCount++;
-        staged.copyRecord(memory, record);
-        staged.stamp(EntryFlyweight.version(staged.buffer(), ENTRY) + 1, writer, nextCounter(writer));
         final boolean isStored = replace(record, mark);
         cover(staged.buffer(), ENTRY);
+        if (isStored)
+        {
+            handler.onEntry(staged.buffer(), ENTRY, length);
+        }
         return isStored;
     }
 
@@ -320,6 +369,14 @@ public final class TableReplica
         cover(EntryFlyweight.writer(buffer, entry), EntryFlyweight.counter(buffer, entry));
     }
 
+    /** Returns true if the replica has a visible value for an entry's key. */
+    boolean hasValue(final DirectBuffer buffer, final int offset)
+    {
+        final int record = store.find(buffer, offset);
+        return record != TableRecord.NONE && !TableRecord.isHidden(memory, record) &&
+            !EntryFlyweight.isRemoved(memory, TableRecord.entry(record));
+    }
+
     /** Returns the version of the stored entry for an entry's key, or 0 if there is none. */
     long version(final DirectBuffer buffer, final int offset)
     {
@@ -335,6 +392,12 @@ public final class TableReplica
     void summarize(final TableSummary summary, final int bits, final long timeUs)
     {
         summary.encode(vector, digests, bits, timeUs);
+    }
+
+    /** Returns the length in bytes of this replica's summary with the most buckets. */
+    public int maxSummaryLength()
+    {
+        return TableSummary.maxLength(vector.rangeCount());
     }
 
     /** Starts a sync session in which no record is marked yet, and summarizes this replica for the peer. */
@@ -372,6 +435,11 @@ public final class TableReplica
     long unjournaledCount()
     {
         return unjournaledCount;
+    }
+
+    DisplacedEntries displaced()
+    {
+        return displaced;
     }
 
     UnsafeBuffer memory()

@@ -33,14 +33,18 @@ public final class TableSummary
     private static final int RANGE_LENGTH = EVICTED_OFFSET + Long.BYTES;
 
     /** The maximum length of a summary in bytes. */
-    public static final int MAX_LENGTH = BUCKETS_OFFSET + (Long.BYTES << BucketDigests.MAX_BITS) +
-        (VersionVector.MAX_WRITERS + VersionVector.MAX_EXTRA_RANGES) * RANGE_LENGTH;
+    public static final int MAX_LENGTH = maxLength(VersionVector.MAX_WRITERS + VersionVector.MAX_EXTRA_RANGES);
 
     private static final long NO_HORIZON = -1;
 
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
     private int length;
     private int receivedLength;
+
+    static int maxLength(final int rangeCount)
+    {
+        return BUCKETS_OFFSET + (Long.BYTES << BucketDigests.MAX_BITS) + rangeCount * RANGE_LENGTH;
+    }
 
     public DirectBuffer buffer()
     {
@@ -84,6 +88,11 @@ public final class TableSummary
         buffer.checkLimit(totalLength);
         buffer.putBytes(partOffset, source, offset, partLength);
         return true;
+    }
+
+    int receivedLength()
+    {
+        return receivedLength;
     }
 
     public boolean isReceived()
@@ -145,10 +154,14 @@ public final class TableSummary
         return buffer.getLong(DIGEST_OFFSET, BIG_ENDIAN);
     }
 
-    /** Returns the {@linkplain VersionVector#horizonUs() horizon} of a summary that was created at the given time. */
+    /**
+     * Returns the {@linkplain VersionVector#horizonUs() horizon} of a summary that was created at the given time. A
+     * horizon makes replicas delete values, so one within the retention period is believed only of a full vector.
+     */
     long horizonUs(final long createdUs)
     {
-        return horizonAgeUs() == NO_HORIZON ? VersionVector.NEVER : createdUs - horizonAgeUs();
+        final long minAgeUs = rangeCount() < VersionVector.MIN_WRITERS_WHEN_FULL ? VersionVector.RETENTION_US : 0;
+        return horizonAgeUs() == NO_HORIZON ? VersionVector.NEVER : createdUs - Math.max(minAgeUs, horizonAgeUs());
     }
 
     private long horizonAgeUs()

@@ -163,7 +163,7 @@ public final class TableWatcher
                 if (isWanted)
                 {
                     count++;
-                    handler.onEntry(copy, 0, length, (flags & TableRecord.HIDDEN) != 0);
+                    handler.onEntry(copy, 0, length, (flags & TableRecord.HIDDEN) != 0 || reader.isExpired(copy, 0));
                 }
             }
         }

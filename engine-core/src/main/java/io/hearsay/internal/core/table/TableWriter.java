@@ -87,7 +87,7 @@ public final class TableWriter
 
     private boolean store(final DirectBuffer buffer, final int entry, final int length)
     {
-        final MergeResult result = replica.apply(buffer, entry, length);
+        final MergeResult result = replica.apply(buffer, entry, length, replica.clock().wallUs());
         if (result.isRejected())
         {
             // No node will ever have this write, so its dot must not remain a hole in the vector.

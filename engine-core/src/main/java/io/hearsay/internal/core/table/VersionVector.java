@@ -15,7 +15,10 @@ import java.util.ArrayList;
  */
 final class VersionVector
 {
-    static final int MAX_WRITERS = 32_768;
+    static final int MAX_WRITERS = TableLimits.MAX_WRITERS;
+
+    /** A vector has at least this many writers while it is missing some that were active within the retention. */
+    static final int MIN_WRITERS_WHEN_FULL = MAX_WRITERS / 4 * 3;
 
     /** The limit on the ranges beyond each writer's first. Single dots may use only half of it. */
     static final int MAX_EXTRA_RANGES = 32_768;
@@ -41,6 +44,12 @@ final class VersionVector
     int writerCount()
     {
         return writers.size();
+    }
+
+    /** Returns an upper bound on the number of ranges. */
+    int rangeCount()
+    {
+        return writers.size() + extraRanges;
     }
 
     WriterState writerAt(final int index)

@@ -33,6 +33,9 @@ import org.agrona.MutableDirectBuffer;
  * Each length field and its payload form an <em>entry</em>. Bit F is set if the payload is a {@link FragmentFlyweight}.
  * Bit T is set if the payload starts with the message's topic, which then replaces the topic in the header. Fragments
  * and the engine's internal topics never use bit T.
+ * <p>
+ * The highest bit of the length is 0 on the wire. A receiver sets it in its log and its journal if the publisher was
+ * not authorized to send the message. Readers skip such an entry, and peers receive it without the mark.
  */
 public final class BatchFlyweight
 {
@@ -85,6 +88,7 @@ public final class BatchFlyweight
 
     private static final int FRAGMENT = 0x8000;
     private static final int HAS_TOPIC = 0x4000;
+    private static final int DENIED = 0x2000;
     private static final long PUBLISHED_MASK = (1L << 48) - 1;
 
     private BatchFlyweight()
@@ -95,6 +99,12 @@ public final class BatchFlyweight
     public static boolean isInternalTopic(final int topic)
     {
         return topic >= TABLE_TOPIC && topic <= TABLE_SYNC_TOPIC;
+    }
+
+    /** Returns true if a topic is one of the two that point-to-point streams reserve for requests and responses. */
+    public static boolean isRequestOrResponse(final int topic)
+    {
+        return topic < TABLE_TOPIC;
     }
 
     /** Writes a batch header with the flags and the publication time set to 0. */
@@ -140,6 +150,11 @@ public final class BatchFlyweight
     public static long firstSequence(final DirectBuffer buffer, final int offset)
     {
         return buffer.getLong(offset + FIRST_SEQUENCE_OFFSET, BIG_ENDIAN);
+    }
+
+    public static long lastSequence(final DirectBuffer buffer, final int offset)
+    {
+        return firstSequence(buffer, offset) + count(buffer, offset) - 1;
     }
 
     public static boolean isPointToPoint(final DirectBuffer buffer, final int offset)
@@ -208,7 +223,7 @@ public final class BatchFlyweight
 
     public static int entryLength(final DirectBuffer buffer, final int entryOffset)
     {
-        return buffer.getShort(entryOffset, BIG_ENDIAN) & HAS_TOPIC - 1;
+        return buffer.getShort(entryOffset, BIG_ENDIAN) & DENIED - 1;
     }
 
     public static void entryLength(final MutableDirectBuffer buffer, final int entryOffset, final int length)
@@ -232,6 +247,26 @@ public final class BatchFlyweight
     public static void markFragment(final MutableDirectBuffer buffer, final int entryOffset)
     {
         buffer.putShort(entryOffset, (short)(FRAGMENT | entryLength(buffer, entryOffset)), BIG_ENDIAN);
+    }
+
+    /** Returns true if the publisher was not authorized to send an entry, which readers must therefore skip. */
+    public static boolean isDenied(final DirectBuffer buffer, final int entryOffset)
+    {
+        return (buffer.getShort(entryOffset, BIG_ENDIAN) & DENIED) != 0;
+    }
+
+    public static void markDenied(final MutableDirectBuffer buffer, final int entryOffset)
+    {
+        buffer.putShort(entryOffset, (short)(buffer.getShort(entryOffset, BIG_ENDIAN) | DENIED), BIG_ENDIAN);
+    }
+
+    /** Restores the entries of a stored batch to the form in which their publisher has sent them. */
+    public static void clearDenied(final MutableDirectBuffer buffer, final int batch)
+    {
+        for (int i = count(buffer, batch), at = batch + HEADER_LENGTH; i > 0; i--, at = skipEntries(buffer, at, 1))
+        {
+            buffer.putShort(at, (short)(buffer.getShort(at, BIG_ENDIAN) & ~DENIED), BIG_ENDIAN);
+        }
     }
 
     /** Returns true if an entry's payload starts with its topic. The entry's length includes that field. */

@@ -27,6 +27,7 @@ public final class ControlFlyweight
     public static final int CREDENTIAL = 4;
     public static final int CRL_STATUS = 5;
     public static final int CRLS = 6;
+    public static final int CRL_QUERY = 7;
 
     public static final int ID_OFFSET = 0;
     public static final int MESSAGE_LENGTH_OFFSET = ID_OFFSET + Long.BYTES;
@@ -83,7 +84,7 @@ public final class ControlFlyweight
         final int messageLength = messageLength(buffer, offset);
         final int index = index(buffer, offset);
 
-        return kind >= HANDSHAKE_REQUEST && kind <= CRLS && packetType(kind) == type &&
+        return kind >= HANDSHAKE_REQUEST && kind <= CRL_QUERY && packetType(kind) == type &&
             messageLength >= 0 && messageLength <= (kind == CRLS ? MAX_CRLS_LENGTH : MAX_MESSAGE_LENGTH) &&
             index < fragmentCount(messageLength) && length == HEADER_LENGTH + dataLength(messageLength, index);
     }

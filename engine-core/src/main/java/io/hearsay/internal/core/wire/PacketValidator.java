@@ -93,12 +93,18 @@ public final class PacketValidator
     /** Returns the offset after a batch, or a negative value if the batch is invalid or extends beyond {@code end}. */
     public static int endOfBatch(final DirectBuffer buffer, final int offset, final int end)
     {
-        return endOfBatch(buffer, offset, end, BatchFlyweight.MAX_PAYLOAD_LENGTH);
+        return endOfBatch(buffer, offset, end, BatchFlyweight.MAX_PAYLOAD_LENGTH, false);
     }
 
-    /** Validates a batch like {@link #endOfBatch(DirectBuffer, int, int)}, but with a custom payload length limit. */
-    public static int endOfBatch(
+    /** Validates a batch from the log or the journal, whose entries may be marked as denied. */
+    public static int endOfStoredBatch(
         final DirectBuffer buffer, final int offset, final int end, final int maxPayloadLength)
+    {
+        return endOfBatch(buffer, offset, end, maxPayloadLength, true);
+    }
+
+    private static int endOfBatch(
+        final DirectBuffer buffer, final int offset, final int end, final int maxPayloadLength, final boolean isStored)
     {
         if (end - offset < BatchFlyweight.HEADER_LENGTH)
         {
@@ -126,6 +132,7 @@ public final class PacketValidator
             final int length = BatchFlyweight.entryLength(buffer, at);
             final int payload = at + BatchFlyweight.ENTRY_HEADER_LENGTH;
             if (payload + length > end || length > maxPayloadLength ||
+                BatchFlyweight.isDenied(buffer, at) && !isStored ||
                 BatchFlyweight.isFragment(buffer, at) &&
                 !FragmentFlyweight.isValid(buffer, payload, length, first + i) ||
                 BatchFlyweight.hasTopic(buffer, at) && !isTopicValid(buffer, offset, at, length))

@@ -13,7 +13,11 @@ public final class TopicPrefix
     public static final int NAME_OFFSET = Byte.BYTES;
     public static final int MAX_NAME_LENGTH = 200;
 
-    private static final int FIRST_NUMBER = 1 << 30;
+    /** The start of the names of the topics that carry the invalidations of caches. */
+    public static final String CACHE_PREFIX = "hearsay.cache.";
+
+    /** The lowest number of a named topic. */
+    public static final int FIRST_NUMBER = 1 << 30;
 
     private TopicPrefix()
     {
@@ -24,6 +28,17 @@ public final class TopicPrefix
     {
         crc.reset();
         crc.update(name, 0, length);
+        return FIRST_NUMBER | (int)crc.getValue() & FIRST_NUMBER - 1;
+    }
+
+    /** Works like {@link #number(CRC32, byte[], int)} for a name in a buffer. */
+    public static int number(final CRC32 crc, final DirectBuffer buffer, final int name, final int length)
+    {
+        crc.reset();
+        for (int i = 0; i < length; i++)
+        {
+            crc.update(buffer.getByte(name + i));
+        }
         return FIRST_NUMBER | (int)crc.getValue() & FIRST_NUMBER - 1;
     }
 

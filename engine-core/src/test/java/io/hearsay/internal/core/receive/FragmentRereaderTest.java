@@ -346,9 +346,7 @@ class FragmentRereaderTest
     {
         if (type == DeliveryDescriptor.BATCH_TYPE_ID)
         {
-            reader.read(
-                BatchFlyweight.origin(buffer, offset), BatchFlyweight.firstSequence(buffer, offset),
-                BatchFlyweight.count(buffer, offset), buffer, offset + BatchFlyweight.HEADER_LENGTH);
+            reader.read(BatchFlyweight.origin(buffer, offset), buffer, offset);
         }
         else if (type == DeliveryDescriptor.GAP_TYPE_ID)
         {

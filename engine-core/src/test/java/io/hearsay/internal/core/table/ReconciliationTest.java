@@ -199,8 +199,10 @@ class ReconciliationTest
         a.skewUs = -DAY_US;
         c.skewUs = DAY_US;
         run(0);
-        b.receive(a.put("key", "value", 10 * SECOND_US));
-        run(6 * SECOND_US);
+        final UnsafeBuffer put = a.put("key", "value", 10 * SECOND_US);
+        run(2 * SECOND_US);
+        b.table.apply(put, 0, put.capacity(), a.wallUs());
+        run(4 * SECOND_US);
         c.pull(b);
         run(3 * SECOND_US);
         List.of(a, b, c).forEach(replica -> assertEquals("value", replica.get("key")));
@@ -213,10 +215,134 @@ class ReconciliationTest
     @Test
     void shouldStoreTheLongestTimeToLive()
     {
-        a.put("key", "value", EntryFlyweight.MAX_DURATION_US);
+        a.put("key", "value", Long.MAX_VALUE / 1_000);
         b.pull(a);
 
         assertEquals(Map.of("key", "value"), b.values());
+    }
+
+    @Test
+    void shouldLetAPutThatArrivesAfterItsExpiryRemoveTheOlderValue()
+    {
+        b.receive(a.put("key", "old"));
+        final UnsafeBuffer put = a.put("key", "new", SECOND_US);
+        run(2 * SECOND_US);
+
+        b.receive(put);
+
+        assertNull(b.get("key"));
+    }
+
+    @Test
+    void shouldHideAnExpiredValueBeforeThePausedEngineNoticesIt()
+    {
+        a.put("key", "value", SECOND_US);
+
+        a.pass(SECOND_US);
+
+        assertNull(a.get("key"));
+        assertEquals(Map.of(), a.values());
+    }
+
+    @Test
+    void shouldRestoreAnEphemeralValueWhenTheOwnersThatReplacedItHaveGone()
+    {
+        a.livePeers.addAll(List.of(b.id, c.id));
+        final UnsafeBuffer first = a.putEphemeral("leader", "a");
+        for (final TestReplica other : List.of(b, c))
+        {
+            run(SECOND_US);
+            a.receive(other.putEphemeral("leader", "other"));
+        }
+        b.livePeers.addAll(List.of(a.id, c.id));
+        b.receive(first);
+        assertEquals("other", a.get("leader"));
+
+        a.livePeers.remove(c.id);
+        run(SECOND_US);
+        a.rewrites.forEach(b::receive);
+
+        assertEquals("a", a.get("leader"));
+        assertEquals("a", b.get("leader"));
+    }
+
+    @Test
+    void shouldNotRestoreAnEphemeralValueAfterARemoval()
+    {
+        a.livePeers.add(b.id);
+        a.putEphemeral("leader", "a");
+        run(SECOND_US);
+        a.receive(b.putEphemeral("leader", "b"));
+        a.receive(b.remove("leader"));
+        a.receive(b.putEphemeral("leader", "b"));
+
+        a.livePeers.clear();
+        run(10 * SECOND_US);
+
+        assertNull(a.get("leader"));
+    }
+
+    @Test
+    void shouldBoundTheMemoryOfReplacedEphemeralValues()
+    {
+        a.livePeers.add(b.id);
+        IntStream.range(0, 200).forEach(i -> a.putEphemeral("key-" + i, "a"));
+        run(SECOND_US);
+        IntStream.range(0, 200).forEach(i -> a.receive(b.putEphemeral("key-" + i, "b")));
+        a.health.updateGauges();
+
+        a.livePeers.clear();
+        run(SECOND_US);
+
+        assertTrue(a.values().size() > 50 && a.values().size() < 100, a.values()::toString);
+        assertTrue(a.errors.get(0).getMessage().contains("will not return"), a.errors::toString);
+    }
+
+    /** Finding 1 of the security review: an empty summary with a horizon of age 0 erased all tables. */
+    @Test
+    void shouldNotBelieveARecentHorizonOfASmallVector()
+    {
+        b.receive(a.put("key", "value"));
+        run(SECOND_US);
+        a.pull(b);
+        run(SECOND_US);
+        final Reconciliation session = new Reconciliation(a.table);
+        session.begin(c.id);
+        final UnsafeBuffer forged = new UnsafeBuffer(new byte[25]);
+        assertTrue(session.remote().addPart(forged.capacity(), 0, forged, 0, forged.capacity()));
+
+        assertTrue(session.beginSweep() && session.sweep(Integer.MAX_VALUE));
+        b.pull(a);
+
+        assertEquals("value", a.get("key"));
+        assertEquals("value", b.get("key"));
+    }
+
+    @Test
+    void shouldCountTheKeysThatASessionDeletes()
+    {
+        IntStream.range(0, 5).forEach(i -> b.receive(a.put("key-" + i, "value")));
+        a.remove("key-0");
+        a.purgeTombstones();
+        a.remove("key-1");
+        a.put("key-2", "changed");
+
+        assertEquals(2, b.pull(a).reconciliation.deletedCount());
+    }
+
+    @Test
+    void shouldNameTheLimitOnWriters()
+    {
+        final TestReplica large = new TestReplica(4, 16 * 1024 * 1024);
+        for (int i = 1; i <= VersionVector.MAX_WRITERS; i++)
+        {
+            final UnsafeBuffer entry = TestReplica.entry("key-" + i, "", 0, 0);
+            EntryFlyweight.stamp(entry, 0, large.wallUs(), 100 + i, 1);
+            large.receive(entry);
+        }
+
+        assertNull(large.put("key", "value"));
+        assertTrue(large.errors.get(0).getMessage().contains(VersionVector.MAX_WRITERS + " node IDs"));
     }
 
     @Test
@@ -316,7 +442,7 @@ class ReconciliationTest
         c.put("recent", "value");
 
         assertTrue(b.pull(c).isRefused);
-        c.health.onReconciled(c.pull(b).reconciliation);
+        c.health.onReconciled(c.pull(b).reconciliation, b.id);
         b.pull(c);
 
         assertEquals(Map.of("kept", "new", "recent", "value"), b.values());
@@ -334,7 +460,7 @@ class ReconciliationTest
         b.purgeTombstones();
         run(31 * DAY_US);
 
-        b.health.onReconciled(b.pull(a).reconciliation);
+        b.health.onReconciled(b.pull(a).reconciliation, a.id);
 
         assertTrue(b.errors.get(0).getMessage().contains("have returned"), b.errors::toString);
     }

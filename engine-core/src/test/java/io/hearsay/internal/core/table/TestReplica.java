@@ -33,6 +33,7 @@ final class TestReplica implements TableMemory
 
     final List<Throwable> errors = new ArrayList<>();
     final Set<Long> livePeers = new HashSet<>();
+    final List<UnsafeBuffer> rewrites = new ArrayList<>();
     int tableLength;
     final MemoryArchive archive = new MemoryArchive();
     private UnsafeBuffer memory;
@@ -84,7 +85,12 @@ final class TestReplica implements TableMemory
         archive.restore(new CheckpointReader(table));
         health = new TableHealth(table, COUNTERS, errors::add);
         writer = new TableWriter(table, health);
-        maintenance = new TableMaintenance(table, () -> id, livePeers::contains);
+        maintenance = new TableMaintenance(table, () -> id, livePeers::contains, (buffer, offset, length) ->
+        {
+            final UnsafeBuffer copy = new UnsafeBuffer(new byte[length]);
+            copy.putBytes(0, buffer, offset, length);
+            rewrites.add(copy);
+        });
     }
 
     long wallUs()
@@ -109,14 +115,14 @@ final class TestReplica implements TableMemory
         }
     }
 
-    static UnsafeBuffer entry(final String key, final String value, final int flags, final long ttlUs)
+    static UnsafeBuffer entry(final String key, final String value, final int flags, final long deadlineUs)
     {
         final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer();
         final int valueAt = EntryFlyweight.put(
             buffer, 0, flags, NAME, new UnsafeBuffer(key.getBytes(US_ASCII)), 0, key.length());
-        if (ttlUs > 0)
+        if (deadlineUs > 0)
         {
-            EntryFlyweight.expiry(buffer, 0, ttlUs);
+            EntryFlyweight.expiry(buffer, 0, deadlineUs);
         }
         buffer.putBytes(valueAt, value.getBytes(US_ASCII));
         return new UnsafeBuffer(buffer.byteArray(), 0, valueAt + value.length());
@@ -144,7 +150,7 @@ final class TestReplica implements TableMemory
 
     UnsafeBuffer put(final String key, final String value, final long ttlUs)
     {
-        return write(entry(key, value, EntryFlyweight.HAS_EXPIRY, ttlUs));
+        return write(entry(key, value, EntryFlyweight.HAS_EXPIRY, wallUs() + ttlUs));
     }
 
     UnsafeBuffer putEphemeral(final String key, final String value)
@@ -159,7 +165,7 @@ final class TestReplica implements TableMemory
 
     MergeResult receive(final DirectBuffer entry)
     {
-        return table.apply(entry, 0, entry.capacity());
+        return table.apply(entry, 0, entry.capacity(), wallUs());
     }
 
     /** Writes and removes other keys until compaction has purged all earlier tombstones. */
@@ -306,7 +312,7 @@ final class TestReplica implements TableMemory
         public void onEntry(final DirectBuffer buffer, final int offset, final int length)
         {
             final DirectBuffer copy = copy(buffer, offset, length);
-            inFlight.add(() -> reconciliation.onEntry(copy, 0, length));
+            inFlight.add(() -> reconciliation.onEntry(copy, 0, length, peer.wallUs()));
         }
 
         @Override

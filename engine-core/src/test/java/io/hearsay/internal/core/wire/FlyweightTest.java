@@ -142,8 +142,8 @@ class FlyweightTest
         assertEquals(AT + 2, BatchFlyweight.skipEntries(buffer, AT, 1));
         assertEquals(AT + 11, BatchFlyweight.skipEntries(buffer, AT, 2));
         assertEquals(at, BatchFlyweight.skipEntries(buffer, AT, lengths.length));
-        BatchFlyweight.entryLength(buffer, AT, 16_383);
-        assertEquals(16_383, BatchFlyweight.entryLength(buffer, AT));
+        BatchFlyweight.entryLength(buffer, AT, 8_191);
+        assertEquals(8_191, BatchFlyweight.entryLength(buffer, AT));
     }
 
     @Test

@@ -10,6 +10,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class PacketValidityTest
@@ -24,6 +25,20 @@ class PacketValidityTest
         truncate(of(PacketFlyweight.PUSH_ACK).to(5).cumulativeAck(1, 65, 100, 1, 1));
         truncate(of(PacketFlyweight.PULL_SYNC).status(1, 1, 1));
         truncate(of(PacketFlyweight.PULL_REQUEST).to(5).range(1, 1, 1));
+    }
+
+    @Test
+    void shouldAcceptTheMarkOfADeniedMessageOnlyInStoredBatches()
+    {
+        final UnsafeBuffer packet =
+            new UnsafeBuffer(of(PacketFlyweight.PUSH_MESSAGE).batch(1, 1, 0, new byte[4]).bytes());
+        final int end = PacketValidator.endOfBatch(packet, BODY, packet.capacity());
+        BatchFlyweight.markDenied(packet, BODY + BatchFlyweight.HEADER_LENGTH);
+
+        assertFalse(PacketValidator.isBodyValid(PacketFlyweight.PUSH_MESSAGE, packet, BODY, end - BODY));
+        assertEquals(end, PacketValidator.endOfStoredBatch(packet, BODY, end, BatchFlyweight.MAX_PAYLOAD_LENGTH));
+        BatchFlyweight.clearDenied(packet, BODY);
+        assertTrue(PacketValidator.isBodyValid(PacketFlyweight.PUSH_MESSAGE, packet, BODY, end - BODY));
     }
 
     @Test

@@ -14,9 +14,11 @@ public final class AllowedIdentities
 {
     private final String text;
     private final Predicate<String> isAllowed;
+    private final boolean isSingle;
 
-    private AllowedIdentities(final String text, final Predicate<String> isAllowed)
+    private AllowedIdentities(final String text, final Predicate<String> isAllowed, final boolean isSingle)
     {
+        this.isSingle = isSingle;
         this.text = text;
         this.isAllowed = isAllowed;
     }
@@ -33,12 +35,19 @@ public final class AllowedIdentities
         if (globs.isEmpty())
         {
             final String identity = identitiesOf(AlternativeName.of(local)).get(0);
-            return new AllowedIdentities(identity, identity::equals);
+            return new AllowedIdentities(identity, identity::equals, true);
         }
 
         final List<IdentityPattern> patterns = globs.stream().map(IdentityPattern::of).toList();
         return new AllowedIdentities(
-            String.join(",", globs), identity -> patterns.stream().anyMatch(pattern -> pattern.matches(identity)));
+            String.join(",", globs), identity -> patterns.stream().anyMatch(pattern -> pattern.matches(identity)),
+            patterns.stream().allMatch(IdentityPattern::isLiteral) && globs.stream().distinct().count() == 1);
+    }
+
+    /** Returns true if only one identity is allowed. */
+    public boolean isSingle()
+    {
+        return isSingle;
     }
 
     /** Returns the allowed identities of a certificate, URIs first, and throws if there is none. */

@@ -1,5 +1,6 @@
 package io.hearsay.internal.crypto.identity;
 
+import io.hearsay.internal.core.spi.AuthorizationRules;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.crypto.certificate.Revocations;
 import io.hearsay.internal.crypto.certificate.TrustPolicy;
@@ -44,6 +45,7 @@ public final class CertificateCredentials implements Credentials
     private LocalCredential local;
     private int pendingCount;
     private long checkedMs;
+    private volatile AuthorizationRules rules;
 
     // Only the handshake thread uses the following fields.
     private final TrustManager trust;
@@ -196,7 +198,32 @@ public final class CertificateCredentials implements Credentials
     public String identity(final long nodeId)
     {
         final Credential credential = store.get(nodeId);
-        return credential == null ? null : credential.identity();
+        return credential != null ? credential.identity() : signsBroadcasts() ? null : local.credential().identity();
+    }
+
+    @Override
+    public String serial(final long nodeId)
+    {
+        final Credential credential = store.get(nodeId);
+        return credential == null ? null : credential.serial();
+    }
+
+    @Override
+    public boolean signsBroadcasts()
+    {
+        return local.credential().signsBroadcasts();
+    }
+
+    @Override
+    public AuthorizationRules rules()
+    {
+        return rules;
+    }
+
+    /** Replaces the authorization rules. Any thread may call this method. */
+    public void rules(final AuthorizationRules newRules)
+    {
+        rules = newRules;
     }
 
     @Override
@@ -427,6 +454,13 @@ public final class CertificateCredentials implements Credentials
             if (rejection != null)
             {
                 return new Outcome(0, null, rejection);
+            }
+            if (peer.signsBroadcasts() != signsBroadcasts())
+            {
+                return new Outcome(0, null, (signsBroadcasts() ?
+                    "it admits only one identity and does not sign broadcasts, but this node admits several. " :
+                    "it admits several identities and signs broadcasts, but this node admits only one. ") +
+                    "Use the same hearsay.allowedIdentities on all nodes.");
             }
             if (result.localId() != nodeId() || !add(peer))
             {

@@ -14,6 +14,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 
 import static io.hearsay.internal.core.spi.OriginAuthenticator.SIGNATURE_LENGTH;
 import static java.nio.charset.StandardCharsets.US_ASCII;
@@ -21,17 +22,21 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 /**
  * A validated credential, which binds a node's ID and public keys to the identity in its certificate.
  * <pre>
- *     signing key (32) | handshake key (32) | generation (4) | identity length (1) | identity | chain |
+ *     signing key (32) | handshake key (32) | flags (1) | generation (3) | identity length (1) | identity | chain |
  *     signature length (2) | signature by the certificate's key | signature by the signing key (64)
  * </pre>
  * The second signature prevents the holder of another certificate from claiming the node's keys and ID.
  *
  * @param generation increases whenever the node changes its certificate.
+ * @param signsBroadcasts false if the node admits only its own identity.
+ * @param serial the serial number of the certificate in hexadecimal, as OpenSSL prints it.
  */
 record Credential(
     long nodeId,
     int generation,
+    boolean signsBroadcasts,
     String identity,
+    String serial,
     OriginAuthenticator.Verifier verifier,
     ValidatedChain chain,
     byte[] encoded)
@@ -39,6 +44,8 @@ record Credential(
     /** The maximum length in bytes, which leaves space for the other fields of a handshake message. */
     static final int MAX_LENGTH = 16_000;
 
+    /** The flag in the byte before the generation. */
+    private static final int UNSIGNED_BROADCASTS = 1 << 24;
     private static final int KEYS_LENGTH = SigningKey.KEY_LENGTH + DhKeyPair.KEY_LENGTH;
     private static final byte[] PURPOSE = "hearsay credential".getBytes(US_ASCII);
 
@@ -47,13 +54,15 @@ record Credential(
         final SigningKey signingKey,
         final DhKeyPair handshakeKey,
         final int generation,
+        final boolean signsBroadcasts,
         final String identity,
         final CertificateFiles.Contents files,
         final byte[] clusterHash) throws GeneralSecurityException
     {
         final byte[] chain = X509.encodeChain(files.chain());
         final byte[] body = ByteBuffer.allocate(KEYS_LENGTH + Integer.BYTES + 1 + identity.length() + chain.length)
-            .put(signingKey.publicKey()).put(handshakeKey.publicKey()).putInt(generation)
+            .put(signingKey.publicKey()).put(handshakeKey.publicKey())
+            .putInt(signsBroadcasts ? generation : UNSIGNED_BROADCASTS | generation)
             .put((byte)identity.length()).put(identity.getBytes(US_ASCII)).put(chain).array();
         final byte[] signed = signedData(clusterHash, SigningKey.nodeId(signingKey.publicKey()), body);
         final byte[] signature = CertificateSignature.sign(files.chain().get(0), files.key(), signed);
@@ -82,7 +91,7 @@ record Credential(
 
         final ByteBuffer source = ByteBuffer.wrap(encoded);
         final byte[] signingKey = Arrays.copyOf(X509.take(source, KEYS_LENGTH), SigningKey.KEY_LENGTH);
-        final int generation = ByteBuffer.wrap(X509.take(source, Integer.BYTES)).getInt();
+        final int flagsAndGeneration = ByteBuffer.wrap(X509.take(source, Integer.BYTES)).getInt();
         final String identity = new String(X509.take(source, X509.take(source, 1)[0] & 0xFF), US_ASCII);
         final List<X509Certificate> certificates = X509.readChain(source);
         final long nodeId = SigningKey.nodeId(signingKey);
@@ -105,7 +114,10 @@ record Credential(
                 "the certificate's key has not signed the node's keys for this cluster. Compare hearsay.cluster.");
         }
 
-        return new Credential(nodeId, generation, identity, verifier, chain, encoded);
+        final String serial = certificates.get(0).getSerialNumber().toString(16).toUpperCase(Locale.ROOT);
+        return new Credential(
+            nodeId, flagsAndGeneration & UNSIGNED_BROADCASTS - 1, (flagsAndGeneration & UNSIGNED_BROADCASTS) == 0,
+            identity, "0".repeat(serial.length() % 2) + serial, verifier, chain, encoded);
     }
 
     boolean hasHandshakeKey(final byte[] key)

@@ -77,6 +77,12 @@ public final class TrustManager
         archive.saveCrls(policy.revocations().encoded());
     }
 
+    /** Returns this node's identity, which never changes. */
+    public String identity()
+    {
+        return local.credential().identity();
+    }
+
     CertificateContext context()
     {
         return context;
@@ -259,7 +265,8 @@ public final class TrustManager
         final String identity,
         final CertificateFiles.Contents contents) throws GeneralSecurityException
     {
-        final byte[] encoded = Credential.encode(signingKey, handshakeKey, generation, identity, contents, clusterHash);
+        final byte[] encoded = Credential.encode(
+            signingKey, handshakeKey, generation, !allowed.isSingle(), identity, contents, clusterHash);
         return new LocalCredential(signingKey, handshakeKey,
             Credential.validate(encoded, contents.bundle(), allowed, clusterHash, context.latestStartMs()));
     }

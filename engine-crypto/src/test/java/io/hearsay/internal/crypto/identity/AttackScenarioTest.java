@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -23,7 +24,9 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.ControlFlyweight;
 import io.hearsay.internal.core.wire.MemberRecordFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.RouteFlyweight;
 import io.hearsay.internal.crypto.cipher.Sha256;
+import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.agrona.collections.MutableLong;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -31,6 +34,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -253,6 +258,81 @@ class AttackScenarioTest
         assertEquals(
             List.of("Rejected the node at " + outsider.address() + ": the certificate's issuer, CN=rogue"),
             cluster.node(0).errors().stream().map(error -> error.getMessage().split(", is not")[0]).toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotAdmitRevokedNodeWhileRestartedNodeWaitsForCrl(final boolean isAttackerSeed)
+    {
+        cluster.members.get(0).installCrl(cluster.ca.crl(1, cluster.certificates.get(M)));
+        cluster.node(0).wake();
+        cluster.nodes.run(SECOND_NS);
+        cluster.nodes.crash(1);
+        final SimulatedNode restarted = cluster.add(cluster.certificates.get(1), cluster.ca);
+        final String honest = cluster.node(0).address();
+        restarted.discover(isAttackerSeed ? new String[]{cluster.node(M).address(), honest} : new String[]{honest});
+        cluster.nodes.network()
+            .link(honest, restarted.address(), SimulatedLink.LAN.withDelay(200 * MS_NS, 200 * MS_NS));
+        for (int i = 0; i < 200; i++)
+        {
+            cluster.node(M).client().offer("revoked");
+            cluster.nodes.run(10 * MS_NS);
+        }
+
+        assertEquals(List.of(), restarted.client().texts());
+        assertEquals(1, cluster.livePeers(3));
+        assertEquals(
+            List.of("Admitted id-0 with the certificate serial number 02 as node " +
+                HexFormat.of().toHexDigits(id(0)) + " at " + honest + "."),
+            restarted.events());
+    }
+
+    @Test
+    void shouldNotRelayBatchThatOriginHasNotSigned()
+    {
+        cluster.start(1).nodes.run(SECOND_NS);
+        cluster.nodes.mark();
+        final byte[] batch = batch(id(1), 1_000, 0, "forged".getBytes(ISO_8859_1));
+        final UnsafeBuffer body = new UnsafeBuffer(new byte[RouteFlyweight.LENGTH + batch.length]);
+        RouteFlyweight.put(body, 0, 0, RouteFlyweight.MAX_POSITION, 4, 0);
+        body.putBytes(RouteFlyweight.LENGTH, batch);
+        cluster.forge(M, id(M), 0, PacketFlyweight.PUSH_MESSAGE, PacketFlyweight.ROUTED, body.byteArray());
+        cluster.nodes.run(10 * MS_NS);
+
+        assertEquals(1, cluster.node(0).since(CounterDescriptor.REJECTED_SIGNATURE));
+        assertEquals(0, cluster.node(3).since(CounterDescriptor.REJECTED_SIGNATURE));
+    }
+
+    @Test
+    void shouldLimitHandshakeResponsesToThreeTimesTheirRequests()
+    {
+        final TestCa issuer = new TestCa("x".repeat(3_000), cluster.ca, TestCa.END);
+        cluster.add(issuer.issue("long-chain"), cluster.ca);
+        cluster.nodes.awaitMembers();
+        final byte[] request = TestNode.of(cluster.ca.issue("m").writeTo(directory.resolve("m"), cluster.ca), random)
+            .initiate().request();
+        final List<byte[]> responses = cluster.capture((from, to, packet) -> to.equals(CertificateCluster.ATTACKER));
+        for (int i = 0; i < 16; i++)
+        {
+            cluster.sendHandshake(CertificateCluster.ATTACKER, 3, ControlFlyweight.HANDSHAKE_REQUEST, request);
+            cluster.nodes.run(100 * MS_NS);
+        }
+
+        final int length = responses.stream().mapToInt(packet -> packet.length).sum();
+        final int requestsLength = 16 * (PacketFlyweight.BODY_OFFSET + ControlFlyweight.HEADER_LENGTH + request.length);
+        assertTrue(length > 0 && length <= 3 * requestsLength, () -> length + " for " + requestsLength);
+    }
+
+    @Test
+    void shouldRejectHandshakeIfOnlyOneSideSignsBroadcasts()
+    {
+        final Path files = cluster.ca.issue("id-0").writeTo(directory.resolve("single"), cluster.ca);
+        final TestNode single = new TestNode(files, List.of(), cluster::nowMs, random);
+        final TestNode several = TestNode.of(files, random);
+
+        assertFalse(single.credentials.signsBroadcasts());
+        assertTrue(single.connectTo(several).rejection().startsWith("it admits only one identity"));
+        assertTrue(several.connectTo(single).rejection().startsWith("it admits several identities"));
     }
 
     private void assertHonestNodesWork()

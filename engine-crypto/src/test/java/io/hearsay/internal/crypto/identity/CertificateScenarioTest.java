@@ -186,7 +186,7 @@ class CertificateScenarioTest
         cluster.start(2).nodes.network().partition(List.of("10.0.0.2:7400"), List.of(cluster.node(1).address()));
         final SimulatedNode publisher = cluster.add(cluster.ca.issue("publisher"), cluster.ca);
         cluster.nodes.network().block(cluster.node(0).address(), cluster.node(1).address());
-        cluster.nodes.run(SECOND_NS / 2);
+        cluster.nodes.runUntil(() -> cluster.livePeers(2) == 1, 2 * SECOND_NS);
         IntStream.range(0, 100).forEach(i -> publisher.client().offer("message " + i));
         cluster.nodes.runUntil(() -> cluster.node(0).client().texts().size() == 100, SECOND_NS);
         cluster.nodes.crash(2);

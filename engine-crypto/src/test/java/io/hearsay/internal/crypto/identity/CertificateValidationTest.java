@@ -295,7 +295,7 @@ class CertificateValidationTest
         final TestNode twoFaced = node(ca.issue("m"));
         final LocalCredential keys = twoFaced.trust.local();
         final byte[] renamed = Credential.encode(
-            keys.signingKey(), keys.handshakeKey(), 1, "n",
+            keys.signingKey(), keys.handshakeKey(), 1, true, "n",
             new CertificateFiles(node(ca.issue("n")).directory).read(), honest.trust.context().clusterHash());
         twoFaced.connectTo(honest);
 

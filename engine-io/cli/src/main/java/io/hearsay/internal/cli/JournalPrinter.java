@@ -65,11 +65,12 @@ final class JournalPrinter implements JournalHandler, MessageAssembler.GapConsum
             final int topicLength = BatchFlyweight.hasTopic(buffer, entry) ? BatchFlyweight.TOPIC_LENGTH : 0;
             final int payload = entry + BatchFlyweight.ENTRY_HEADER_LENGTH + topicLength;
             final int payloadLength = BatchFlyweight.entryLength(buffer, entry) - topicLength;
-            if (!BatchFlyweight.isFragment(buffer, entry))
+            final boolean isAuthorized = !BatchFlyweight.isDenied(buffer, entry);
+            if (isAuthorized && !BatchFlyweight.isFragment(buffer, entry))
             {
                 print(position + i, isLocal, origin, sequence, topic, new UnsafeBuffer(buffer, payload, payloadLength));
             }
-            else if (assembler.add(origin, sequence, buffer, payload, payloadLength))
+            else if (isAuthorized && assembler.add(origin, sequence, buffer, payload, payloadLength))
             {
                 final DirectBuffer message = new UnsafeBuffer(assembler.message(), 0, assembler.length());
                 print(position + i, isLocal, origin, assembler.sequence(), topic, message);

@@ -22,7 +22,8 @@ import picocli.CommandLine.Mixin;
             "members remain listed for one hour.",
         "seen: time since the member's last packet.",
         "cannot reach: nodes that the member reports as unreachable, which helps to locate a partition.",
-        "expires, crl: with certificates, the time left on the member's certificate and the numbers of its CRLs.",
+        "serial, expires, crl: with certificates, the serial number and the remaining time of the member's " +
+            "certificate, and the numbers of its CRLs.",
         "This command also works after a crash.",
         "Example: hearsay members --watch"})
 final class MembersCommand implements Callable<Integer>
@@ -54,7 +55,8 @@ final class MembersCommand implements Callable<Integer>
                 "never" : Amounts.duration(Math.max(0, nowMs - member.lastSeenMs())));
         if (members.stream().anyMatch(member -> member.entry().expiresMs() != 0))
         {
-            table.number("expires", member -> member.entry().expiresMs() == 0 ? "" :
+            table.text("serial", member -> attribute(member, MemberEntry.SERIAL))
+                .number("expires", member -> member.entry().expiresMs() == 0 ? "" :
                 member.entry().expiresMs() < nowMs ? "expired" : Amounts.duration(member.entry().expiresMs() - nowMs))
                 .text("crl", member -> attribute(member, MemberEntry.CRL));
         }
@@ -105,6 +107,7 @@ final class MembersCommand implements Callable<Integer>
             "startedMs", member.entry().startedMs(),
             "lastSeenMs", member.lastSeenMs(),
             "identity", member.entry().get(MemberEntry.IDENTITY),
+            "serial", member.entry().get(MemberEntry.SERIAL),
             "expiresMs", member.entry().expiresMs(),
             "crl", member.entry().get(MemberEntry.CRL));
     }

@@ -82,6 +82,11 @@ final class NodeCommand implements Callable<Integer>
         description = "Comma-separated URI or DNS names that may join, with * as a wildcard. Default: this node's.")
     private String allowedIdentities;
 
+    @Option(
+        names = "--authorization-file", paramLabel = "FILE",
+        description = "Rules that say what each identity may publish, serve and write. Default: everything.")
+    private Path authorizationFile;
+
     @Option(names = "--algorithm", paramLabel = "NAME", description = "Cipher suite. Default: AES-256-OCB.")
     private Algorithm algorithm;
 
@@ -228,6 +233,7 @@ final class NodeCommand implements Callable<Integer>
         ifGiven(directory, context::directory);
         ifGiven(certificates, context::certificates);
         ifGiven(allowedIdentities, text -> context.option(EngineProperty.ALLOWED_IDENTITIES.key(), text));
+        ifGiven(authorizationFile, file -> context.option(EngineProperty.AUTHORIZATION_FILE.key(), file.toString()));
         if (secret != null)
         {
             ifGiven(secret.keyFiles, context::keyFile);

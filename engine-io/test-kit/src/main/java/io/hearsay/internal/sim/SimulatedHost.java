@@ -1,5 +1,6 @@
 package io.hearsay.internal.sim;
 
+import io.hearsay.Endpoint;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
 import io.hearsay.internal.host.Disk;
@@ -63,7 +64,8 @@ public final class SimulatedHost implements Host
     private static final long DATAGRAM_COST_NS = 50_000;
     private static final List<EngineProperty> OVERRIDDEN = List.of(
         EngineProperty.DISCOVERY, EngineProperty.ADVERTISE, EngineProperty.KEY_FILE, EngineProperty.ALGORITHM,
-        EngineProperty.ACCEPTED_ALGORITHMS, EngineProperty.CERTIFICATES, EngineProperty.ALLOWED_IDENTITIES);
+        EngineProperty.ACCEPTED_ALGORITHMS, EngineProperty.CERTIFICATES, EngineProperty.ALLOWED_IDENTITIES,
+        EngineProperty.AUTHORIZATION_FILE);
 
     private final Simulation simulation;
     private final SimulatedNetwork network;

@@ -209,7 +209,7 @@ class TableReplicationScenarioTest
         final UnsafeBuffer entry = new UnsafeBuffer(new byte[64]);
         final int length = EntryFlyweight.put(entry, 0, 0, "limits".getBytes(UTF_8), entry, 0, 0);
         EntryFlyweight.stamp(entry, 0, 1, 666, 1);
-        assertEquals(MergeResult.STORED, cluster.node(1).agent().state().table.apply(entry, 0, length));
+        assertEquals(MergeResult.STORED, cluster.node(1).agent().state().table.apply(entry, 0, length, 0));
 
         for (int i = 0; i < 100; i++)
         {

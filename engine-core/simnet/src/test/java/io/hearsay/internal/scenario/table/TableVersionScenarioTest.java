@@ -162,6 +162,6 @@ class TableVersionScenarioTest
     private void receive(final SimulatedNode node, final int length, final long version)
     {
         EntryFlyweight.stamp(message, 0, version, ATTACKER, ++counter);
-        assertEquals(MergeResult.STORED, node.agent().state().table.apply(message, 0, length));
+        assertEquals(MergeResult.STORED, node.agent().state().table.apply(message, 0, length, 0));
     }
 }

@@ -1,5 +1,6 @@
 package io.hearsay.internal.sim.check;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -270,6 +271,9 @@ class CheckersTest
             case REPLICAS_DIVERGED -> () -> tableOfA.put("key", write(Operation.Type.PUT).payload());
             case WRITE_LOST -> () -> keepOldValue(Operation.Type.PUT);
             case KEY_RESURRECTED -> () -> keepOldValue(Operation.Type.REMOVE);
+            case VISIBLE_AFTER_EXPIRY -> () -> seeExpiringPut(NodeHistory.Sighting.Kind.READ, 6);
+            case EXPIRED_EARLY -> () -> seeExpiringPut(NodeHistory.Sighting.Kind.WATCHED_AS_EXPIRED, 3);
+            case UNAUTHORIZED_DELIVERY -> () -> b.unauthorizedDeliveries.add(nowNs);
             case STALE_OWN_READ -> () -> a.ownReads.add(new NodeHistory.OwnRead(write(Operation.Type.PUT), "x", "x"));
             case WATCHER_DIVERGED -> () -> watchedByB = Map.of("key", "stale");
             case VIEW_DIVERGED -> () -> viewOfB.remove(A);
@@ -284,6 +288,13 @@ class CheckersTest
             case HEALTH_NOT_RECOVERED -> () -> problemsOfB.add("stalled");
             case INTERNAL_ERROR -> () -> b.errors.add(new NodeHistory.ErrorReport(nowNs, new NullPointerException()));
         };
+    }
+
+    private void seeExpiringPut(final NodeHistory.Sighting.Kind kind, final int seconds)
+    {
+        final Operation put = write(Operation.Type.PUT_EXPIRING);
+        put.expireAfter(Duration.ofSeconds(5));
+        b.sightings.add(new NodeHistory.Sighting(kind, put, put.startNs() + seconds * SECOND_NS));
     }
 
     private void reorder()

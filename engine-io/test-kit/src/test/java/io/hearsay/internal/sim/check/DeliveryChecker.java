@@ -15,6 +15,8 @@ record DeliveryChecker(History history, Consumer<Violation> report)
 {
     void check()
     {
+        history.nodes.forEach(node -> node.unauthorizedDeliveries.stream().limit(1).forEach(timeNs -> report.accept(
+            new Violation(Rule.UNAUTHORIZED_DELIVERY, node, null, "received a message at " + History.format(timeNs)))));
         for (final Subscriber subscriber : history.subscribers())
         {
             checkDeliveries(subscriber);

@@ -19,6 +19,7 @@ public final class History
 {
     public static final long NEVER = Long.MAX_VALUE;
     public static final Duration REQUEST_TIMEOUT = ofSeconds(3);
+    private static final long ABSENCE_NS = 3_000 * Timeouts.SECOND_NS;
 
     /**
      * A performance measurement: the time that each of two consecutive message bursts took to be confirmed and
@@ -95,6 +96,13 @@ public final class History
     boolean mayHavePurged()
     {
         return mayHavePurged;
+    }
+
+    /** Returns true if an outage has outlasted the time for which the entries of an absent owner are kept. */
+    boolean mayHaveEvictedEntries()
+    {
+        return mayRefuseWrite(new Interval(0, endNs)) ||
+            faults.during(Fault.OUTAGES, Interval.ALWAYS).anyMatch(fault -> fault.period().lengthNs() > ABSENCE_NS);
     }
 
     /** Ends the history and runs every checker. */

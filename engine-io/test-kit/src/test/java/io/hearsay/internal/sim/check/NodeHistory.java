@@ -22,6 +22,15 @@ public final class NodeHistory
     {
     }
 
+    /** An observation of a put that has a time to live. */
+    public record Sighting(Kind kind, Operation put, long timeNs)
+    {
+        public enum Kind
+        {
+            READ, WATCHED_AS_NEW, WATCHED_AS_EXPIRED
+        }
+    }
+
     /** The values of a key immediately before and after a write that was not rejected. */
     public record OwnRead(Operation write, String before, String after)
     {
@@ -61,6 +70,9 @@ public final class NodeHistory
     public final List<HealthSample> health = new ArrayList<>();
     public final List<ErrorReport> errors = new ArrayList<>();
     public final List<OwnRead> ownReads = new ArrayList<>();
+    public final List<Sighting> sightings = new ArrayList<>();
+    /** The times at which a listener received a message that the authorization rules forbid. */
+    public final List<Long> unauthorizedDeliveries = new ArrayList<>();
     final List<Subscriber> subscribers = new ArrayList<>();
     final List<Operation> publications = new ArrayList<>();
 

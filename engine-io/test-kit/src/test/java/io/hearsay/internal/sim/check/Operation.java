@@ -1,6 +1,7 @@
 package io.hearsay.internal.sim.check;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -39,6 +40,7 @@ public final class Operation
     private NodeHistory server;
     private boolean isForAnyServer;
     private int executionCount;
+    private long deadlineNs = History.NEVER;
 
     Operation(
         final int id, final NodeHistory node, final Type type, final String key, final int length, final long startNs)
@@ -201,6 +203,18 @@ public final class Operation
     boolean isRemoval()
     {
         return type == Type.REMOVE || type == Type.PUT_EXPIRING || type == Type.PUT_EPHEMERAL && !node.isRunning();
+    }
+
+    /** Records the time to live of this put. */
+    public void expireAfter(final Duration ttl)
+    {
+        deadlineNs = startNs + ttl.toNanos();
+    }
+
+    /** Returns the time at which this put expires, or {@link History#NEVER}. */
+    public long deadlineNs()
+    {
+        return deadlineNs;
     }
 
     /** Records the write whose value this operation's node read just before this write, or null. */

@@ -77,6 +77,8 @@ record SilenceChecker(History history, Consumer<Violation> report)
             .anyMatch(fault -> fault.period().extend(0, Math.abs(fault.amountNs())).overlaps(period)));
         reasons.put("Rejected (packet|the node)", () -> faults.has(node, Fault.Kind.GARBAGE, period) ||
             faults.any(Fault.Kind.EXCESSIVE_SKEW, period) || faults.any(Fault.Kind.FULL_SENDER_TABLE, period));
+        reasons.put("not authorized to publish to topic \"restricted\"", () ->
+            faults.any(Fault.Kind.UNAUTHORIZED_PUBLISHER, new Interval(0, period.endNs())));
         reasons.put("path MTU", () -> faults.any(Fault.Kind.LOW_MTU, period));
         reasons.put("Configure the same values", () ->
             history.nodes.stream().anyMatch(member -> !member.sizes().equals(node.sizes())));

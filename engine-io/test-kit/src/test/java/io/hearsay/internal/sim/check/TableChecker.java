@@ -20,6 +20,7 @@ record TableChecker(History history, Consumer<Violation> report)
     /** Uncertainty of write timestamps. Engines calibrate their microsecond clocks against a millisecond clock. */
     private static final long CLOCK_RESOLUTION_NS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long CLOCK_CALIBRATION_NS = TimeUnit.SECONDS.toNanos(4);
+    private static final long EXPIRY_TOLERANCE_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     void check()
     {
@@ -35,11 +36,42 @@ record TableChecker(History history, Consumer<Violation> report)
         }
         for (final NodeHistory node : history.nodes)
         {
+            node.sightings.forEach(sighting -> checkExpiry(node, sighting, writesByKey.get(sighting.put().key())));
             node.ownReads.stream()
                 .filter(read -> read.write().isConfirmed() && Objects.equals(read.before(), read.after()))
                 .findFirst()
                 .ifPresent(read -> report.accept(
                     new Violation(Rule.STALE_OWN_READ, node, read.write(), "was not visible to the next get")));
+        }
+    }
+
+    /** A node knows a writer's clock only to within the delay of a packet, and not at all without contact. */
+    private void checkExpiry(final NodeHistory node, final NodeHistory.Sighting sighting, final List<Operation> writes)
+    {
+        final Operation put = sighting.put();
+        final Interval period = new Interval(put.startNs(), sighting.timeNs());
+        final long clockErrorNs = 2 * history.faults.during(EnumSet.of(Fault.Kind.WRONG_CLOCK), Interval.ALWAYS)
+            .filter(fault -> fault.period().startNs() <= period.endNs() && put.startNs() <= fault.nodes().iterator()
+            .next().afterRunning(fault.period().endNs(), CLOCK_CALIBRATION_NS))
+            .mapToLong(fault -> Math.abs(fault.amountNs())).sum();
+        final long seenNs = sighting.kind() == NodeHistory.Sighting.Kind.WATCHED_AS_NEW ?
+            history.before(node, sighting.timeNs(), 0).startNs() : sighting.timeNs();
+        final long delayNs = EXPIRY_TOLERANCE_NS + history.faults.delayNs(fault -> true, period);
+        if (sighting.kind() != NodeHistory.Sighting.Kind.WATCHED_AS_EXPIRED &&
+            seenNs > put.deadlineNs() + clockErrorNs + delayNs)
+        {
+            report.accept(new Violation(Rule.VISIBLE_AFTER_EXPIRY, node, put, "expired at " +
+                History.format(put.deadlineNs()) + ", but was " + sighting.kind() + " at " + History.format(seenNs)));
+        }
+
+        // A watcher cannot tell which write has expired, or an expiry from a removal in the last second.
+        final long earliestNs = writes.stream().filter(write -> write == put || write.endNs() >= put.startNs() ||
+            !write.isConfirmed()).mapToLong(Operation::deadlineNs).min().orElseThrow();
+        if (sighting.kind() == NodeHistory.Sighting.Kind.WATCHED_AS_EXPIRED &&
+            seenNs + clockErrorNs + Timeouts.SECOND_NS + EXPIRY_TOLERANCE_NS < earliestNs)
+        {
+            report.accept(new Violation(Rule.EXPIRED_EARLY, node, put, "expired at " + History.format(seenNs) +
+                " instead of " + History.format(put.deadlineNs())));
         }
     }
 
@@ -72,7 +104,14 @@ record TableChecker(History history, Consumer<Violation> report)
         }
 
         final List<Operation> removals = writes.stream().filter(Operation::isRemoval).toList();
-        final List<Operation> candidates = value != null ? List.of(source) : removals;
+        // An ephemeral value is written again in the place of another owner's.
+        final List<Operation> candidates = value == null ? removals : writes.stream().filter(write -> write == source ||
+            isEphemeral(source) && isEphemeral(write) && write.node() != source.node()).toList();
+        if (value == null && writes.stream().allMatch(TableChecker::isEphemeral) && !history.mayHaveEvictedEntries())
+        {
+            writes.stream().filter(write -> write.isConfirmed() && !write.isRemoval()).limit(1).forEach(write ->
+                report.accept(new Violation(Rule.WRITE_LOST, node, write, "is absent although its owner is running")));
+        }
         final long uncertaintyNs =
             CLOCK_RESOLUTION_NS + 2 * writes.stream().mapToLong(this::clockErrorNs).max().orElse(0);
         writes.stream()
@@ -86,6 +125,11 @@ record TableChecker(History history, Consumer<Violation> report)
                 !hasSurvivingReplica(write) ? Rule.JOURNALED_WRITE_LOST :
                 write.isRemoval() ? Rule.KEY_RESURRECTED : Rule.WRITE_LOST,
                 node, write, "is newer than the stored value, " + source)));
+    }
+
+    private static boolean isEphemeral(final Operation write)
+    {
+        return write.type() == Operation.Type.PUT_EPHEMERAL;
     }
 
     /**

@@ -6,10 +6,12 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -18,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.hearsay.Change;
 import io.hearsay.Hearsay;
 import io.hearsay.Member;
 import io.hearsay.Message;
@@ -62,6 +65,7 @@ final class Application
 
     /** The key of a cache entry that is never invalidated, so that only a clear can remove it. */
     private static final String SENTINEL = "sentinel";
+    private static final String RESTRICTED = "restricted";
     private static final int TASKS_PER_CYCLE = 256;
     private static final long SAMPLE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -76,6 +80,8 @@ final class Application
     private final Map<Callback, Runnable> injected = new EnumMap<>(Callback.class);
     private final Map<String, String> watchedTable = new TreeMap<>();
     private final Set<Long> addressedIds = new HashSet<>();
+    /** The keys that have had a value with a time to live since they were last read without one. */
+    private final Set<String> expiringKeys = new TreeSet<>();
     private final Hearsay hearsay;
     private final Table<String> table;
     private final NearCache<String, String> cache;
@@ -139,10 +145,34 @@ final class Application
         table.watch(change ->
         {
             watchedTable.compute(change.key(), (ignore, previous) -> change.newValue());
+            onSeen(NodeHistory.Sighting.Kind.WATCHED_AS_NEW, change.newValue());
+            onSeen(
+                NodeHistory.Sighting.Kind.WATCHED_AS_EXPIRED,
+                change.cause() == Change.Cause.EXPIRED ? change.oldValue() : null);
             enter(Callback.WATCHER);
         });
         hearsay.topic(Subscriber.EVENTS).subscribe(message -> enter(Callback.SECOND_LISTENER));
         hearsay.onMember((event, member) -> enter(Callback.MEMBER_LISTENER));
+        if (host.property(EngineProperty.AUTHORIZATION_FILE.key()) != null)
+        {
+            hearsay.topic(RESTRICTED).subscribe(message -> node.unauthorizedDeliveries.add(nowNs()));
+        }
+    }
+
+    private void onSeen(final NodeHistory.Sighting.Kind kind, final String value)
+    {
+        final Operation put = value == null || host.isDead() ? null : history.find(value);
+        if (put != null && put.type() == Operation.Type.PUT_EXPIRING)
+        {
+            node.sightings.add(new NodeHistory.Sighting(kind, put, nowNs()));
+            expiringKeys.add(put.key());
+        }
+    }
+
+    /** Publishes a message that only this node's missing rules allow. */
+    void publishRestricted(final int length)
+    {
+        submit(() -> hearsay.topic(RESTRICTED).tryPublish("x".repeat(length)));
     }
 
     private SubscriptionOptions recordingGaps(final String topic)
@@ -283,7 +313,11 @@ final class Application
     void put(final String key, final int length, final Duration ttl)
     {
         final Operation.Type type = ttl.toSeconds() < 20 ? Operation.Type.PUT_EXPIRING : Operation.Type.PUT;
-        write(type, key, length, value -> table.put(key, value, ttl));
+        write(type, key, length, value ->
+        {
+            history.find(value).expireAfter(ttl);
+            return table.put(key, value, ttl);
+        });
     }
 
     void putEphemeral(final String key, final int length)
@@ -534,6 +568,11 @@ final class Application
             node.health.add(new NodeHistory.HealthSample(nowNs(), hearsay.health().problems()));
         }
 
+        for (final String key : List.copyOf(expiringKeys))
+        {
+            expiringKeys.remove(key);
+            onSeen(NodeHistory.Sighting.Kind.READ, table.get(key));
+        }
         if (cache.getIfPresent(SENTINEL) == null && cachedNs != History.NEVER)
         {
             node.cacheClears.add(new Interval(cachedNs, nowNs()));

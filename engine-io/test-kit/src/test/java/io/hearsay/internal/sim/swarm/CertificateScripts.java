@@ -1,7 +1,14 @@
 package io.hearsay.internal.sim.swarm;
 
+import java.time.Duration;
+
+import io.hearsay.internal.sim.check.Fault;
+import io.hearsay.internal.sim.check.Subscriber;
+
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Scenarios for clusters with certificates. Each process has its own certificate. */
 final class CertificateScripts
@@ -40,6 +47,39 @@ final class CertificateScripts
             cluster.replace(slot).put("slot-" + slot, 100);
             cluster.run(ofSeconds(2));
         }
+    }
+
+    /** Broadcasts are not signed, so they must be relayed and repaired without their publishers' credentials. */
+    static void sharedIdentity(final Cluster cluster)
+    {
+        cluster.useCertificates().shareIdentity();
+        DeliveryScripts.unreachableMember(cluster.zones(2), 4);
+    }
+
+    /** The forbidden messages share batches with others, are pulled from a third node, and are in a journal. */
+    static void memberViolatesRules(final Cluster cluster)
+    {
+        cluster.useCertificates().useRulesExceptIn(2);
+        cluster.useJournals(2).start(3).network().breakPath(1, 2, ofSeconds(3));
+        cluster.slowListener(0, Subscriber.EVENTS, ofMillis(100), ofSeconds(2));
+        for (int i = 0; i < 20; i++)
+        {
+            cluster.node(2).publish(2, 100);
+            violateRules(cluster, 2);
+            cluster.run(ofMillis(50));
+        }
+        cluster.kill(0);
+        cluster.restart(0);
+        cluster.run(ofSeconds(5));
+        assertTrue(cluster.counter("unauthorized") >= 2 * 2 * 20);
+        assertEquals(0, cluster.counter("rejected-signature"));
+    }
+
+    static void violateRules(final Cluster cluster, final int slot)
+    {
+        cluster.inject(Fault.Kind.UNAUTHORIZED_PUBLISHER, slot, "publishes without permission", Duration.ZERO);
+        cluster.node(slot).publishRestricted(20);
+        cluster.node(slot).publishRestricted(3_000);
     }
 
     /** The publisher's credential must survive with the journal, because no running node remembers it. */

@@ -33,6 +33,7 @@ final class RandomScenario
     private final List<PollingSubscriber> subscribers = new ArrayList<>();
     private final long seed;
     private Certificates certificates;
+    private boolean hasViolator;
 
     RandomScenario(final Cluster cluster, final long seed)
     {
@@ -81,6 +82,15 @@ final class RandomScenario
         if ((size <= 8 ? dice.chance(0.15) : seed % 7 == 0) || FORCES_CERTIFICATES)
         {
             certificates = cluster.useCertificates();
+            if (seed % 4 == 1)
+            {
+                certificates.shareIdentity();
+            }
+            hasViolator = seed % 2 == 0;
+            if (hasViolator)
+            {
+                certificates.useRulesExceptIn(size - 1);
+            }
         }
         if (dice.chance(0.1))
         {
@@ -144,6 +154,10 @@ final class RandomScenario
 
     private void generateTraffic()
     {
+        if (hasViolator && cluster.node(cluster.size() - 1).node().isRunning())
+        {
+            CertificateScripts.violateRules(cluster, cluster.size() - 1);
+        }
         for (int i = dice.between(1, 8); i > 0 && !cluster.running().isEmpty(); i--)
         {
             final Application node = anyNode();

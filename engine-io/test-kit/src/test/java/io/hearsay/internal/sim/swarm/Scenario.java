@@ -34,6 +34,8 @@ enum Scenario
     CERTIFICATES_OF_100(cluster -> CertificateScripts.renewalAndCrl(cluster, 100)),
     CERTIFICATES_WITH_REPLACEMENTS(CertificateScripts::replacements),
     CERTIFICATES_WITH_JOURNAL(CertificateScripts::restartWithJournal),
+    CERTIFICATES_WITH_ONE_IDENTITY(CertificateScripts::sharedIdentity),
+    MEMBER_VIOLATES_RULES(CertificateScripts::memberViolatesRules),
     LATE_JOINER(DeliveryScripts::lateJoiner),
     PUBLISHER_STARTS_DURING_PARTITION(DeliveryScripts::publisherStartsDuringPartition),
     INDIRECT_MEMBER_PAUSES(DeliveryScripts::indirectMemberPauses),
@@ -115,6 +117,9 @@ enum Scenario
     REPLICA_IS_ENLARGED(TableScripts::replicaIsEnlarged),
     REMOVED_KEYS_STAY_REMOVED(TableScripts::removedKeysStayRemoved),
     EPHEMERAL_ENTRIES_FOLLOW_THEIR_OWNER(TableScripts::ephemeralEntriesFollowTheirOwner),
+    OWNERS_SHARE_AN_EPHEMERAL_KEY(TableScripts::ownersShareAnEphemeralKey),
+    EXPIRING_PUTS_ARRIVE_LATE(TableScripts::expiringPutsArriveLate),
+    EXPIRY_WITH_SKEWED_CLOCKS(TableScripts::expiryWithSkewedClocks),
 
     FULL_LOG_AND_RINGS(CapacityScripts::logAndRings),
     SHORT_STALL_WITH_FULL_LOG(CapacityScripts::shortStallWithFullLog),

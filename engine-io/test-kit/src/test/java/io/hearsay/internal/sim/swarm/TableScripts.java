@@ -1,5 +1,6 @@
 package io.hearsay.internal.sim.swarm;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -8,6 +9,7 @@ import io.hearsay.internal.sim.check.Operation;
 
 import static java.time.Duration.ofDays;
 import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -153,6 +155,52 @@ final class TableScripts
 
         cluster.run(ofHours(2));
         cluster.running().forEach(node -> assertEquals(Set.of("key-n0", "key-n1", "key-n3"), node.values().keySet()));
+    }
+
+    /** The puts reach the others by a queued push, a pull, anti-entropy and the journal. */
+    static void expiringPutsArriveLate(final Cluster cluster)
+    {
+        cluster.useJournal(3).start(4).pause(1, ofSeconds(4));
+        cluster.pause(3, ofSeconds(4));
+        cluster.network().partition(ofSeconds(4), 2);
+        for (final int seconds : List.of(3, 6, 9))
+        {
+            cluster.node(0).put("key-" + seconds, seconds * 200, ofSeconds(seconds));
+        }
+        cluster.run(ofSeconds(5));
+        cluster.kill(3);
+        cluster.restart(3);
+        cluster.scaleUp();
+        cluster.run(ofSeconds(1).plusMillis(500));
+        cluster.running().forEach(node -> assertEquals(Set.of("key-9"), node.values().keySet(), node::toString));
+    }
+
+    static void expiryWithSkewedClocks(final Cluster cluster)
+    {
+        cluster.start(3).skewClock(1, ofSeconds(20), ofSeconds(40));
+        cluster.skewClock(2, ofSeconds(-20), ofSeconds(40));
+        cluster.run(ofSeconds(15));
+        cluster.running().forEach(node -> node.put("key-" + node, 100, ofSeconds(3)));
+        cluster.run(ofMillis(2_900));
+        cluster.running().forEach(node -> assertEquals(3, node.values().size()));
+        cluster.run(ofMillis(200));
+        cluster.running().forEach(node -> assertEquals(Map.of(), node.values()));
+    }
+
+    static void ownersShareAnEphemeralKey(final Cluster cluster)
+    {
+        cluster.start(4);
+        for (final int slot : List.of(1, 2, 3))
+        {
+            cluster.node(slot).putEphemeral("key", 100 * slot);
+            cluster.run(ofSeconds(1));
+        }
+        cluster.stop(3);
+        cluster.run(ofMillis(300));
+        assertTrue(cluster.node(0).values().containsKey("key"));
+        cluster.kill(2);
+        cluster.run(ofSeconds(7));
+        assertEquals(100, cluster.node(0).values().get("key").length());
     }
 
     private static void load(final Application node, final int count)

@@ -1,0 +1,23 @@
+package io.hearsay.internal.core.receive;
+
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.push.Relay;
+
+/** Relays a packet whose batches have been authenticated, if its route asks for that, and then accepts its messages. */
+public record RelayingAcceptor(LocalNode localNode, Relay relay, Acceptor acceptor)
+{
+    /** Returns true if a packet is relayed, provided that it is authentic. */
+    boolean relays(final Packet packet)
+    {
+        return packet.hasArc() && packet.peer != null && packet.publisher() != localNode.id();
+    }
+
+    void accept(final Packet packet)
+    {
+        if (relays(packet) && !packet.hasRejection())
+        {
+            relay.forward(packet.buffer, packet.body, packet.bodyLength);
+        }
+        acceptor.accept(packet);
+    }
+}

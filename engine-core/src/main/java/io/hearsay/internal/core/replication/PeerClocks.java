@@ -1,0 +1,22 @@
+package io.hearsay.internal.core.replication;
+
+import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import org.agrona.DirectBuffer;
+
+/** Reads the clocks of other nodes, to which the deadlines in their table entries refer. */
+public record PeerClocks(CycleClock clock, PeerTable peers)
+{
+    /**
+     * Returns the current time of a batch's publisher in microseconds since the epoch. A publisher that is not a peer
+     * is assumed to agree with this node. The time cannot precede the batch's publication.
+     */
+    long nowUs(final long publisherId, final DirectBuffer buffer, final int batch)
+    {
+        final Peer peer = peers.find(publisherId);
+        final long nowUs = peer != null && peer.hasTimestamp() ? peer.clockUs(clock.nowNs()) : clock.nowUs();
+        return Math.max(nowUs, BatchFlyweight.publishedMs(buffer, batch) * 1_000);
+    }
+}

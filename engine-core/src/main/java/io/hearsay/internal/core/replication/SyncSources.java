@@ -1,0 +1,22 @@
+package io.hearsay.internal.core.replication;
+
+import java.util.function.LongFunction;
+
+import io.hearsay.internal.core.authorization.Authorization;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.table.MemberEntry;
+
+/** Decides which peers may be the source of a sync session, which can store and delete any key. */
+public record SyncSources(LocalNode localNode, Authorization authorization, LongFunction<MemberEntry> entries)
+{
+    boolean contains(final long nodeId)
+    {
+        return authorization.writesTables(nodeId) && !entries.apply(nodeId).get(MemberEntry.TABLES).equals("none");
+    }
+
+    /** Returns true if the rules let some identities write tables, but not this node's. */
+    boolean isReadOnlyReplica()
+    {
+        return authorization.hasTableWriters() && !authorization.writesTables(localNode.id());
+    }
+}
