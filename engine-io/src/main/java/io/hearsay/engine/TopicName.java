@@ -1,12 +1,12 @@
 package io.hearsay.engine;
 
 import java.nio.charset.StandardCharsets;
-import java.util.zip.CRC32;
 
 import io.hearsay.Topic;
 import io.hearsay.internal.core.wire.TopicPrefix;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +37,7 @@ public final class TopicName
         prefix = new byte[1 + bytes.length];
         prefix[0] = (byte)bytes.length;
         System.arraycopy(bytes, 0, prefix, 1, bytes.length);
-        number = TopicPrefix.number(new CRC32(), bytes, bytes.length);
+        number = TopicPrefix.number(new UnsafeBuffer(bytes), 0, bytes.length);
     }
 
     /**

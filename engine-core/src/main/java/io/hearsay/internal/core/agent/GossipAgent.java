@@ -326,11 +326,10 @@ public final class GossipAgent implements Agent
     private int receive()
     {
         final int count = transport.poll(packetReceiver, RECEIVE_LIMIT);
-        // The queue of a busy node may never be empty, but it cannot hold more than the kernel's doubled buffer.
-        if (count < RECEIVE_LIMIT || node.clock.lengthSincePause() > 2L * transport.receiveBufferLength())
-        {
-            node.clock.onReceiveQueueDrained();
-        }
+        // A transport may stop early to save system calls, so only an empty poll shows that the queue is empty. That of
+        // a busy node may never be empty, but it cannot hold more than the kernel's doubled buffer.
+        final boolean isDrained = count == 0 || node.clock.lengthSincePause() > 2L * transport.receiveBufferLength();
+        node.clock.onPolled(isDrained, count >= RECEIVE_LIMIT);
         return count;
     }
 

@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.agent;
 
-import java.util.zip.CRC32;
-
 import io.hearsay.internal.core.counters.TopicTable;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
@@ -27,7 +25,6 @@ final class TopicSampler
 
     private final MessageLog log;
     private final TopicTable topics;
-    private final CRC32 crc = new CRC32();
     private final byte[] name = new byte[TopicPrefix.MAX_NAME_LENGTH];
     private long position;
     private long passNs;
@@ -108,10 +105,10 @@ final class TopicSampler
             TopicPrefix.nameLength(topic, buffer, payload, BatchFlyweight.entryLength(buffer, entry) - headerLength);
         if (length > 0)
         {
-            buffer.getBytes(payload + TopicPrefix.NAME_OFFSET, name, 0, length);
             // The checksum keeps the payloads of numbered topics and of later fragments out of the status file.
-            if (TopicPrefix.number(crc, name, length) == topic)
+            if (TopicPrefix.number(buffer, payload + TopicPrefix.NAME_OFFSET, length) == topic)
             {
+                buffer.getBytes(payload + TopicPrefix.NAME_OFFSET, name, 0, length);
                 topics.putName(slot, name, length);
             }
         }

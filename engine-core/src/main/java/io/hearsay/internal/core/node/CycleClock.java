@@ -126,11 +126,16 @@ public final class CycleClock
         return lengthSincePause;
     }
 
-    /** Records that the datagrams that arrived during a pause have all been received. */
-    public void onReceiveQueueDrained()
+    /**
+     * Records the result of polling the transport.
+     *
+     * @param isDrained true if the datagrams that arrived during a pause have all been received.
+     * @param isAtLimit true if the poll has returned as many datagrams as it may.
+     */
+    public void onPolled(final boolean isDrained, final boolean isAtLimit)
     {
-        receiveDelayNs = 0;
-        hasUnreadDatagrams = false;
+        receiveDelayNs = isDrained ? 0 : receiveDelayNs;
+        hasUnreadDatagrams = isAtLimit && !isDrained;
     }
 
     /** Returns true if the node has recently been paused or behind its socket for much of the time. */

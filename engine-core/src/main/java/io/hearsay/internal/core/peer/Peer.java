@@ -14,6 +14,7 @@ import io.hearsay.internal.core.wire.RouteFlyweight;
 public final class Peer extends Liveness<Peer>
 {
     private static final long UNKNOWN_OFFSET = Long.MIN_VALUE;
+    private static final int MAX_DRIFT_DIVISOR = 100;
     /** The value of {@link #responseSlot()} while no response is in progress. */
     public static final int NONE = -1;
 
@@ -50,6 +51,7 @@ public final class Peer extends Liveness<Peer>
     private boolean isNew;
     /** The peer's wall clock minus this node's monotonic clock. It is too low by the one-way delay. */
     private long clockOffsetUs = UNKNOWN_OFFSET;
+    private long lastSentAtUs;
     private long liveSinceNs;
     /** True if the peer receives the datagrams that this node sends to the multicast group. */
     private boolean isMulticastReachable;
@@ -296,14 +298,16 @@ public final class Peer extends Liveness<Peer>
     }
 
     /**
-     * Updates the estimate of the peer's clock with the timestamp of a packet.
-     *
-     * @param maxDelayNs the longest time for which the packet may have waited on this node.
+     * Updates the estimate of the peer's clock with the timestamp of a packet. The packet with the least delay gives
+     * the best estimate, so the estimate falls only slowly, to follow a clock that drifts or is set back slightly. A
+     * peer whose clock jumps by more than a second changes its ID.
      */
-    public void onTimestamp(final long sentAtUs, final long nowNs, final long maxDelayNs)
+    public void onTimestamp(final long sentAtUs, final long nowNs)
     {
-        final long lowestUs = sentAtUs - nowNs / 1_000;
-        clockOffsetUs = clockOffsetUs <= lowestUs ? lowestUs : Math.min(clockOffsetUs, lowestUs + maxDelayNs / 1_000);
+        final long offsetUs = sentAtUs - nowNs / 1_000;
+        final long driftUs = Math.max(0, sentAtUs - lastSentAtUs) / MAX_DRIFT_DIVISOR;
+        clockOffsetUs = hasTimestamp() ? Math.max(offsetUs, clockOffsetUs - driftUs) : offsetUs;
+        lastSentAtUs = sentAtUs;
     }
 
     /** Returns true once {@link #onTimestamp} has been called. */

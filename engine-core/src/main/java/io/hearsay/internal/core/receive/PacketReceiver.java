@@ -127,7 +127,7 @@ public final class PacketReceiver implements PacketHandler
             security.onAdmitted(peer);
         }
         peer.onNewFlag(isNew);
-        peer.onTimestamp(packet.sentAtUs, clock.nowNs(), clock.receiveDelayNs());
+        peer.onTimestamp(packet.sentAtUs, clock.nowNs());
     }
 
     private boolean isHeaderValid(final DirectBuffer buffer, final int offset, final int length)

@@ -78,7 +78,8 @@ public interface PacketTransport extends AutoCloseable
 
     /**
      * Passes received datagrams to the handler and returns their count. The count can exceed {@code limit}, because one
-     * system call can return several datagrams and all of them are handled.
+     * system call can return several datagrams and all of them are handled. A lower count does not imply that no
+     * datagram is left.
      */
     int poll(PacketHandler handler, int limit);
 

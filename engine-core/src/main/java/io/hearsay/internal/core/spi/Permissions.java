@@ -1,7 +1,6 @@
 package io.hearsay.internal.core.spi;
 
 import java.util.List;
-import java.util.zip.CRC32;
 
 import io.hearsay.internal.core.wire.TopicPrefix;
 import org.agrona.DirectBuffer;
@@ -16,7 +15,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 public final class Permissions
 {
     private static final byte[] CACHE_PREFIX = TopicPrefix.CACHE_PREFIX.getBytes(UTF_8);
-    private static final ThreadLocal<CRC32> CRC = ThreadLocal.withInitial(CRC32::new);
 
     private final Names topics;
     private final Names caches;
@@ -100,7 +98,7 @@ public final class Permissions
     {
         final int nameLength = TopicPrefix.nameLength(topic, buffer, offset, length);
         return nameLength > 0 &&
-            TopicPrefix.number(CRC.get(), buffer, offset + TopicPrefix.NAME_OFFSET, nameLength) == topic ?
+            TopicPrefix.number(buffer, offset + TopicPrefix.NAME_OFFSET, nameLength) == topic ?
             nameLength : 0;
     }
 

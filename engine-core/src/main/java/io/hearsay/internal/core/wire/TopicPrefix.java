@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.wire;
 
-import java.util.zip.CRC32;
-
 import org.agrona.DirectBuffer;
 
 /**
@@ -19,27 +17,36 @@ public final class TopicPrefix
     /** The lowest number of a named topic. */
     public static final int FIRST_NUMBER = 1 << 30;
 
+    private static final int CRC_POLYNOMIAL = 0xEDB8_8320;
+    private static final int[] CRC_TABLE = newCrcTable();
+
     private TopicPrefix()
     {
     }
 
-    /** Returns the topic number of a name. The checksum is scratch state. */
-    public static int number(final CRC32 crc, final byte[] name, final int length)
+    /** Returns the topic number of a name. The CRC is that of RFC 1952, section 8, and needs no allocation here. */
+    public static int number(final DirectBuffer buffer, final int name, final int length)
     {
-        crc.reset();
-        crc.update(name, 0, length);
-        return FIRST_NUMBER | (int)crc.getValue() & FIRST_NUMBER - 1;
-    }
-
-    /** Works like {@link #number(CRC32, byte[], int)} for a name in a buffer. */
-    public static int number(final CRC32 crc, final DirectBuffer buffer, final int name, final int length)
-    {
-        crc.reset();
+        int crc = -1;
         for (int i = 0; i < length; i++)
         {
-            crc.update(buffer.getByte(name + i));
+            crc = CRC_TABLE[(crc ^ buffer.getByte(name + i)) & 0xFF] ^ crc >>> Byte.SIZE;
         }
-        return FIRST_NUMBER | (int)crc.getValue() & FIRST_NUMBER - 1;
+        return FIRST_NUMBER | ~crc & FIRST_NUMBER - 1;
+    }
+
+    private static int[] newCrcTable()
+    {
+        final int[] table = new int[256];
+        for (int i = 0; i < table.length; i++)
+        {
+            table[i] = i;
+            for (int bit = 0; bit < Byte.SIZE; bit++)
+            {
+                table[i] = table[i] >>> 1 ^ ((table[i] & 1) == 0 ? 0 : CRC_POLYNOMIAL);
+            }
+        }
+        return table;
     }
 
     /**

@@ -131,6 +131,22 @@ class GossipAgentTest
     }
 
     @Test
+    void shouldAssumeReceiveDelayUntilAPollIsEmpty()
+    {
+        agent.doWork();
+        node.advance(SECOND_NS);
+
+        for (int cycle = 1; cycle <= 3; cycle++)
+        {
+            node.transport.receive(ADDRESS, new byte[100]);
+            agent.doWork();
+            assertEquals(SECOND_NS, agent.state().clock.receiveDelayNs());
+        }
+        agent.doWork();
+        assertEquals(0, agent.state().clock.receiveDelayNs());
+    }
+
+    @Test
     void shouldStopAssumingReceiveDelayIfQueueOfBusyNodeIsNeverEmpty()
     {
         final byte[] datagram = new byte[node.transport.maxDatagramLength()];

@@ -3,7 +3,6 @@ package io.hearsay.internal.core.agent;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.zip.CRC32;
 
 import io.hearsay.internal.core.counters.TopicTable;
 import io.hearsay.internal.core.log.EvictionHandler;
@@ -12,7 +11,6 @@ import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.testing.Allocation;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
-import io.hearsay.internal.core.wire.TopicPrefix;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 class TopicSamplerTest
 {
     private static final byte[] PAYLOAD = "\u0006ordersvalues".getBytes(StandardCharsets.US_ASCII);
-    private static final int ORDERS = TopicPrefix.number(new CRC32(), "orders".getBytes(StandardCharsets.US_ASCII), 6);
+    private static final int ORDERS = 0x4000_0000 | 0xE52F_FDEE & 0x3FFF_FFFF;
 
     private final MessageLog log = new MessageLog(MessageLog.MIN_CAPACITY, new EvictAll());
     private final TopicTable topics = new TopicTable(new UnsafeBuffer(ByteBuffer.allocateDirect(4_096)), 0, 4);

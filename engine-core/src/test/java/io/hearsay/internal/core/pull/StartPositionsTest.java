@@ -58,7 +58,7 @@ class StartPositionsTest
         status(fixture.nowNs() - WAIT_NS, 50, NO_START, fixture.nowNs());
         assertFalse(origin.window.isStarted());
 
-        node.clock.onReceiveQueueDrained();
+        node.clock.onPolled(true, false);
         status(fixture.nowNs() - WAIT_NS, 50, NO_START, fixture.nowNs());
 
         assertStart(0);
@@ -71,7 +71,7 @@ class StartPositionsTest
         status(fixture.nowNs() - WAIT_NS, 50, 50, fixture.nowNs());
         assertFalse(origin.window.isStarted());
 
-        node.clock.onReceiveQueueDrained();
+        node.clock.onPolled(true, false);
         status(fixture.nowNs() - WAIT_NS, 50, 50, fixture.nowNs());
 
         assertStart(0);
@@ -110,7 +110,7 @@ class StartPositionsTest
             node.store.origins().addTombstone(id, 1, fixture.nowNs());
         }
         fixture.advance(MINUTE_NS);
-        node.clock.onReceiveQueueDrained();
+        node.clock.onPolled(true, false);
 
         status(CycleClock.START_NS, 50, 40, fixture.nowNs());
 

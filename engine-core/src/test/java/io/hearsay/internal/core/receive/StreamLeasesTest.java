@@ -85,7 +85,7 @@ class StreamLeasesTest
     private void run(final long durationNs)
     {
         pause(durationNs);
-        clock.onReceiveQueueDrained();
+        clock.onPolled(true, false);
     }
 
     private boolean hasLease()

@@ -119,6 +119,7 @@ enum Scenario
     EPHEMERAL_ENTRIES_FOLLOW_THEIR_OWNER(TableScripts::ephemeralEntriesFollowTheirOwner),
     OWNERS_SHARE_AN_EPHEMERAL_KEY(TableScripts::ownersShareAnEphemeralKey),
     EXPIRING_PUTS_ARRIVE_LATE(TableScripts::expiringPutsArriveLate),
+    EXPIRING_PUT_IS_DELAYED(TableScripts::expiringPutIsDelayed),
     EXPIRY_WITH_SKEWED_CLOCKS(TableScripts::expiryWithSkewedClocks),
 
     FULL_LOG_AND_RINGS(CapacityScripts::logAndRings),

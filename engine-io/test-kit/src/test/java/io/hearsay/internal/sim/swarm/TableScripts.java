@@ -175,6 +175,17 @@ final class TableScripts
         cluster.running().forEach(node -> assertEquals(Set.of("key-9"), node.values().keySet(), node::toString));
     }
 
+    /** The put and all later packets of its writer spend a second in the network. */
+    static void expiringPutIsDelayed(final Cluster cluster)
+    {
+        cluster.start(2).network().roundTripTime(0, ofSeconds(2));
+        cluster.node(0).put("key", 100, ofSeconds(2));
+        cluster.run(ofMillis(1_900));
+        assertEquals(Set.of("key"), cluster.node(1).values().keySet());
+        cluster.run(ofMillis(150));
+        assertEquals(Map.of(), cluster.node(1).values());
+    }
+
     static void expiryWithSkewedClocks(final Cluster cluster)
     {
         cluster.start(3).skewClock(1, ofSeconds(20), ofSeconds(40));
