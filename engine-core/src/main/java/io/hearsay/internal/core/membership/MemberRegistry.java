@@ -67,6 +67,19 @@ final class MemberRegistry
         return members.size() - currentCount;
     }
 
+    /** Returns true if a former member has a record. A peer that never sent one is only in the local list. */
+    boolean hasHistory()
+    {
+        for (int i = 0; formerCount() > 0 && i < members.size(); i++)
+        {
+            if (!members.get(i).isCurrent() && members.get(i).hasRecord())
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
     KnownMember add(final long id, final long nowNs, final long aliveNs)
     {
         final KnownMember member = new KnownMember(id, nowNs, aliveNs);

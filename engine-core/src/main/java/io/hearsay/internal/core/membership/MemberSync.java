@@ -115,7 +115,7 @@ public final class MemberSync
     public void putDigest(final MutableDirectBuffer buffer, final int offset)
     {
         RangeFlyweight.put(buffer, offset, registry.digest(), FIRST_MEMBER_BUCKET,
-            registry.formerCount() > 0 ? MEMBER_HISTORY : MEMBER_HISTORY - 1);
+            registry.hasHistory() ? MEMBER_HISTORY : MEMBER_HISTORY - 1);
     }
 
     /** Compares the digest in a peer's sync. {@link #onSyncRead} then sends the request, if any. */
