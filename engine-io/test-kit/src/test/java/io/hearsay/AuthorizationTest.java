@@ -181,6 +181,28 @@ class AuthorizationTest extends SimulatedFixture
     }
 
     @Test
+    void shouldRevertWritesThatOnlyOutdatedRulesHaveAllowed()
+    {
+        final Table<String> limits = start("writer").table("limits");
+        get(limits.putAll(Map.of("replaced", "1", "removed", "1")));
+        final Path outdated = directory.resolve("outdated-rules");
+        TestCa.write(outdated, RULES + "outdated write-tables");
+        final Table<String> copy = start("outdated").table("limits");
+        assertFails("hearsay.authorizationFile", copy.putAll(Map.of("replaced", "2", "added", "2")));
+        assertFails(NotConfirmedException.class, copy.remove("removed"));
+        simulation.run(Duration.ofSeconds(10));
+
+        TestCa.write(outdated, RULES);
+        await(() -> copy.asMap().equals(limits.asMap()), "the writes to be reverted");
+        TestCa.write(outdated, RULES + "outdated write-tables");
+        install(RULES + "outdated write-tables");
+        simulation.run(Duration.ofSeconds(10));
+
+        assertEquals(Map.of("replaced", "1", "removed", "1"), limits.asMap());
+        assertEquals(limits.asMap(), copy.asMap());
+    }
+
+    @Test
     void shouldNotStartWithAnEndpointThatItMayNotServe()
     {
         final Hearsay reader = build("reader");
@@ -218,7 +240,8 @@ class AuthorizationTest extends SimulatedFixture
         final Map<String, String> options = new HashMap<>(Map.of(
             "hearsay.certificates", ca.issue(name).writeTo(directory.resolve(name), ca).toString(),
             "hearsay.allowedIdentities", "*"));
-        options.put("hearsay.authorizationFile", name.equals("rogue") ? "" : directory.resolve("rules").toString());
+        final Path rules = directory.resolve(name.equals("outdated") ? "outdated-rules" : "rules");
+        options.put("hearsay.authorizationFile", name.equals("rogue") ? "" : rules.toString());
         host(name, options);
         return build(name, context -> context);
     }

@@ -10,13 +10,13 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import io.hearsay.Codec;
 import io.hearsay.Hearsay;
 import io.hearsay.engine.GossipEngine;
-import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.keys.KeyTable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -118,8 +118,11 @@ class CachingTest
             {
                 second.get("marker", () -> "loaded");
                 first.evict("marker");
-                Await.until(() -> second.get("marker") == null, "the invalidation of the marker");
-            }).join();
+                while (second.get("marker") != null)
+                {
+                    Thread.yield();
+                }
+            }).orTimeout(30, TimeUnit.SECONDS).join();
         }
     }
 

@@ -100,6 +100,8 @@ public interface JsonMapping<T>
             return tools.jackson.databind.json.JsonMapper.builder()
                 .typeFactory(tools.jackson.databind.type.TypeFactory.createDefaultInstance())
                 .annotationIntrospector(new tools.jackson.databind.introspect.JacksonAnnotationIntrospector())
+                .disable(tools.jackson.databind.cfg.DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                .enable(tools.jackson.databind.cfg.DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
                 .build();
         }
 
@@ -149,6 +151,8 @@ public interface JsonMapping<T>
                 .setAnnotationIntrospector(new JacksonAnnotationIntrospector())
                 .findAndRegisterModules()
                 .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
                 .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
                 .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS);
         }

@@ -3,6 +3,8 @@ package io.hearsay.internal.codec;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
 import java.util.Date;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +73,10 @@ class JsonCodecTest
     {
     }
 
+    record Meeting(ZonedDateTime start, OffsetDateTime end)
+    {
+    }
+
     record Blob(byte[] bytes)
     {
     }
@@ -91,6 +97,18 @@ class JsonCodecTest
                 tools.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
                 tools.jackson.databind.DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
                 tools.jackson.databind.DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES).build());
+    }
+
+    @Test
+    void shouldKeepTimeZonesBetweenBothVersions() throws Exception
+    {
+        final ZonedDateTime time = ZonedDateTime.parse("2026-07-01T12:00:00+02:00[Europe/Berlin]");
+        final Meeting meeting = new Meeting(time, time.toOffsetDateTime());
+        final Codec<Meeting> second = Codec.json(Meeting.class, JsonMapping.Jackson2.newMapper());
+        final Codec<Meeting> third = Codec.json(Meeting.class, JsonMapping.Jackson3.newMapper());
+
+        assertEquals(meeting, second.decode(third.encode(meeting)));
+        assertEquals(meeting, third.decode(second.encode(meeting)));
     }
 
     @ParameterizedTest

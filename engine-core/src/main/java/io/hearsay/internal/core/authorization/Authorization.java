@@ -177,7 +177,14 @@ public final class Authorization
             EntryFlyweight.hasFlag(buffer, offset, EntryFlyweight.EPHEMERAL | EntryFlyweight.REMOVED);
     }
 
-    private AuthorizationRules rules()
+    /** Returns true if a node's identity is known. The cluster must use certificates. */
+    public boolean isKnown(final long nodeId)
+    {
+        return credentials.identity(nodeId) != null;
+    }
+
+    /** Returns the rules that are in force, or null. */
+    public AuthorizationRules rules()
     {
         return credentials == null ? null : credentials.rules();
     }

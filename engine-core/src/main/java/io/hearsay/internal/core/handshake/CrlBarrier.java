@@ -17,7 +17,8 @@ import org.agrona.collections.Long2ObjectHashMap;
  * running members do not wait for this node.
  * <p>
  * A revoked node may itself be a seed, and responds that it has no CRL. The barrier therefore opens early only when two
- * seeds have responded, or the only one. Otherwise the other nodes get the time in which they probe a restarted node.
+ * seeds have responded, or the only one of a node that is not a seed itself. Otherwise the other nodes get the time in
+ * which they probe a restarted node.
  */
 public final class CrlBarrier
 {
@@ -127,7 +128,7 @@ public final class CrlBarrier
         final long seedCount = peers.discovery().seeds().count();
         final long comparedCount = peers.discovery().seeds()
             .filter(seed -> heldBySeed.containsKey(seed) && heldBySeed.get(seed).isCompared).count();
-        return comparedCount > 0 && comparedCount >= Math.min(seedCount, REQUIRED_SEEDS) ||
+        return comparedCount >= REQUIRED_SEEDS || comparedCount == 1 && seedCount == 1 && !peers.discovery().isSeed() ||
             timer.await(contactDeadlineNs) &&
             (comparedCount > 0 || seedCount == 0 && peers.discovery().hasConclusiveResult()) ||
             timer.await(seedDeadlineNs);

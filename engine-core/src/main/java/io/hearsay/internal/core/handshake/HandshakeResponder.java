@@ -96,8 +96,11 @@ final class HandshakeResponder
         busyAddresses.remove(address);
         if (outcome.peerId() == 0)
         {
-            responses.remove(id);
             failures.onRejected(address, outcome.rejection());
+        }
+        if (outcome.response() == null)
+        {
+            responses.remove(id);
         }
         else
         {

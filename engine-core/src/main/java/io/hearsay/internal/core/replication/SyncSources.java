@@ -14,6 +14,12 @@ public record SyncSources(LocalNode localNode, Authorization authorization, Long
         return authorization.writesTables(nodeId) && !entries.apply(nodeId).get(MemberEntry.TABLES).equals("none");
     }
 
+    /** Returns true if this node is no source itself, and knows that a writer may not write tables. */
+    boolean isDenied(final long writerId)
+    {
+        return isReadOnlyReplica() && authorization.isKnown(writerId) && !authorization.writesTables(writerId);
+    }
+
     /** Returns true if the rules let some identities write tables, but not this node's. */
     boolean isReadOnlyReplica()
     {

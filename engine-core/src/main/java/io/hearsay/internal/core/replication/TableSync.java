@@ -17,6 +17,7 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.rings.BatchReader;
+import io.hearsay.internal.core.spi.AuthorizationRules;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.Reconciliation;
 import io.hearsay.internal.core.table.TableHealth;
@@ -88,6 +89,7 @@ public final class TableSync
     private boolean isPeerNew;
     private long sourceId;
     private long sourceUs;
+    private AuthorizationRules fruitlessRules;
 
     /** Is true if the latest digest from a running peer that cannot be a source differed from the local one. */
     private boolean differsFromReadOnlyPeer;
@@ -113,7 +115,7 @@ public final class TableSync
         this.health = health;
         isLive = publisher.streams()::isLive;
         livePeers = publisher.streams().broadcast().members();
-        reconciliation = new Reconciliation(table);
+        reconciliation = new Reconciliation(table, sources::isDenied);
         requester = new SyncRequester(env, new SyncChannel(publisher), reconciliation, health, isLive);
         responder = new SyncResponder(env, topology, table, publisher);
         reader = new BatchReader(
@@ -167,8 +169,9 @@ public final class TableSync
         }
         final boolean isIdle = requester.state() == SyncRequester.State.IDLE;
         if (isIdle && health.checkProgress(isLive, !livePeers.isEmpty()) ||
-            clock.nowNs() - fruitlessNs >= FRUITLESS_EXPIRY_NS)
+            clock.nowNs() - fruitlessNs >= FRUITLESS_EXPIRY_NS || fruitlessRules != sources.authorization().rules())
         {
+            fruitlessRules = sources.authorization().rules();
             fruitlessNs = clock.nowNs();
             Arrays.fill(fruitless, 0);
         }

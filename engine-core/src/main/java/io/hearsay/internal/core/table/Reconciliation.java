@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.table;
 
+import java.util.function.LongPredicate;
+
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -10,6 +12,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <li>Sweep the buckets that differ. An unmarked value that the peer's vector covers has been removed or replaced.</li>
  * <li>Adopt the vector that the peer had when its scan started, unless an entry could not be stored.</li>
  * </ol>
+ * A read-only replica may have stored writes that the cluster has denied, because its authorization rules were
+ * outdated. The sweep then reverts them, and the vector is cleared, so that the next session restores what they have
+ * replaced.
+ * <p>
  * A replica can have only one reconciliation in progress. It may be abandoned at any point.
  */
 public final class Reconciliation
@@ -21,6 +27,7 @@ public final class Reconciliation
     private final DirectBuffer memory;
     private final TableIndex index;
     private final TableClock clock;
+    private final LongPredicate isDenied;
     private final TableSummary local = new TableSummary();
     private final TableSummary remote = new TableSummary();
     private final UnsafeBuffer key = new UnsafeBuffer(
@@ -29,6 +36,7 @@ public final class Reconciliation
     private long cursor;
     private long receivedUs;
     private boolean isOutdated;
+    private boolean hasDeniedWrites;
     private boolean hasRejected;
     private boolean hasDeferred;
     private int outdatedCount;
@@ -36,8 +44,10 @@ public final class Reconciliation
     private int deletedCount;
     private long storedCount;
 
-    public Reconciliation(final TableReplica replica)
+    /** @param isDenied returns true for a writer whose writes are valid only if the peer has seen them. */
+    public Reconciliation(final TableReplica replica, final LongPredicate isDenied)
     {
+        this.isDenied = isDenied;
         this.replica = replica;
         memory = replica.memory();
         index = replica.store().index();
@@ -129,13 +139,18 @@ public final class Reconciliation
 
         receivedUs = clock.nowUs();
         isOutdated = replica.isOutdated(remote);
+        hasDeniedWrites = false;
+        for (int i = 0; i < local.rangeCount(); i++)
+        {
+            hasDeniedWrites |= isDenied(local.writer(i), local.first(i), local.last(i));
+        }
         // The evicted counters must be known before the sweep, or the owner would mistake an eviction for a removal.
         if (replica.vector().mergeEvictions(remote))
         {
             replica.onUnjournaledChange();
             replica.lifetimes().reviewAll();
         }
-        cursor = local.isEmpty() ? TableIndex.END : 0;
+        cursor = local.isEmpty() && !hasDeniedWrites ? TableIndex.END : 0;
         return true;
     }
 
@@ -145,17 +160,22 @@ public final class Reconciliation
         for (int i = 0; i < limit && cursor < TableIndex.END; i++)
         {
             int record = index.first(cursor);
-            while (record != TableRecord.NONE && !isObsolete(record))
+            while (record != TableRecord.NONE && !isDenied(record) && !isObsolete(record))
             {
                 record = TableRecord.next(memory, record);
             }
             // Discarding a record invalidates the chain, so the slot is then swept again.
-            if (record == TableRecord.NONE || !discard(record))
+            if (record == TableRecord.NONE || !(isDenied(record) ? replica.revert(record) : discard(record)))
             {
                 cursor = index.advance(cursor);
             }
         }
-        if (cursor == TableIndex.END && !hasRejected)
+        if (cursor == TableIndex.END && hasDeniedWrites)
+        {
+            replica.vector().clearRanges();
+            replica.onUnjournaledChange();
+        }
+        else if (cursor == TableIndex.END && !hasRejected)
         {
             final long digest = replica.vector().digest();
             replica.vector().merge(remote, receivedUs);
@@ -165,6 +185,18 @@ public final class Reconciliation
             }
         }
         return cursor == TableIndex.END;
+    }
+
+    private boolean isDenied(final long writer, final long first, final long last)
+    {
+        return !remote.covers(writer, first, last) && isDenied.test(writer);
+    }
+
+    private boolean isDenied(final int record)
+    {
+        final long counter = EntryFlyweight.counter(memory, TableRecord.entry(record));
+        return hasDeniedWrites && !replica.isMarked(record) &&
+            isDenied(EntryFlyweight.writer(memory, TableRecord.entry(record)), counter, counter);
     }
 
     private boolean isObsolete(final int record)

@@ -306,6 +306,15 @@ public final class TableReplica
         return replace(record, mark);
     }
 
+    /** Replaces a record with a tombstone that loses against every other write. Invalidates all record offsets. */
+    boolean revert(final int record)
+    {
+        final int entry = TableRecord.entry(record);
+        staged.copyAsTombstone(memory, entry, false);
+        staged.stamp(1, EntryFlyweight.writer(memory, entry), EntryFlyweight.counter(memory, entry));
+        return replace(record, mark);
+    }
+
     /** Appends a value again, so that watchers see that it has been hidden or revealed. Invalidates record offsets. */
     boolean refresh(final int record)
     {

@@ -189,8 +189,13 @@ public final class TableSummary
 
     boolean covers(final long writer, final long counter)
     {
-        final int range = firstRangeFrom(writer, counter);
-        return range < rangeCount() && writer(range) == writer && first(range) <= counter;
+        return covers(writer, counter, counter);
+    }
+
+    boolean covers(final long writer, final long first, final long last)
+    {
+        final int range = firstRangeFrom(writer, last);
+        return range < rangeCount() && writer(range) == writer && first(range) <= first;
     }
 
     /** Returns the index of a writer's first range, or -1 if the summary does not contain the writer. */

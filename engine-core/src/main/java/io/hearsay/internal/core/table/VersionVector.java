@@ -154,6 +154,14 @@ final class VersionVector
         }
     }
 
+    /** Omits all dots, so that the next sync session receives every value that differs. */
+    void clearRanges()
+    {
+        writers.forEach(WriterState::clearRanges);
+        extraRanges = 0;
+        digest = 0;
+    }
+
     /** Takes the evicted counters of the known writers from a summary, and returns true if any has increased. */
     boolean mergeEvictions(final TableSummary summary)
     {

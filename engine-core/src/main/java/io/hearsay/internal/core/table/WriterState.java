@@ -96,6 +96,12 @@ final class WriterState
         digest += digest(mergedFirst, mergedLast);
     }
 
+    void clearRanges()
+    {
+        rangeCount = 0;
+        digest = 0;
+    }
+
     private long digest(final long first, final long last)
     {
         return EntryFlyweight.mix(EntryFlyweight.mix(EntryFlyweight.mix(id) + first) + last);

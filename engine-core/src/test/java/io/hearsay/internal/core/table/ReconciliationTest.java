@@ -306,7 +306,7 @@ class ReconciliationTest
         run(SECOND_US);
         a.pull(b);
         run(SECOND_US);
-        final Reconciliation session = new Reconciliation(a.table);
+        final Reconciliation session = new Reconciliation(a.table, writer -> false);
         session.begin(c.id);
         final UnsafeBuffer forged = new UnsafeBuffer(new byte[25]);
         assertTrue(session.remote().addPart(forged.capacity(), 0, forged, 0, forged.capacity()));

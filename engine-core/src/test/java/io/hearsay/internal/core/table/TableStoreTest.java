@@ -172,7 +172,7 @@ class TableStoreTest
             peer.table.summarize(summary, 0);
             final UnsafeBuffer bytes = new UnsafeBuffer(summary.buffer(), 0, summary.length());
             bytes.putByte(random.nextInt(bytes.capacity()), (byte)random.nextInt());
-            final Reconciliation reconciliation = new Reconciliation(replica.table);
+            final Reconciliation reconciliation = new Reconciliation(replica.table, writer -> false);
             reconciliation.begin(peer.id);
             reconciliation.onKey(0, entry, 0, random.nextInt(entry.capacity()));
             reconciliation.remote().addPart(bytes.capacity(), 0, bytes, 0, bytes.capacity());

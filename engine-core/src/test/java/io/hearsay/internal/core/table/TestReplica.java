@@ -266,7 +266,7 @@ final class TestReplica implements TableMemory
             this.peer = peer;
             requester.table.confirmClock();
             peer.table.confirmClock();
-            reconciliation = new Reconciliation(requester.table);
+            reconciliation = new Reconciliation(requester.table, writer -> false);
             scan = new DifferenceScan(peer.table);
             send(reconciliation.begin(peer.id), scan.remote());
         }

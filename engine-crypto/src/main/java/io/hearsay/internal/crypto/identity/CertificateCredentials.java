@@ -457,7 +457,8 @@ public final class CertificateCredentials implements Credentials
             }
             if (peer.signsBroadcasts() != signsBroadcasts())
             {
-                return new Outcome(0, null, (signsBroadcasts() ?
+                // The response creates no session, but lets the initiator report the mismatch too.
+                return new Outcome(0, result.response(), (signsBroadcasts() ?
                     "it admits only one identity and does not sign broadcasts, but this node admits several. " :
                     "it admits several identities and signs broadcasts, but this node admits only one. ") +
                     "Use the same hearsay.allowedIdentities on all nodes.");

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.push.Outbox;
+import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.MemberEntry;
@@ -288,6 +289,22 @@ class AttackScenarioTest
     }
 
     @Test
+    void shouldWaitForOtherMembersIfTheOnlyOtherSeedIsRevoked()
+    {
+        cluster.members.get(0).installCrl(cluster.ca.crl(1, cluster.certificates.get(M)));
+        cluster.node(0).wake();
+        cluster.nodes.run(SECOND_NS);
+        cluster.nodes.crash(1);
+        final SimulatedNode restarted = cluster.add(cluster.certificates.get(1), cluster.ca);
+        restarted.discover(cluster.node(M).address(), restarted.address());
+        cluster.node(0).pause(SECOND_NS);
+        cluster.nodes.run(3 * SECOND_NS);
+
+        assertEquals(1, restarted.events().size(), restarted.events()::toString);
+        assertTrue(restarted.events().get(0).startsWith("Admitted id-0"));
+    }
+
+    @Test
     void shouldNotRelayBatchThatOriginHasNotSigned()
     {
         cluster.start(1).nodes.run(SECOND_NS);
@@ -332,7 +349,11 @@ class AttackScenarioTest
 
         assertFalse(single.credentials.signsBroadcasts());
         assertTrue(single.connectTo(several).rejection().startsWith("it admits only one identity"));
-        assertTrue(several.connectTo(single).rejection().startsWith("it admits several identities"));
+        final Credentials.Initiation initiation = several.initiate();
+        final Credentials.Outcome outcome = single.respond(initiation.request());
+        assertTrue(outcome.rejection().startsWith("it admits several identities"));
+        assertTrue(several.<Credentials.Outcome>await(callback -> initiation.finish(outcome.response(), callback))
+            .rejection().startsWith("it admits only one identity"));
     }
 
     private void assertHonestNodesWork()

@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
+import io.hearsay.NotAuthorizedException;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.host.ServiceTask;
@@ -80,7 +81,15 @@ final class LinePublisher implements Runnable
     @Override
     public void run()
     {
-        publishLines();
+        try
+        {
+            publishLines();
+        }
+        catch (final NotAuthorizedException ex)
+        {
+            Terminal.report(err, ex.getMessage());
+            hasFailed = true;
+        }
         isDone = true;
     }
 
