@@ -120,7 +120,7 @@ class CachingTest
                 first.evict("marker");
                 while (second.get("marker") != null)
                 {
-                    Thread.yield();
+                    node(0).topic("round-trip").publish("").join();
                 }
             }).orTimeout(30, TimeUnit.SECONDS).join();
         }
