@@ -225,6 +225,7 @@
                             <goal>test</goal>
                         </goals>
                         <configuration>
+                            <forkCount>1</forkCount>
                             <includes>
                                 <include>**/FaultCheck.java</include>
                                 <include>**/IsolationCheck.java</include>
