@@ -60,7 +60,7 @@ final class MembershipWiring
         pull.startPositions.hasLeft(members::hasLeft);
         addressBook = new AddressBook(node.env, node.localNode, node.peers, transport, members);
         seedRetry = new SeedRetry(node.env, node.peers, transport);
-        readiness = new Readiness(node, pull.requester, new JournalCheckpoints(node, members));
+        readiness = new Readiness(node, pull.requester, members, new JournalCheckpoints(node, members));
         if (probes.security instanceof CertificatePolicy certificates)
         {
             certificates.bind(node.env, node.peers, probes, members);

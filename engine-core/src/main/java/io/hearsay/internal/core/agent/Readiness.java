@@ -5,6 +5,7 @@ import java.util.BitSet;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.membership.Members;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.Timer;
@@ -37,6 +38,7 @@ final class Readiness
     private final PacketSender sender;
     private final EngineCounters counters;
     private final PullRequester requester;
+    private final Members members;
     private final JournalCheckpoints checkpoints;
     private final long peerTimeoutNs;
 
@@ -50,8 +52,13 @@ final class Readiness
     private boolean isCatchingUp;
     private boolean isReady;
 
-    Readiness(final NodeComponents node, final PullRequester requester, final JournalCheckpoints checkpoints)
+    Readiness(
+        final NodeComponents node,
+        final PullRequester requester,
+        final Members members,
+        final JournalCheckpoints checkpoints)
     {
+        this.members = members;
         clock = node.clock;
         timer = node.env.timer(TimerId.READINESS).handler(this::onCycle).poller(this::pollTable);
         table = node.table;
@@ -114,7 +121,7 @@ final class Readiness
         return 1;
     }
 
-    /** Returns true while a live peer has not said how far its stream extends. */
+    /** Returns true while a live member has not said how far its stream extends. */
     private boolean awaitsStatus()
     {
         statusDeadlineNs = Math.min(statusDeadlineNs, clock.nowNs() + peerTimeoutNs);
@@ -126,7 +133,7 @@ final class Readiness
                 return true;
             }
         }
-        return false;
+        return clock.nowNs() < statusDeadlineNs && members.hasUnreachedMember();
     }
 
     private boolean hasCaughtUp()

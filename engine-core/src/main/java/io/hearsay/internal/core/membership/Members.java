@@ -616,6 +616,22 @@ public final class Members
         return member != null && member.aliveNs() >= CycleClock.START_NS;
     }
 
+    /** Returns true if other nodes consider a member live that this node has had no contact with. */
+    public boolean hasUnreachedMember()
+    {
+        final List<KnownMember> all = registry.all();
+        for (int i = 0; i < all.size(); i++)
+        {
+            final KnownMember member = all.get(i);
+            if (member.isCurrent() && member.id() != localNode.id() && peers.find(member.id()) == null &&
+                (member.isPresent() || !isReplaced(member)))
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
     boolean isPresent(final long id)
     {
         final KnownMember member = registry.find(id);

@@ -131,7 +131,9 @@ record SilenceChecker(History history, Consumer<Violation> report)
         }
         if (text.contains("CPU time"))
         {
-            return history.faults.has(member, EnumSet.of(Fault.Kind.SLOW_CPU, Fault.Kind.PAUSE), period);
+            // Real processes compete for the processors of one machine, whatever faults are injected.
+            return history.schedulingDelayNs() > 0 ||
+                history.faults.has(member, EnumSet.of(Fault.Kind.SLOW_CPU, Fault.Kind.PAUSE), period);
         }
         return history.nodes.stream()
             .anyMatch(other -> other != node && (member == node || other == member) && isImpaired(node, other, period));

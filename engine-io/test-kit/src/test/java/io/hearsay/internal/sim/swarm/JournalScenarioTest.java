@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
+import io.hearsay.Hearsay;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.sim.Simulation;
@@ -66,6 +67,25 @@ class JournalScenarioTest
 
         assertReceives(cluster, restarted, 3 * BACKLOG);
         assertTrue(BACKLOG * LENGTH > cluster.valueOf(EngineOption.LOG_LENGTH), "The logs retained the backlog");
+    }
+
+    @Test
+    void shouldNotBeReadyBeforeAPublisherHasSaidWhatWasMissed()
+    {
+        verify(1, cluster ->
+        {
+            cluster.useJournals(3).start(3).stop(2);
+            cluster.runUntil(cluster.node(2)::hasEnded);
+            publish(cluster, 1, 100);
+
+            final Application restarted = cluster.restart(2);
+            cluster.network().breakPath(1, 2, ofSeconds(2));
+            cluster.run(ofSeconds(1));
+            assertEquals(Hearsay.State.SYNCING, restarted.hearsay().state());
+
+            assertTrue(cluster.runUntil(() -> restarted.hearsay().state() == Hearsay.State.RUNNING));
+            assertEquals(100, received(restarted));
+        });
     }
 
     @Test
