@@ -98,6 +98,26 @@ class DurableSubscriptionTest extends SimulatedFixture
     }
 
     @Test
+    void shouldWaitForFormerPeersBeforeANodeWithoutSeedsIsReady()
+    {
+        final Hearsay publisher = startPublisher();
+        startListening();
+        node.close();
+        get(publisher.topic(TOPIC).publish("missed"));
+
+        seedAddress = "";
+        start(created -> created.topic(TOPIC).subscribe(this::process));
+        simulation.network().partition(List.of(process.address()), List.of(host("publisher").address()));
+        simulation.run(ofMillis(3_500));
+        assertEquals(Hearsay.State.SYNCING, node.state());
+
+        simulation.network().heal();
+        await(() -> node.state() == Hearsay.State.RUNNING, "the node to be ready");
+        await(() -> processed.size() == 1, "the missed message");
+        node.close();
+    }
+
+    @Test
     void shouldDeliverABacklogOnceAcrossGracefulRestarts()
     {
         final Hearsay publisher = startPublisher();

@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.agent;
 
+import java.util.List;
+
 import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.clients.JournalCursor;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -169,11 +171,12 @@ public final class GossipAgent implements Agent
             return;
         }
 
-        addressBook.remember(node.store.journal().rememberedAddresses());
+        final List<String> addresses = node.store.journal().rememberedAddresses();
+        addressBook.remember(addresses);
         if (new JournalRestore(node.localNode, node.store, node.counters).restore(epochClock.microTime() / 1_000))
         {
             pull.startPositions.onRestored();
-            readiness.onRestored();
+            readiness.onRestored(addresses.size() > 1); // One address is the node's own.
         }
     }
 

@@ -36,7 +36,7 @@ final class MembershipWiring
     {
         tableSync = new TableSync(
             node.env, node.topology, node.peers, node.sender, node.table, node.tableHealth, push.publisher,
-            new SyncSources(node.localNode, node.authorization, this::entryOf));
+            new SyncSources(node.localNode, node.authorization, this::entryOf, probes.security::isAdmitting));
         final RewriteBroadcaster rewrites = new RewriteBroadcaster(push.publisher, node.sender);
         tableMaintenance = new TableMaintenance(node.table, node.localNode::id, push.streams::isLive, rewrites);
         // The table has its own clock, so the timer is armed on its behalf.
@@ -60,7 +60,7 @@ final class MembershipWiring
         pull.startPositions.hasLeft(members::hasLeft);
         addressBook = new AddressBook(node.env, node.localNode, node.peers, transport, members);
         seedRetry = new SeedRetry(node.env, node.peers, transport);
-        readiness = new Readiness(node, pull.requester, members, new JournalCheckpoints(node, members));
+        readiness = new Readiness(node, pull.requester, memberSync, new JournalCheckpoints(node, members));
         if (probes.security instanceof CertificatePolicy certificates)
         {
             certificates.bind(node.env, node.peers, probes, members);

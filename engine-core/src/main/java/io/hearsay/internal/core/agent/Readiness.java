@@ -5,7 +5,7 @@ import java.util.BitSet;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.membership.Members;
+import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.Timer;
@@ -38,7 +38,7 @@ final class Readiness
     private final PacketSender sender;
     private final EngineCounters counters;
     private final PullRequester requester;
-    private final Members members;
+    private final MemberSync members;
     private final JournalCheckpoints checkpoints;
     private final long peerTimeoutNs;
 
@@ -50,12 +50,13 @@ final class Readiness
     private long roundStartNs;
     private long statusDeadlineNs = CycleClock.NEVER;
     private boolean isCatchingUp;
+    private boolean hadPeers;
     private boolean isReady;
 
     Readiness(
         final NodeComponents node,
         final PullRequester requester,
-        final Members members,
+        final MemberSync members,
         final JournalCheckpoints checkpoints)
     {
         this.members = members;
@@ -71,9 +72,10 @@ final class Readiness
         peerTimeoutNs = node.settings.get(EngineOption.PEER_TIMEOUT);
     }
 
-    /** Records that the node has resumed streams from its journal. */
-    void onRestored()
+    /** Records that the node has resumed streams from its journal, and whether it had peers before its restart. */
+    void onRestored(final boolean remembersPeers)
     {
+        hadPeers = remembersPeers;
         sender.isResumed(true);
         isCatchingUp = true;
     }
@@ -121,7 +123,7 @@ final class Readiness
         return 1;
     }
 
-    /** Returns true while a live member has not said how far its stream extends. */
+    /** Returns true while a member that may be live has not said how far its stream extends. */
     private boolean awaitsStatus()
     {
         statusDeadlineNs = Math.min(statusDeadlineNs, clock.nowNs() + peerTimeoutNs);
@@ -133,7 +135,8 @@ final class Readiness
                 return true;
             }
         }
-        return clock.nowNs() < statusDeadlineNs && members.hasUnreachedMember();
+        return clock.nowNs() < statusDeadlineNs &&
+            (peers.peerCount() == 0 ? hadPeers : members.mayHaveUnreachedMember());
     }
 
     private boolean hasCaughtUp()

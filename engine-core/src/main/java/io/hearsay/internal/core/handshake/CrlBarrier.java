@@ -39,6 +39,8 @@ public final class CrlBarrier
 
     /** The time at which a node gives up on its seeds, so that the members that it remembers can take over. */
     private final long seedDeadlineNs;
+    private final long peerTimeoutNs;
+    private long heldNs;
     private boolean isOpen;
 
     private static final class Held
@@ -55,7 +57,7 @@ public final class CrlBarrier
         this.peers = peers;
         this.credentials = credentials;
         this.sender = sender;
-        final long peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
+        peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
         contactDeadlineNs = CycleClock.START_NS +
             Math.min(2 * env.settings().get(EngineOption.PROBE_INTERVAL), peerTimeoutNs) / 4 * 3;
         seedDeadlineNs = CycleClock.START_NS + peerTimeoutNs;
@@ -75,6 +77,7 @@ public final class CrlBarrier
             added.address = address;
             peers.pin(address);
             heldById.put(nodeId, added);
+            heldNs = clock.nowNs();
             timer.wake();
         }
         return true;
@@ -89,6 +92,12 @@ public final class CrlBarrier
             timer.wake();
         }
         return !isOpen;
+    }
+
+    /** Returns true while a node that was held may be about to become a peer. */
+    public boolean hasHeldRecently()
+    {
+        return clock.nowNs() - heldNs < peerTimeoutNs;
     }
 
     /** Records that a node's CRLs have been applied. */

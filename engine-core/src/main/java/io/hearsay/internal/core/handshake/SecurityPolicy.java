@@ -25,6 +25,9 @@ public interface SecurityPolicy
     /** Sees each valid packet of a session first. Returns true if the packet must not make its sender a peer. */
     boolean intercept(int address, DirectBuffer buffer, int packet);
 
+    /** Returns true while this starting node has a session with a node that may be about to become a peer. */
+    boolean isAdmitting();
+
     /** Records that a node has become a peer. */
     void onAdmitted(Peer peer);
 

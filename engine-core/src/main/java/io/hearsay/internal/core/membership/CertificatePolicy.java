@@ -112,6 +112,12 @@ public final class CertificatePolicy implements SecurityPolicy
     }
 
     @Override
+    public boolean isAdmitting()
+    {
+        return keyExchange.barrier().hasHeldRecently();
+    }
+
+    @Override
     public void onAdmitted(final Peer peer)
     {
         EventLog.log(errorHandler, "Admitted " + identity(peer.id()) + " with the certificate serial number " +

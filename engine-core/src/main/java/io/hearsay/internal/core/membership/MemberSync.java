@@ -78,6 +78,7 @@ public final class MemberSync
     /** The value of {@link Members#recoveryCount()} when this node last received the former members. */
     private long historyRecoveryCount = -1;
     private boolean isDigestDifferent;
+    private boolean hasMatched;
     private boolean isHistoryWanted;
 
     /** The records that have yet to be sent to a peer. */
@@ -124,6 +125,13 @@ public final class MemberSync
         final boolean hasHistory = RangeFlyweight.last(buffer, offset) == MEMBER_HISTORY;
         isHistoryWanted = hasHistory && historyRecoveryCount != members.recoveryCount();
         isDigestDifferent = RangeFlyweight.origin(buffer, offset) != registry.digest();
+        hasMatched |= !isDigestDifferent;
+    }
+
+    /** Returns true if this node may be missing a member that its peers know, or has had no contact with one. */
+    public boolean mayHaveUnreachedMember()
+    {
+        return !hasMatched || members.hasUnreachedMember();
     }
 
     /** Requests the records that a peer's sync has shown to be missing. */

@@ -617,7 +617,7 @@ public final class Members
     }
 
     /** Returns true if other nodes consider a member live that this node has had no contact with. */
-    public boolean hasUnreachedMember()
+    boolean hasUnreachedMember()
     {
         final List<KnownMember> all = registry.all();
         for (int i = 0; i < all.size(); i++)

@@ -40,6 +40,12 @@ public final class SharedKeyPolicy implements SecurityPolicy
     }
 
     @Override
+    public boolean isAdmitting()
+    {
+        return false;
+    }
+
+    @Override
     public void onAdmitted(final Peer peer)
     {
     }

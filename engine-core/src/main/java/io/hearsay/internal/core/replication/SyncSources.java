@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.replication;
 
+import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 
 import io.hearsay.internal.core.authorization.Authorization;
@@ -7,7 +8,8 @@ import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.table.MemberEntry;
 
 /** Decides which peers may be the source of a sync session, which can store and delete any key. */
-public record SyncSources(LocalNode localNode, Authorization authorization, LongFunction<MemberEntry> entries)
+public record SyncSources(
+    LocalNode localNode, Authorization authorization, LongFunction<MemberEntry> entries, BooleanSupplier isAdmitting)
 {
     boolean contains(final long nodeId)
     {

@@ -136,7 +136,7 @@ public final class TableSync
             lastDigest = table.digest();
             changedNs = clock.nowNs();
         }
-        if (timer.await(contactDeadlineNs) && !peers.expectsOtherNodes())
+        if (timer.await(contactDeadlineNs) && !peers.expectsOtherNodes() && !sources.isAdmitting().getAsBoolean())
         {
             // A node whose clock is wrong also appears to be alone, so a former cluster member waits longer.
             if (!table.hasSynced() || clock.nowNs() - CycleClock.START_NS >= CLOCK_WAIT_NS)

@@ -110,7 +110,8 @@ record CompletionChecker(History history, Consumer<Violation> report)
         final boolean isNewForLeavingNode =
             !request.isForAnyServer() && request.executionCount() == 0 && server.stopNs() <= period.endNs();
         final boolean hasTimedOut = period.lengthNs() >= history.requestTimeoutNs() - Timeouts.TOLERANCE_NS;
-        return isNewForLeavingNode || history.isUnreachable(node, server, period, Timeouts.SECOND_NS) ||
+        final boolean isAbandoned = server.stopNs() <= period.endNs() && server.hasExceededCloseTimeout();
+        return isNewForLeavingNode || isAbandoned || history.isUnreachable(node, server, period, Timeouts.SECOND_NS) ||
             history.faults.at(server, HANDLER_FAULTS, period).anyMatch(fault -> fault.target().equals(request.key()) &&
             (hasTimedOut || fault.kind() == Fault.Kind.THROWING_CALLBACK)) ||
             history.faults.isStarved(node, period) || history.faults.isStarved(server, period) ||

@@ -96,17 +96,10 @@ record GapChecker(History history, Consumer<Violation> report)
             history.faults.any(Fault.Kind.FULL_ORIGIN_TABLE, period) ||
             hasLostSeed(node, period) || hasLostSeed(publisher, period) ||
             history.faults.hasOutage(node, publisher, period, Timeouts.PEER_NS) ||
-            (isSlow || hasExceededCloseTimeout(publisher) || !outages.isEmpty()) &&
+            (isSlow || publisher.hasExceededCloseTimeout() || !outages.isEmpty()) &&
             publisher.stopNs() <= period.endNs() ||
             outages.stream().anyMatch(outage -> history.load().mayEvict(publisher, outage.span(period))) ||
             mayEvictBeforeFirstContact(node, publisher, period);
-    }
-
-    /** {@link SilenceChecker} demands a fault for this warning. */
-    private static boolean hasExceededCloseTimeout(final NodeHistory publisher)
-    {
-        return publisher.errors.stream()
-            .anyMatch(report -> report.error().toString().contains("closed before other nodes acknowledged"));
     }
 
     /** A publisher retains nothing for a member that it does not know yet, and a poor network delays their contact. */

@@ -295,4 +295,10 @@ public final class NodeHistory
     {
         return name;
     }
+
+    /** Returns true if the node has warned of an unfinished close, for which {@link SilenceChecker} demands a fault. */
+    boolean hasExceededCloseTimeout()
+    {
+        return errors.stream().anyMatch(report -> report.error().toString().contains("closed before other nodes ack"));
+    }
 }

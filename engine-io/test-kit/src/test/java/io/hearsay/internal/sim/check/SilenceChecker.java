@@ -135,6 +135,10 @@ record SilenceChecker(History history, Consumer<Violation> report)
             return history.schedulingDelayNs() > 0 ||
                 history.faults.has(member, EnumSet.of(Fault.Kind.SLOW_CPU, Fault.Kind.PAUSE), period);
         }
+        if (history.schedulingDelayNs() > 0 && history.load().backlogs(period).findAny().isPresent())
+        {
+            return true; // A real link has a limited rate even without a fault.
+        }
         return history.nodes.stream()
             .anyMatch(other -> other != node && (member == node || other == member) && isImpaired(node, other, period));
     }
