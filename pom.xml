@@ -484,7 +484,9 @@
                 <jdk>[23,)</jdk>
             </activation>
             <properties>
-                <hearsay.jvm.version.flags>--sun-misc-unsafe-memory-access=allow</hearsay.jvm.version.flags>
+                <hearsay.jvm.version.flags>
+                    --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
+                </hearsay.jvm.version.flags>
             </properties>
         </profile>
         <!-- mvn install -Dquick builds the libraries without tests, checks and benchmarks. -->

@@ -125,6 +125,7 @@
                                         <Main-Class>io.hearsay.internal.cli.HearsayCommand</Main-Class>
                                         <Add-Exports>${hearsay.exports}</Add-Exports>
                                         <Add-Opens>${hearsay.opens}</Add-Opens>
+                                        <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                                         <Multi-Release>true</Multi-Release>
                                         <Implementation-Title>${project.name}</Implementation-Title>
                                         <Implementation-Version>${project.version}</Implementation-Version>

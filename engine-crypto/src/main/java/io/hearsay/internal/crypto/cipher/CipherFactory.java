@@ -7,6 +7,10 @@ public final class CipherFactory
 {
     private final PacketScratch scratch;
 
+    /** Both are null if the JVM cannot use libcrypto. */
+    private final HybridOcbCipher.Direction sealing;
+    private final HybridOcbCipher.Direction opening;
+
     /**
      * Creates a factory and allocates its scratch buffers.
      *
@@ -15,6 +19,9 @@ public final class CipherFactory
     public CipherFactory(final int maxPacketLength)
     {
         scratch = new PacketScratch(maxPacketLength);
+        final boolean isHybrid = maxPacketLength >= HybridOcbCipher.MIN_NATIVE_LENGTH && LibcryptoLoader.isPermitted();
+        sealing = isHybrid ? new HybridOcbCipher.Direction(maxPacketLength, false) : null;
+        opening = isHybrid ? new HybridOcbCipher.Direction(maxPacketLength, true) : null;
     }
 
     /**
@@ -29,7 +36,11 @@ public final class CipherFactory
             case NONE -> new NullCipher();
             case AES_256_CBC -> new CbcHmacCipher(scratch, opens);
             case AES_256_GCM, CHACHA20_POLY1305 -> new JceCipher(algorithm, scratch);
-            case AES_256_OCB -> new OcbCipher(scratch, algorithm.keyLength(), opens);
+            case AES_256_OCB ->
+            {
+                final OcbCipher cipher = new OcbCipher(scratch, algorithm.keyLength(), opens);
+                yield sealing == null ? cipher : new HybridOcbCipher(cipher, sealing, opening);
+            }
         };
     }
 
@@ -37,5 +48,10 @@ public final class CipherFactory
     public void wipe()
     {
         scratch.wipe();
+        if (sealing != null)
+        {
+            sealing.ocb().wipe();
+            opening.ocb().wipe();
+        }
     }
 }
