@@ -65,6 +65,21 @@ class TopicDeliveryTest extends SimulatedFixture
     }
 
     @Test
+    void shouldKeepAListenerFromModifyingTheBytesOfOtherListeners()
+    {
+        final Hearsay a = join("a");
+        for (int i = 0; i < 2; i++)
+        {
+            a.topic("x", Codec.bytes()).subscribe(message -> events.add("" + (char)message.value()[0]++));
+        }
+        a.topic("x").subscribe(message -> events.add(message.value()));
+
+        a.topic("x").publish("A");
+
+        assertEquals(List.of("A", "A", "A"), List.of(take(events), take(events), take(events)));
+    }
+
+    @Test
     void shouldKeepTopicsWithTheSameNumberApart()
     {
         assertEquals(TopicName.of("plumless").number(), TopicName.of("buckeroo").number());

@@ -75,11 +75,22 @@ final class Subscriptions implements MessageHandler
     @Override
     public void onMessage(final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
     {
-        for (final TopicSubscription subscriber : subscribers.getOrDefault(header.topic(), List.of()))
+        final List<TopicSubscription> candidates = subscribers.getOrDefault(header.topic(), List.of());
+        ReceivedMessage<byte[]> message = null;
+        for (int i = 0; i < candidates.size(); i++)
         {
-            if (subscriber.name.matches(header.topic(), buffer, offset, length) && subscriber.onMessage(
-                ReceivedMessage.copyOf(subscriber.name, buffer, offset, length, header), (DeliveredHeader)header,
-                length, journal))
+            final TopicSubscription subscriber = candidates.get(i);
+            if (!subscriber.name.matches(header.topic(), buffer, offset, length))
+            {
+                continue;
+            }
+
+            if (message == null)
+            {
+                message = ReceivedMessage.copyOf(subscriber.name, buffer, offset, length, header);
+                message = candidates.size() > 1 ? message.shared() : message;
+            }
+            if (subscriber.onMessage(message, (DeliveredHeader)header, length, journal))
             {
                 backlogged.add(subscriber);
             }
