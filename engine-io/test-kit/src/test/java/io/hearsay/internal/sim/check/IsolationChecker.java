@@ -72,10 +72,19 @@ record IsolationChecker(History history, Consumer<Violation> report)
             history.isUnreachable(node, member, period, 0) || history.faults.isStarved(member, period) ||
             member != node && period.overlaps(member.startNs(), member.endNs()) &&
             isBehindOutage(node, member, period)) &&
-            !history.faults.hasSlowReaderOf(operation.flow(), period))
+            !history.faults.hasSlowReaderOf(operation.flow(), period) && !mayProbeFailedMemberAlone(node, period))
         {
             report(Rule.SLOW_RECEIPT, node, operation, period);
         }
+    }
+
+    /** A new node confirms nothing alone until it has probed the address of a member that others consider failed. */
+    private boolean mayProbeFailedMemberAlone(final NodeHistory node, final Interval period)
+    {
+        return period.endNs() <= node.startNs() + Timeouts.PEER_NS + Timeouts.TOLERANCE_NS &&
+            history.nodes.stream().anyMatch(member -> member.killedNs() < node.startNs()) &&
+            history.nodes.stream().noneMatch(member ->
+            member != node && member.startNs() < period.startNs() && member.stopNs() > period.endNs());
     }
 
     private boolean isLate(final Operation operation, final Interval period, final Predicate<Fault> isOnPath)

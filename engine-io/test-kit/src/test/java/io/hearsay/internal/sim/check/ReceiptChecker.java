@@ -71,8 +71,11 @@ record ReceiptChecker(History history, Consumer<Violation> report)
             .filter(delivery -> delivery.message().startNs() < returnNs).mapToLong(Subscriber.Delivery::timeNs);
         final LongStream lostNs = member.listener().gaps().stream().filter(gap -> gap.nodeId() == operation.nodeId())
             .mapToLong(Subscriber.GapNotice::timeNs).filter(timeNs -> timeNs > returnNs).limit(1);
-        return returnNs >= 0 &&
-            operation.startNs() <= LongStream.concat(deliveredNs, lostNs).reduce(returnNs, Math::max) + SYNC_NS;
+        // The listener does not see table writes, whose repair takes longer on a poor link.
+        final long delayNs =
+            history.faults.delayNs(fault -> fault.affects(member, operation.node()), operation.period());
+        return returnNs >= 0 && operation.startNs() <=
+            LongStream.concat(deliveredNs, lostNs).reduce(returnNs, Math::max) + SYNC_NS + delayNs;
     }
 
     /** Returns the time by which a listener has received an event. Consecutive blocked callbacks each delay it. */

@@ -69,7 +69,8 @@ record SilenceChecker(History history, Consumer<Violation> report)
             isLimitedBy(node, member, text, period)).isPresent());
         reasons.put("No other node|closed before other nodes acknowledged", () ->
             history.nodes.stream().anyMatch(member -> member != node && isImpaired(node, member, period)));
-        reasons.put("No other node responded", () -> node.seed() != null && node.seed().stopNs() <= period.endNs());
+        reasons.put("No other node responded|Starting a new cluster", () ->
+            node.seed() != null && node.seed().stopNs() <= period.endNs());
         reasons.put("never responded to this node", () -> history.nodes.stream().anyMatch(member ->
             text.contains("(" + member + ")") && history.maySeemFailed(node, member, period)));
         reasons.put("Node ID changed", () -> faults.has(node, Fault.Kind.CLOCK_STEP, period));
