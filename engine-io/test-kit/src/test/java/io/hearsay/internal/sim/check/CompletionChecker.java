@@ -145,8 +145,15 @@ record CompletionChecker(History history, Consumer<Violation> report)
     {
         return history.operations.stream().anyMatch(older ->
             older.node() == operation.node() && older.type() != Operation.Type.REQUEST && !older.isConfirmed() &&
-            older.endNs() == operation.endNs() && older.startNs() < operation.startNs() &&
+            endsWith(older, operation) && older.startNs() < operation.startNs() &&
             older.period().lengthNs() >= Timeouts.DELIVERY_NS - Timeouts.TOLERANCE_NS && mayReceiptFail(older));
+    }
+
+    /** A pause can end the future of the older operation while the engine still waits for its receipt. */
+    private boolean endsWith(final Operation older, final Operation operation)
+    {
+        return older.endNs() == operation.endNs() || older.period().overlaps(operation.period()) &&
+            history.faults.has(older.node(), Fault.Kind.PAUSE, older.period());
     }
 
     /** A member that reports a loss fails the receipts that were pending. {@link GapChecker} judges that loss. */
