@@ -37,7 +37,7 @@ public final class CrlBarrier
     /** Precedes the time at which a node without seeds concludes that it is alone. */
     private final long contactDeadlineNs;
 
-    /** The time at which a node gives up on its seeds, so that the members that it remembers can take over. */
+    /** The time at which a node stops waiting for its seeds, so that it can join through other members. */
     private final long seedDeadlineNs;
     private final long peerTimeoutNs;
     private long heldNs;

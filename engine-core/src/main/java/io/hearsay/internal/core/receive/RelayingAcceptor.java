@@ -3,7 +3,7 @@ package io.hearsay.internal.core.receive;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.push.Relay;
 
-/** Relays a packet whose batches have been authenticated, if its route asks for that, and then accepts its messages. */
+/** Relays a packet whose batches have been authenticated, if its route requires that, and then accepts its messages. */
 public record RelayingAcceptor(LocalNode localNode, Relay relay, Acceptor acceptor)
 {
     /** Returns true if a packet is relayed, provided that it is authentic. */

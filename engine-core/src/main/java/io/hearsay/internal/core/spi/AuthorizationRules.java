@@ -1,6 +1,6 @@
 package io.hearsay.internal.core.spi;
 
-/** One version of the rules that say what each identity may do. Immutable and thread-safe. */
+/** One version of the rules that define what each identity may do. Immutable and thread-safe. */
 public interface AuthorizationRules
 {
     /** Returns the permissions of an identity, which are empty for null. Allocates only for a new identity. */

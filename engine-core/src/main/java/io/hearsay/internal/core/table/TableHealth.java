@@ -124,7 +124,7 @@ public final class TableHealth
         {
             report("Deleted " + reconciliation.deletedCount() + " keys, because member " + describer.apply(peerId) +
                 " does not have them and its record of removals begins after this node's last sync. This is " +
-                "expected if this node was stopped or cut off for weeks. Otherwise, investigate that member.");
+                "expected if this node was stopped or partitioned for weeks. Otherwise, investigate that member.");
         }
         else if (reconciliation.deletedCount() > 0)
         {

@@ -97,7 +97,7 @@ public final class TableReplica
         return new TableReader(memory, layout.tableLength, clock::monotonicNs, () -> clock.wallUs() / 1_000);
     }
 
-    /** Tells the readers how to compute table time, so that they need not wait for the engine to expire an entry. */
+    /** Publishes the offsets of table time, so that readers need not wait for the engine to expire an entry. */
     void publishClock()
     {
         publishOffset(TableLayout.MONOTONIC_CLOCK_OFFSET, clock.nowUs() - clock.monotonicNs() / 1_000);

@@ -34,7 +34,7 @@ final class HybridOcbCipher implements PacketCipher
     @Override
     public void init(final byte[] newKey)
     {
-        forgetKey();
+        eraseKey();
         System.arraycopy(newKey, 0, key, 0, key.length);
         fallback.init(newKey);
     }
@@ -93,14 +93,14 @@ final class HybridOcbCipher implements PacketCipher
     @Override
     public void wipe()
     {
-        forgetKey();
+        eraseKey();
         fallback.wipe();
     }
 
-    private void forgetKey()
+    private void eraseKey()
     {
-        sealing.ocb.forget(key);
-        opening.ocb.forget(key);
+        sealing.ocb.erase(key);
+        opening.ocb.erase(key);
         Arrays.fill(key, (byte)0);
     }
 }

@@ -7,7 +7,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Loads {@link Libcrypto} when the first long packet needs it. Linking takes long enough to delay a start or stall an
- * engine, so it has a short-lived thread of its own. Thread-safe.
+ * engine, so it has a separate, short-lived thread. Thread-safe.
  */
 final class LibcryptoLoader
 {

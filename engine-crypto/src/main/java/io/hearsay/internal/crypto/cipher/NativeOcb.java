@@ -42,7 +42,7 @@ final class NativeOcb
     /**
      * Works like {@link PacketCipher#seal} or {@link PacketCipher#open} for a packet in direct memory.
      *
-     * @param key the key, which must be {@linkplain #forget forgotten} before it changes.
+     * @param key the key, which must be {@linkplain #erase erased} before it changes.
      * @return the new length of the body, or {@link #FAILED}.
      */
     int transform(
@@ -127,7 +127,7 @@ final class NativeOcb
     }
 
     /** Erases a key from native memory if the context has it. */
-    void forget(final byte[] key)
+    void erase(final byte[] key)
     {
         if (key == currentKey)
         {

@@ -2,7 +2,7 @@ package io.hearsay.internal.crypto.cipher;
 
 /**
  * Chooses between libcrypto and the JDK, of which either can be faster depending on the CPU. Both produce the same
- * packets, so they take turns on the first long packets. The best time of each counts, which excludes preemption and
+ * packets, so they alternate on the first long packets. The best time of each counts, which excludes preemption and
  * code that has not been compiled yet.
  */
 final class SpeedTrial

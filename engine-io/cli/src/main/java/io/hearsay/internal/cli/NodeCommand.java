@@ -84,7 +84,7 @@ final class NodeCommand implements Callable<Integer>
 
     @Option(
         names = "--authorization-file", paramLabel = "FILE",
-        description = "Rules that say what each identity may publish, serve and write. Default: everything.")
+        description = "Rules that define what each identity may publish, serve and write. Default: everything.")
     private Path authorizationFile;
 
     @Option(names = "--algorithm", paramLabel = "NAME", description = "Cipher suite. Default: AES-256-OCB.")
