@@ -82,6 +82,29 @@ class FlowIsolationTest extends SimulatedFixture
         return accepted;
     }
 
+    @Tag("long")
+    @Test
+    void shouldLeaveTheLinkToAnotherBulkTopicBesideASlowListener()
+    {
+        final Hearsay a = join("a");
+        final Hearsay b = join("b", context -> context.option("hearsay.deliveryRingLength", "256k"));
+        simulation.network().limitUplink(host("a").address(), new LinkRate(20_000_000, 64 * 1024));
+        b.topic("fast").subscribe(message -> counts.merge("fast", 1, Integer::sum));
+        b.topic("slow").subscribe(message -> host("b").pause(Duration.ofMillis(10).toNanos()));
+        final List<Topic<String>> both = List.of(a.topic("fast"), a.topic("slow"));
+        offer(both.subList(0, 1), 4_000, 5, 1);
+        final int start = counts.get("fast");
+        offer(both.subList(0, 1), 4_000, 5, 2);
+        final int alone = counts.get("fast") - start;
+
+        offer(both, 4_000, 5, 3);
+        final int before = counts.get("fast");
+        offer(both, 4_000, 5, 2);
+
+        final int beside = counts.get("fast") - before;
+        assertTrue(beside >= alone * 0.8, () -> beside + " messages instead of " + alone);
+    }
+
     @Test
     void shouldPaceOneWayMessagesToASlowListener()
     {

@@ -120,8 +120,11 @@ record GapChecker(History history, Consumer<Violation> report)
     private boolean hasLostSeed(final NodeHistory node, final Interval period)
     {
         final Interval joining = Interval.at(node.startNs()).extend(0, Timeouts.SECOND_NS);
+        // On a lossy network, the seed can leave before the introductions have been repeated.
         return node.seed() != null && joining.extend(0, AFTERMATH_NS).covers(period.endNs(), period.endNs()) &&
-            history.isUnreachable(node, node.seed(), joining, Timeouts.GAP_NS);
+            (history.isUnreachable(node, node.seed(), joining, Timeouts.GAP_NS) ||
+            node.seed().endNs() <= joining.endNs() && history.faults.during(
+            EnumSet.of(Fault.Kind.POOR_NETWORK), joining).anyMatch(fault -> fault.amountNs() > 0));
     }
 
     private List<Interval> outagesAndDowntime(final NodeHistory node, final NodeHistory peer, final Interval period)

@@ -72,7 +72,7 @@ record SilenceChecker(History history, Consumer<Violation> report)
         reasons.put("No other node responded|Starting a new cluster", () ->
             node.seed() != null && node.seed().stopNs() <= period.endNs());
         reasons.put("never responded to this node", () -> history.nodes.stream().anyMatch(member ->
-            text.contains("(" + member + ")") && history.maySeemFailed(node, member, period)));
+            text.matches("(?s).*\\(" + member + "[)@].*") && history.maySeemFailed(node, member, period)));
         reasons.put("Node ID changed", () -> faults.has(node, Fault.Kind.CLOCK_STEP, period));
         reasons.put("in the future", () -> faults.during(EnumSet.of(Fault.Kind.WRONG_CLOCK), Interval.ALWAYS)
             .anyMatch(fault -> fault.period().extend(0, Math.abs(fault.amountNs())).overlaps(period)));
