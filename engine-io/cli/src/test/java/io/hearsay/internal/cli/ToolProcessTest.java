@@ -181,6 +181,9 @@ class ToolProcessTest
         assertTrue(engine.errorReader(UTF_8).readLine().contains(" ready at "));
         engine.getOutputStream().write("one\ntwo\n".getBytes(UTF_8));
         engine.getOutputStream().flush();
+        // The replay ends where the files ended when it began, so the messages must have reached the files by then.
+        assertEquals(
+            "one\ntwo\n", processes.run(0, "tail", "--dir", node(), "--local", "--from", "beginning", "--count", "2"));
         final Process tail = processes.start("tail", "--dir", node(), "--local", "--from", "beginning");
         final BufferedReader lines = tail.inputReader(UTF_8);
         assertEquals("one", lines.readLine());
