@@ -90,6 +90,7 @@
         <h2.version>2.3.232</h2.version>
         <hazelcast.version>5.7.0</hazelcast.version>
         <jackson-jr.version>2.21.2</jackson-jr.version>
+        <jnats.version>2.26.4</jnats.version>
         <jgroups.version>5.5.7.Final</jgroups.version>
         <!-- The parent POM of newer versions is not published. -->
         <scalecube-cluster.version>2.7.7</scalecube-cluster.version>

@@ -73,6 +73,18 @@
             <artifactId>hazelcast</artifactId>
             <version>${hazelcast.version}</version>
         </dependency>
+        <dependency>
+            <groupId>io.nats</groupId>
+            <artifactId>jnats</artifactId>
+            <version>${jnats.version}</version>
+            <exclusions>
+                <!-- Only authentication needs this edition of Bouncy Castle, whose classes conflict with ours. -->
+                <exclusion>
+                    <groupId>org.bouncycastle</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
         <!-- ModulesTest checks the dependencies of these modules too. -->
         <dependency>
             <groupId>io.hearsay</groupId>

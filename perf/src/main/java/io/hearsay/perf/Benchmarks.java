@@ -10,12 +10,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 import io.hearsay.perf.defaults.DefaultsRig;
+import io.hearsay.perf.defaults.RegressionRig;
 import io.hearsay.perf.link.ShapedClusterRig;
 import io.hearsay.perf.link.ShapedLinkRig;
 import io.hearsay.perf.rig.ExchangeRig;
 import io.hearsay.perf.rig.HeadToHeadRig;
 import io.hearsay.perf.rig.JmhRun;
-import io.hearsay.perf.rig.RegressionRig;
 import io.hearsay.perf.rig.Results;
 import io.hearsay.perf.rig.Rig;
 import io.hearsay.perf.rig.RigOptions;

@@ -64,10 +64,11 @@ public final class Baselines
             case "aeron-mdc" -> new AeronProduct(spec, handler);
             case "hazelcast" -> new HazelcastProduct(spec, handler);
             case "jgroups" -> new JGroupsProduct(spec, handler);
+            case "nats" -> new NatsProduct(spec, handler);
             case NIO -> new BlockingNioProduct(spec, handler);
             default -> throw new IllegalArgumentException(
                 "Unknown system " + system +
-                ". Use hearsay, hearsay-no-warm-up, hazelcast, jgroups or nio.");
+                ". Use hearsay, hearsay-no-warm-up, hazelcast, jgroups, nats or nio.");
         };
     }
 

@@ -21,16 +21,15 @@ final class BlockingNioProduct implements Product
 
     private final List<InetSocketAddress> addresses;
     private final DatagramChannel channel;
+    private final DatagramChannel requests = DatagramChannel.open();
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(MAX_LENGTH);
+    private final ByteBuffer received = ByteBuffer.allocateDirect(MAX_LENGTH);
 
     BlockingNioProduct(final NodeSpec spec, final DeliveryHandler handler) throws IOException
     {
         addresses = spec.addresses();
         channel = DatagramChannel.open().bind(addresses.get(spec.index()));
-        if (spec.isReceiver())
-        {
-            new Thread(() -> serve(message -> handler.onMessage(spec.index(), message)), "receiver").start();
-        }
+        new Thread(() -> serve(message -> handler.onMessage(spec.index(), message)), "receiver").start();
     }
 
     private void serve(final Consumer<byte[]> receiver)
@@ -39,14 +38,14 @@ final class BlockingNioProduct implements Product
         {
             while (channel.isOpen())
             {
-                final SocketAddress sender = channel.receive(buffer.clear());
-                if (buffer.flip().get(0) == REQUEST)
+                final SocketAddress sender = channel.receive(received.clear());
+                if (received.flip().get(0) == REQUEST)
                 {
-                    channel.send(buffer, sender);
+                    channel.send(received, sender);
                 }
                 else
                 {
-                    receiver.accept(payload());
+                    receiver.accept(payload(received));
                 }
             }
         }
@@ -60,7 +59,7 @@ final class BlockingNioProduct implements Product
         }
     }
 
-    private byte[] payload()
+    private static byte[] payload(final ByteBuffer buffer)
     {
         final byte[] bytes = new byte[buffer.limit() - 1];
         buffer.get(1, bytes);
@@ -100,17 +99,22 @@ final class BlockingNioProduct implements Product
     }
 
     @Override
+    public void echo(final byte[] message) throws IOException
+    {
+        channel.send(buffer.clear().put(MESSAGE).put(message).flip(), addresses.get(0));
+    }
+
+    @Override
     public byte[] request(final byte[] request) throws IOException
     {
-        channel.send(buffer.clear().put(REQUEST).put(request).flip(), addresses.get(1));
-        channel.receive(buffer.clear());
-        buffer.flip();
-        return payload();
+        requests.send(buffer.clear().put(REQUEST).put(request).flip(), addresses.get(1));
+        requests.receive(buffer.clear());
+        return payload(buffer.flip());
     }
 
     @Override
     public void close()
     {
-        CloseHelper.close(channel);
+        CloseHelper.closeAll(channel, requests);
     }
 }

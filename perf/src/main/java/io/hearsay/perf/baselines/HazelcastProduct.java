@@ -20,6 +20,7 @@ final class HazelcastProduct implements Product
 {
     private final HazelcastInstance node;
     private final ITopic<byte[]> topic;
+    private final ITopic<byte[]> echoes;
     private final ReplicatedMap<String, byte[]> map;
     private final IExecutorService executor;
     private Member server;
@@ -42,6 +43,7 @@ final class HazelcastProduct implements Product
         config.getNetworkConfig().getInterfaces().setEnabled(true).addInterface("127.0.0.1");
         node = Hazelcast.newHazelcastInstance(config);
         topic = node.getTopic("events");
+        echoes = node.getTopic("echoes");
         map = node.getReplicatedMap("values");
         executor = node.getExecutorService("echo");
         if (spec.isReceiver())
@@ -55,6 +57,10 @@ final class HazelcastProduct implements Product
                     handler.onMessage(spec.index(), event.getValue());
                 }
             });
+        }
+        else
+        {
+            echoes.addMessageListener(message -> handler.onMessage(spec.index(), message.getMessageObject()));
         }
     }
 
@@ -74,6 +80,12 @@ final class HazelcastProduct implements Product
     public void put(final String key, final byte[] value)
     {
         map.put(key, value);
+    }
+
+    @Override
+    public void echo(final byte[] message)
+    {
+        echoes.publish(message);
     }
 
     @Override

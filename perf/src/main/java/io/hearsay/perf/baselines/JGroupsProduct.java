@@ -165,6 +165,12 @@ final class JGroupsProduct implements Product
     }
 
     @Override
+    public void echo(final byte[] message)
+    {
+        broadcast(byNode[0], message);
+    }
+
+    @Override
     public byte[] request(final byte[] request) throws InterruptedException
     {
         send(byNode[0], new BytesMessage(byNode[0].getView().getMembers().get(1), request));

@@ -74,7 +74,7 @@ public interface Product extends AutoCloseable
         StartupWait.await(() -> memberCount() == count, "all nodes are members");
     }
 
-    /** Returns false if messages can be lost, which makes the throughput meaningless. */
+    /** Returns false if the product drops messages instead of slowing the publisher. */
     default boolean isReliable()
     {
         return true;
@@ -88,6 +88,12 @@ public interface Product extends AutoCloseable
 
     /** Writes a value to a replicated map that the other nodes listen to. */
     default void put(final String key, final byte[] value) throws IOException
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Publishes a message from node 1 to which only node 0 subscribes. It is called by a listener. */
+    default void echo(final byte[] message) throws IOException
     {
         throw new UnsupportedOperationException();
     }

@@ -12,6 +12,7 @@ import io.hearsay.Member;
 import io.hearsay.Message;
 import io.hearsay.Table;
 import io.hearsay.Topic;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.crypto.keys.KeyFile;
 
 /** The typed API of Hearsay with a cluster key, which makes it the only product that encrypts. */
@@ -21,6 +22,7 @@ final class TypedHearsayProduct implements Product
 
     private final Hearsay node;
     private final Topic<byte[]> topic;
+    private final Topic<byte[]> echoes;
     private final Table<byte[]> table;
     private final Endpoint<byte[], byte[]> echo;
     private Member server;
@@ -37,6 +39,7 @@ final class TypedHearsayProduct implements Product
             .seeds(NodeSpec.text(spec.seed())).keyFile(keyFile)
             .directory(spec.directory().resolve("node-" + spec.index())).build();
         topic = node.topic("events", Codec.bytes());
+        echoes = node.topic("echoes", Codec.bytes());
         table = node.table("values", Codec.bytes());
         echo = node.endpoint("echo", Codec.bytes(), Codec.bytes());
         if (spec.isReceiver())
@@ -44,6 +47,10 @@ final class TypedHearsayProduct implements Product
             topic.subscribe(message -> handler.onMessage(spec.index(), message.value()));
             table.watch(change -> handler.onMessage(spec.index(), change.newValue()));
             echo.serveSync(Message::value);
+        }
+        else
+        {
+            echoes.subscribe(message -> handler.onMessage(spec.index(), message.value()));
         }
         if (!node.start().awaitMembers(spec.index() + 1, TIMEOUT))
         {
@@ -67,6 +74,18 @@ final class TypedHearsayProduct implements Product
     public void put(final String key, final byte[] value)
     {
         table.put(key, value);
+    }
+
+    @Override
+    public void echo(final byte[] message)
+    {
+        echoes.publish(message);
+    }
+
+    @Override
+    public double datagrams()
+    {
+        return GossipEngine.of(node).counter("packets-sent");
     }
 
     @Override

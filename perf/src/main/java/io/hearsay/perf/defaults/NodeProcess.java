@@ -1,5 +1,8 @@
 package io.hearsay.perf.defaults;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -17,6 +20,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
+import com.sun.management.ThreadMXBean;
 import io.hearsay.perf.baselines.Baselines;
 import io.hearsay.perf.baselines.NodeSpec;
 import io.hearsay.perf.baselines.Product;
@@ -24,20 +28,26 @@ import io.hearsay.perf.rig.ChildJvm;
 import org.agrona.DirectBuffer;
 
 /**
- * Runs one node of {@link DefaultsRig}, and executes its commands. A message starts with the time at which it was sent,
- * or with 0 if it is only counted. The processes are assumed to share the origin of <code>System.nanoTime()</code>.
+ * Runs one node of a {@link ProcessCluster}, and executes its commands. A message starts with the time at which it was
+ * sent, or with 0 if it is only counted, and then has its kind. The processes are assumed to share the origin of
+ * <code>System.nanoTime()</code>.
  */
 public final class NodeProcess
 {
     private static final int MESSAGE_LENGTH = 64;
     private static final int KEYS = 1_000;
+    private static final int KIND_OFFSET = Long.BYTES;
+
+    /** The kinds of a message that node 1 must echo, and of its echo. */
+    private static final byte PING = 1;
+    private static final byte PONG = 2;
 
     private final List<Double> latenciesUs = new ArrayList<>();
     private final LongAdder receivedCount = new LongAdder();
     private final ExecutorService flooder = Executors.newSingleThreadExecutor();
     private volatile boolean isFlooding;
     private Future<Long> flood;
-    private Product product;
+    private volatile Product product;
     private Product.Channel channel;
 
     private NodeProcess()
@@ -67,11 +77,43 @@ public final class NodeProcess
     private void onMessage(final int node, final DirectBuffer buffer, final int offset, final int length)
     {
         final long sentNs = buffer.getLong(offset, ByteOrder.BIG_ENDIAN);
-        if (sentNs != 0)
+        final byte kind = buffer.getByte(offset + KIND_OFFSET);
+        if (sentNs == 0)
+        {
+            receivedCount.increment();
+        }
+        else if (kind == PING && node == 1)
+        {
+            echo(ByteBuffer.allocate(MESSAGE_LENGTH).putLong(sentNs).put(PONG).array());
+        }
+        else if (kind == PONG ? node == 0 : node == 1)
         {
             record(sentNs);
         }
-        receivedCount.increment();
+    }
+
+    private void echo(final byte[] message)
+    {
+        try
+        {
+            product.echo(message);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+
+    private synchronized int latencyCount()
+    {
+        return latenciesUs.size();
+    }
+
+    /** Returns the bytes that the live threads have allocated. */
+    private static long allocatedBytes()
+    {
+        final ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        return Arrays.stream(threads.getThreadAllocatedBytes(threads.getAllThreadIds())).sum();
     }
 
     private synchronized void record(final long sentNs)
@@ -97,7 +139,10 @@ public final class NodeProcess
                 case "reliable" -> product.isReliable();
                 case "received" -> receivedCount.sum();
                 case "latencies" -> takeLatencies();
-                case "pid" -> ProcessHandle.current().pid();
+                case "measured" -> latencyCount();
+                case "compiled" -> ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
+                case "allocated" -> allocatedBytes();
+                case "datagrams" -> product.datagrams();
                 case "flood" -> startFlood();
                 case "stop" -> stopFlood();
                 default -> send(words[0], Integer.parseInt(words[1]), Integer.parseInt(words[2]));
@@ -118,10 +163,11 @@ public final class NodeProcess
             final String key = "key-" + i % KEYS;
             final byte[] message = new byte[MESSAGE_LENGTH];
             LockSupport.parkNanos(startNs + TimeUnit.SECONDS.toNanos(i) / rate - System.nanoTime());
-            ByteBuffer.wrap(message).putLong(System.nanoTime());
+            ByteBuffer.wrap(message).putLong(System.nanoTime()).put(operation.equals("echo") ? PING : 0);
             switch (operation)
             {
-                case "publish" -> channel.send(message);
+                case "publish", "echo" -> channel.send(message);
+                case "nothing" -> Thread.onSpinWait();
                 case "put" -> product.put(key, message);
                 case "request" -> record(ByteBuffer.wrap(product.request(message)).getLong());
                 default -> throw new IllegalArgumentException("Unknown command " + operation + ".");

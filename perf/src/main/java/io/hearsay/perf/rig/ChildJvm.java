@@ -51,8 +51,9 @@ public final class ChildJvm implements AutoCloseable
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
             .filter((flag) -> !flag.startsWith("-agentlib") && !flag.startsWith("-javaagent"))
             .forEach(command::add);
-        command.addAll(flags);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+        command.addAll(flags); // These may replace the class path.
+        command.add(main.getName());
         command.addAll(List.of(args));
         final ChildJvm child =
             new ChildJvm(new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start());
@@ -134,6 +135,12 @@ public final class ChildJvm implements AutoCloseable
             process.destroyForcibly();
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Returns the ID of the process. */
+    public long pid()
+    {
+        return process.pid();
     }
 
     boolean isAlive()

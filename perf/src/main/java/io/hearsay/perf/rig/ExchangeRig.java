@@ -39,7 +39,7 @@ public final class ExchangeRig implements Rig
      * Exchanges of one type run in blocks of this size, so that their delayed ACKs rarely affect another type's
      * latency.
      */
-    private static final int BLOCK = 500;
+    static final int BLOCK = 500;
     private static final long REQUEST_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long STALL_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
     private static final int POLL_LIMIT = BLOCK;
@@ -116,7 +116,7 @@ public final class ExchangeRig implements Rig
     }
 
     /** Two nodes that run on the calling thread. The first node initiates each exchange. */
-    private static final class Pair implements AutoCloseable
+    static final class Pair implements AutoCloseable
     {
         private final MemoryDirectory directory = MemoryDirectory.create();
         private final GossipEngine[] engines = new GossipEngine[2];
@@ -130,7 +130,7 @@ public final class ExchangeRig implements Rig
 
         Pair(final int size, final boolean hasCertificates)
         {
-            final TestCa ca = new TestCa("benchmark");
+            final TestCa ca = hasCertificates ? new TestCa("benchmark") : null;
             message = new UnsafeBuffer(new byte[size]);
             try
             {
@@ -152,13 +152,19 @@ public final class ExchangeRig implements Rig
                         .requestHandler((payload, offset, length, header) ->
                             clients[1].respond(header, payload, offset, length)));
                 }
-                until(() -> List.of(clients).stream().allMatch((client) -> client.awaitMembers(2, 0)));
+                resume();
             }
             catch (final RuntimeException ex)
             {
                 close();
                 throw ex;
             }
+        }
+
+        /** Runs the engines until they are members of each other, which they may not be after a long pause. */
+        void resume()
+        {
+            until(() -> List.of(clients).stream().allMatch((client) -> client.awaitMembers(2, 0)));
         }
 
         /** Broadcasts a message in each direction and returns the elapsed time in nanoseconds. */

@@ -51,7 +51,8 @@ public final class Results
         Files.writeString(file, FORMAT.asString(all) + '\n');
     }
 
-    static String model()
+    /** Returns the name of the processor. */
+    public static String model()
     {
         try (Stream<String> lines = Files.lines(PROCESSORS))
         {

@@ -32,6 +32,12 @@ public final class Row
         return parameters;
     }
 
+    /** Returns a parameter, or null if the row has none of that name. */
+    public Object parameter(final String column)
+    {
+        return parameters.get(column);
+    }
+
     /** Returns a metric, or NaN if it is unavailable. */
     public double metric(final String column)
     {
