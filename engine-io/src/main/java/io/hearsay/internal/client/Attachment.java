@@ -111,6 +111,12 @@ public final class Attachment implements AutoCloseable
         return connector.signal;
     }
 
+    void wakeUpHandler(final Runnable handler)
+    {
+        connector.wakeUpHandler = handler;
+        current.link.doorbell().handler(handler);
+    }
+
     /** Creates a way to wait for any of the given {@link ClientEvents}. */
     Wait newWait(final int events)
     {

@@ -61,6 +61,7 @@ final class ClientConnection implements Publication.Connection
         this.engine = engine;
         link = new EngineLink(
             host, engine, new DoorbellLink(connector.directory, file.id(), connector.signal), file.id());
+        link.doorbell().handler(connector.wakeUpHandler);
         publications = file.publications().stream().map(memory -> new Publication(this, link, file, memory)).toList();
         main = publications.get(ClientFileDescriptor.MAIN_RING);
         pointToPoint = publications.size() == 1 ? main : publications.get(ClientFileDescriptor.POINT_TO_POINT_RING);

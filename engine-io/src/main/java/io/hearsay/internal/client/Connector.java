@@ -40,6 +40,9 @@ final class Connector
 
     /** Wakes the threads that wait for any connection of the client. */
     final Signal signal;
+
+    /** Receives the engine's wake-ups, and raises the signal. */
+    volatile Runnable wakeUpHandler;
     final MemberMap members;
     final JournalMark mark = new JournalMark();
     /** The client's journal reader, which is created on the first attach and reused after engine restarts. */
@@ -66,6 +69,7 @@ final class Connector
         this.context = context;
         this.host = host;
         signal = new Signal(host);
+        wakeUpHandler = signal::signal;
         requests = new Requests(context.requestHandler(), host, signal);
         this.members = members;
     }

@@ -653,6 +653,21 @@ public final class EngineClient implements GossipClient
         return attachment().signal();
     }
 
+    /**
+     * Passes the wake-ups of an engine in this process to a handler, which runs on the engine's thread and must raise
+     * the {@link #signal()}.
+     */
+    public void wakeUpHandler(final Runnable handler)
+    {
+        attachment().wakeUpHandler(handler);
+    }
+
+    /** Returns true if the client is connected, and has read everything from its previous connections. */
+    public boolean isPollingCurrentConnection()
+    {
+        return attachment().polled() == attachment().current() && isConnected();
+    }
+
     /** Returns a source of any of the given {@link ClientEvents}. */
     public EventSource events(final int events)
     {

@@ -165,7 +165,7 @@ public final class EngineAgent implements Agent
         return work;
     }
 
-    /** Blocks until the engine has input or a deadline. Call this method after a cycle that has done no work. */
+    /** Blocks until the engine has input or a deadline. */
     public void sleep()
     {
         if (isReleased)

@@ -117,7 +117,8 @@ public interface Host extends NanoClock, EpochClock
      * Works like {@link #tryRun(IntSupplier, Runnable)} for a thread that sleeps when it is idle.
      *
      * @param idleNs returns the nanoseconds until the cycle must run again, or 0 if it has input other than datagrams.
-     *     It is called after a cycle without work, and again after each {@link #wake()} until the cycle runs.
+     *     It is called after a cycle without work, or after any cycle of an engine, and again after each
+     *     {@link #wake()} until the cycle runs.
      */
     default boolean tryRun(final IntSupplier cycle, final LongSupplier idleNs, final Runnable abort)
     {
@@ -182,7 +183,7 @@ public interface Host extends NanoClock, EpochClock
     /** Creates an incomplete future. In a simulation, waiting on the future runs the simulation instead of blocking. */
     default <T> CompletableFuture<T> newFuture()
     {
-        return new CompletableFuture<>();
+        return new HandoverFuture<>();
     }
 
     /** Allocates zeroed direct memory, which the caller frees with <code>BufferUtil.free</code>. */

@@ -36,16 +36,23 @@ public final class Signal implements EventSource
     /** Wakes all waiting threads, and invalidates all tokens. */
     public void signal()
     {
-        count.incrementAndGet();
+        signalExcept(null);
+    }
+
+    /** Works like {@link #signal()}, but does not wake a thread whose work the caller does. Returns the new token. */
+    public long signalExcept(final Thread excluded)
+    {
+        final long token = count.incrementAndGet();
         for (int slot = slotLimit.get() - 1; slot >= 0; slot--)
         {
             final Thread waiter = waiters.get(slot);
-            if (waiter != null && waiters.compareAndSet(slot, waiter, null))
+            if (waiter != null && waiter != excluded && waiters.compareAndSet(slot, waiter, null))
             {
                 LockSupport.unpark(waiter);
             }
         }
         host.wake();
+        return token;
     }
 
     @Override

@@ -70,7 +70,7 @@ public final class EmbeddedEngine implements GossipEngine
     public IdleStrategy blockingIdleStrategy()
     {
         agent();
-        return new BlockingIdleStrategy(agent);
+        return new BlockingIdleStrategy(agent, 0);
     }
 
     @Override
@@ -161,6 +161,12 @@ public final class EmbeddedEngine implements GossipEngine
         discovery.refreshNow();
     }
 
+    /** Returns true if the caller is the thread that this engine has started. */
+    public boolean isEngineThread()
+    {
+        return thread != null && thread.isCurrent();
+    }
+
     /** Returns true once the engine has been asked to close. */
     public boolean isCloseRequested()
     {
@@ -177,7 +183,7 @@ public final class EmbeddedEngine implements GossipEngine
     public void close()
     {
         requestClose();
-        if (thread != null && thread.isCurrent())
+        if (isEngineThread())
         {
             final Thread closer = new Thread(thread::close, "hearsay-closer");
             closer.setDaemon(true);

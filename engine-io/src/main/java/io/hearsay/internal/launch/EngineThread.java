@@ -21,6 +21,9 @@ import org.agrona.concurrent.IdleStrategy;
  */
 final class EngineThread implements AutoCloseable
 {
+    /** After more work than this, further input has probably arrived, and preparing a sleep would be wasted. */
+    private static final int LIGHT_WORK_COUNT = 16;
+
     private final EngineAgent agent;
     private final ErrorHandler errorHandler;
     private final Host host;
@@ -45,7 +48,8 @@ final class EngineThread implements AutoCloseable
 
         // The first use of AgentRunner creates a thread that it keeps in a static field.
         runner = SharedThreads.create(() -> new AgentRunner(
-            idleStrategy == null ? new BlockingIdleStrategy(agent) : idleStrategy, this::onFailedCycle, null, agent));
+            idleStrategy == null ? new BlockingIdleStrategy(agent, LIGHT_WORK_COUNT) : idleStrategy,
+            this::onFailedCycle, null, agent));
         AgentRunner.startOnThread(runner, task -> threadFactory.newThread(new ServiceTask(
             () -> run(task), () -> {}, "the node and its clients are closing. Restart the node.", this::onTerminated)));
     }

@@ -4,10 +4,13 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 
+import io.hearsay.internal.host.HandoverFuture;
 import io.hearsay.internal.host.Host;
 
 /**
@@ -28,6 +31,7 @@ final class CallbackPool implements Executor
     private final String threadName;
     private final int parallelism;
     private final Host host;
+    private final BooleanSupplier isEngineThread;
     private final Runnable onWaiting;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final List<Worker> workers = new ArrayList<>();
@@ -85,10 +89,18 @@ final class CallbackPool implements Executor
     /**
      * Creates a pool without threads.
      *
+     * @param isEngineThread returns true on a thread that must not start others. That would block it, and they would
+     *     inherit its priority and CPU affinity.
      * @param onWaiting wakes the thread that calls {@link #doWork}, because a task has found no thread.
      */
-    CallbackPool(final String threadName, final int parallelism, final Host host, final Runnable onWaiting)
+    CallbackPool(
+        final String threadName,
+        final int parallelism,
+        final Host host,
+        final BooleanSupplier isEngineThread,
+        final Runnable onWaiting)
     {
+        this.isEngineThread = isEngineThread;
         this.threadName = threadName;
         this.parallelism = parallelism;
         this.host = host;
@@ -101,6 +113,19 @@ final class CallbackPool implements Executor
     {
         tasks.add(task);
         waitingCount = tasks.size();
+    }
+
+    /**
+     * Submits a task that completes a future. A thread that is waiting for the future runs the task instead, unless it
+     * would overtake an earlier one.
+     */
+    void submit(final CompletableFuture<?> future, final Runnable completion)
+    {
+        if (!(future instanceof HandoverFuture<?> handover && handover.hasWaiter() && isIdle() &&
+            handover.tryHandOver(completion)))
+        {
+            submit(completion);
+        }
     }
 
     @Override
@@ -203,6 +228,11 @@ final class CallbackPool implements Executor
     {
         if (tasks.isEmpty() || activeCount >= parallelism || isSaturated())
         {
+            return null;
+        }
+        if (idle.isEmpty() && isEngineThread.getAsBoolean())
+        {
+            onWaiting.run();
             return null;
         }
 

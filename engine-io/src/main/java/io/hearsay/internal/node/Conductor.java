@@ -34,9 +34,10 @@ import org.agrona.CloseHelper;
 /**
  * Assembles a {@link Hearsay} node and runs its background work, such as polling, timeouts, heartbeats and shutdown.
  * Application code cannot block this work, because the background thread never runs a callback and never takes a lock
- * that is held during a callback.
+ * that is held during a callback. The {@link ConductorLoop} lets the engine's thread stand in for this thread, except
+ * for the timers.
  */
-final class Conductor
+final class Conductor implements ConductorLoop.Work
 {
     private static final int POLL_LIMIT = 256;
     private static final int CALLBACK_PARALLELISM = 4;
@@ -127,8 +128,10 @@ final class Conductor
         final long budget = BUDGET_FACTOR * options.settings().get(EngineOption.DELIVERY_RING_LENGTH);
 
         timerDeadlineNs = nowNs;
-        callbacks = new CallbackPool("hearsay-callbacks", CALLBACK_PARALLELISM, host, client::wakePoller);
-        completions = new CallbackPool("hearsay-futures", 1, host, client::wakePoller);
+        final BooleanSupplier isEngineThread = () -> engine != null && engine.isEngineThread();
+        callbacks =
+            new CallbackPool("hearsay-callbacks", CALLBACK_PARALLELISM, host, isEngineThread, client::wakePoller);
+        completions = new CallbackPool("hearsay-futures", 1, host, isEngineThread, client::wakePoller);
         errors = new Reporter(options.errorHandler(), host, callbacks);
         mailboxes = new Mailboxes(callbacks, budget, errors::onCallbackError);
         registrations = new Registrations(host, mailboxes, completions, client::wakePoller);
@@ -163,7 +166,11 @@ final class Conductor
         {
             connect();
             responders.requireAuthorized();
-            final ConductorLoop loop = new ConductorLoop(client, this::doWork, this::idleNs, this::optionalEvents);
+            final ConductorLoop loop = new ConductorLoop(client, host, this);
+            if (engine != null)
+            {
+                client.wakeUpHandler(loop::onEngineEvent);
+            }
             if (!host.tryRun(loop::cycle, loop::sleepNs, this::abort))
             {
                 thread = new Thread(() -> run(loop), "hearsay-conductor");
@@ -351,14 +358,15 @@ final class Conductor
         registrations.close(CompletableFuture::completeExceptionally);
     }
 
-    /** Returns the {@link ClientEvents} that the loop must wait for besides deliveries and receipts. */
-    private int optionalEvents()
+    @Override
+    public int optionalEvents()
     {
         return (subscriptions.hasWatchers() || !isSynced ? ClientEvents.TABLE : 0) |
             (operations.hasBacklog() ? ClientEvents.SPACE : 0);
     }
 
-    private long idleNs()
+    @Override
+    public long idleNs()
     {
         final boolean isBlocked = isQueueFull || directory.isChanged();
         final long retryNs = isBlocked ? Signal.POLL_INTERVAL_NS :
@@ -371,7 +379,8 @@ final class Conductor
             Math.min(operations.idleNs(nowNs), client.idleNs()));
     }
 
-    private int doWork()
+    @Override
+    public int doWork()
     {
         final int work = pollUnlessClosing();
         try
@@ -385,6 +394,25 @@ final class Conductor
         catch (final OutOfMemoryError ex)
         {
             return onOutOfMemory(ex);
+        }
+    }
+
+    @Override
+    public int pollEvents()
+    {
+        try
+        {
+            if (!isStarted || !isSynced || isClosing() || !client.isPollingCurrentConnection())
+            {
+                return UNFINISHED;
+            }
+            final int work = pollClient(host.nanoTime());
+            return work < POLL_LIMIT ? work : UNFINISHED;
+        }
+        catch (final OutOfMemoryError ex)
+        {
+            fatalError = ex;
+            return UNFINISHED;
         }
     }
 
@@ -407,13 +435,30 @@ final class Conductor
         return 1;
     }
 
-    /**
-     * Polls messages, completes futures and runs timers. Each of these steps catches its exceptions, so that a step
-     * that keeps failing cannot stop the other steps.
-     */
     private int poll()
     {
         final long nowNs = host.nanoTime();
+        final int work = pollClient(nowNs);
+        try
+        {
+            client.maintain();
+            runTimers(nowNs);
+        }
+        catch (final Throwable ex)
+        {
+            onFailure(ex);
+        }
+
+        isQuiet &= work == 0;
+        return work;
+    }
+
+    /**
+     * Polls messages, completes futures and follows the cluster's state. Each of these steps catches its exceptions, so
+     * that a step that keeps failing cannot stop the other steps.
+     */
+    private int pollClient(final long nowNs)
+    {
         polledNs = nowNs;
         int work = 0;
         try
@@ -448,23 +493,19 @@ final class Conductor
 
         try
         {
-            runTimers(nowNs);
+            directory.doWork(nowNs);
+            durableTopics.doWork();
+            rates.doWork(nowNs);
         }
         catch (final Throwable ex)
         {
             onFailure(ex);
         }
-
-        isQuiet &= work == 0;
         return work;
     }
 
     private void runTimers(final long nowNs)
     {
-        client.maintain();
-        directory.doWork(nowNs);
-        durableTopics.doWork();
-        rates.doWork(nowNs);
         if (nowNs - timerDeadlineNs >= 0)
         {
             timerDeadlineNs = nowNs + TIMER_INTERVAL_NS;

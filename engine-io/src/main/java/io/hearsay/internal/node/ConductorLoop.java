@@ -1,47 +1,67 @@
 package io.hearsay.internal.node;
 
-import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.host.EventSource;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.shm.ClientEvents;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * Runs the duty cycle of a {@link Conductor}, and sleeps while it is idle. A sleep is preceded by a cycle that starts
  * after the request for a wake-up and finds no work, so no event is missed.
+ * <p>
+ * Waking a thread takes longer than handling a few messages. While this loop sleeps, the thread of the node's own
+ * engine therefore handles its events itself. It wakes the loop only for a backlog or for an earlier deadline, and it
+ * never waits for the loop. The two threads exclude each other with a permit.
  */
 final class ConductorLoop
 {
     private static final int EVENTS = ClientEvents.DELIVERY | ClientEvents.RECEIPT;
 
-    private final IntSupplier work;
-    private final LongSupplier idleNs;
-    private final IntSupplier optionalEvents;
+    /** The deadlines are computed from several readings of the clock, so equal ones differ slightly. */
+    private static final long DEADLINE_TOLERANCE_NS = TimeUnit.MICROSECONDS.toNanos(500);
+
+    private final Work work;
+    private final NanoClock clock;
     private final Signal signal;
     private final EngineClient client;
     private final EventSource events;
-    private long token;
-    private boolean isIdle;
-    private boolean maySleep;
 
-    /**
-     * Creates a loop.
-     *
-     * @param work runs one cycle, and returns the amount of work or {@link Host#TERMINATED}.
-     * @param idleNs returns the nanoseconds until the next cycle must run, even if there are no events.
-     */
-    ConductorLoop(
-        final EngineClient client,
-        final IntSupplier work,
-        final LongSupplier idleNs,
-        final IntSupplier optionalEvents)
+    /** Guards {@link #work} and the writes of all fields. It is not reentrant, because a simulation has one thread. */
+    private final Semaphore permit = new Semaphore(1);
+    private Thread thread;
+    private boolean isIdle;
+    private volatile long token;
+    private volatile long deadlineNs;
+    private volatile boolean maySleep;
+
+    /** The work of a conductor. Its methods are never called concurrently. */
+    interface Work
+    {
+        /** The result of {@link #pollEvents()} if the loop's own thread must continue. */
+        int UNFINISHED = -1;
+
+        /** Runs one cycle, and returns the amount of work or {@link Host#TERMINATED}. */
+        int doWork();
+
+        /** Handles events without blocking or throwing, and returns the amount of work or {@link #UNFINISHED}. */
+        int pollEvents();
+
+        /** Returns the nanoseconds until the next cycle must run, even if there are no events. */
+        long idleNs();
+
+        /** Returns the {@link ClientEvents} that the loop must wait for besides deliveries and receipts. */
+        int optionalEvents();
+    }
+
+    ConductorLoop(final EngineClient client, final NanoClock clock, final Work work)
     {
         this.work = work;
-        this.idleNs = idleNs;
-        this.optionalEvents = optionalEvents;
+        this.clock = clock;
         this.client = client;
         signal = client.signal();
         events = client.events(EVENTS);
@@ -53,31 +73,83 @@ final class ConductorLoop
         while (cycle() != Host.TERMINATED)
         {
             Thread.interrupted();
+            final long sleepToken = token;
             final long durationNs = sleepNs();
             if (durationNs > 0)
             {
-                events.await(token, durationNs);
+                events.await(sleepToken, durationNs);
             }
         }
     }
 
     int cycle()
     {
-        final boolean isPrepared = isIdle;
-        if (isPrepared)
+        permit.acquireUninterruptibly();
+        try
         {
-            token = signal.prepare();
-            client.awaitEvents(EVENTS | optionalEvents.getAsInt());
+            thread = Thread.currentThread();
+            maySleep = false;
+            final boolean isPrepared = isIdle;
+            if (isPrepared)
+            {
+                token = signal.prepare();
+                client.awaitEvents(EVENTS | work.optionalEvents());
+            }
+            final int count = work.doWork();
+            isIdle = count == 0;
+            if (isPrepared && isIdle)
+            {
+                deadlineNs = work.idleNs() + clock.nanoTime();
+                maySleep = true;
+            }
+            return count;
         }
-        final int count = work.getAsInt();
-        isIdle = count == 0;
-        maySleep = isPrepared && isIdle;
-        return count;
+        finally
+        {
+            permit.release();
+        }
     }
 
     /** Returns the nanoseconds until the next cycle, unless an event occurs first. */
     long sleepNs()
     {
-        return maySleep && signal.prepare() == token ? Math.max(0, idleNs.getAsLong()) : 0;
+        return maySleep && signal.prepare() == token ? Math.max(0, deadlineNs - clock.nanoTime()) : 0;
+    }
+
+    /** Handles the events that the engine has just reported, or wakes the loop. Runs on the engine's thread. */
+    void onEngineEvent()
+    {
+        boolean isHandled = false;
+        try
+        {
+            isHandled = maySleep && permit.tryAcquire() && pollAndRelease();
+        }
+        finally
+        {
+            if (!isHandled)
+            {
+                signal.signal();
+            }
+        }
+    }
+
+    private boolean pollAndRelease()
+    {
+        try
+        {
+            // Other threads may be waiting for the same events. Any other signal means that the loop is about to run.
+            if (!maySleep || signal.signalExcept(thread) != token + 1 || work.pollEvents() == Work.UNFINISHED)
+            {
+                return false;
+            }
+
+            token++;
+            client.awaitEvents(EVENTS | work.optionalEvents());
+            return work.pollEvents() == 0 && work.idleNs() + clock.nanoTime() - deadlineNs >= -DEADLINE_TOLERANCE_NS;
+        }
+        finally
+        {
+            permit.release();
+        }
     }
 }

@@ -79,7 +79,7 @@ final class Receipts
             if (!isSettled)
             {
                 isSettled = true;
-                completions.submit(completion);
+                completions.submit(future, completion);
                 futureLimit.release(permit);
             }
         }

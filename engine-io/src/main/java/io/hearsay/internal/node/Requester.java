@@ -119,7 +119,7 @@ final class Requester
             }
 
             operations.futureLimit.release(permit);
-            completions.submit(() ->
+            completions.submit(future, () ->
             {
                 try
                 {

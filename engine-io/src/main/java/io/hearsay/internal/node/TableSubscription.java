@@ -20,12 +20,15 @@ import io.hearsay.internal.node.Registrations.Registration;
 import org.agrona.DirectBuffer;
 
 /**
- * Delivers the changes of a table to one listener. The next batch of changes is read only after the listener has
- * processed the previous batch, so changes never accumulate in memory. The subscription keeps the values that it has
- * delivered, so that it can turn a new snapshot into the changes that a slow listener has missed.
+ * Delivers the changes of a table to one listener. The next batch of changes is read only when the listener has
+ * nearly processed the previous ones, so changes never accumulate in memory. The subscription keeps the values that it
+ * has delivered, so that it can turn a new snapshot into the changes that a slow listener has missed.
  */
 final class TableSubscription<V> implements ChangeHandler
 {
+    /** Fewer queued calls do not stop the reading, so a listener that keeps up never has to wake the conductor. */
+    private static final int MAX_QUEUED = 8;
+
     private final AtomicInteger queuedCount = new AtomicInteger();
     private final Registration registration;
     private final Supplier<SharedTable> tableFactory;
@@ -67,7 +70,7 @@ final class TableSubscription<V> implements ChangeHandler
 
     int poll(final int limit)
     {
-        if (queuedCount.get() > 0)
+        if (queuedCount.get() >= MAX_QUEUED)
         {
             return 0;
         }
@@ -213,7 +216,7 @@ final class TableSubscription<V> implements ChangeHandler
             }
             finally
             {
-                if (queuedCount.decrementAndGet() == 0)
+                if (queuedCount.getAndDecrement() == MAX_QUEUED)
                 {
                     registration.wakePoller();
                 }

@@ -30,7 +30,8 @@ public final class DoorbellLink implements EventSource, AutoCloseable
     private volatile Doorbell local;
     private volatile SocketChannel channel;
     private volatile ByteBuffer wakeUp;
-    private final Runnable listener;
+    private final Runnable listener = this::onWakeUp;
+    private volatile Runnable handler;
 
     /** Is created together with the thread that reads the socket. */
     private volatile Selector selector;
@@ -48,10 +49,21 @@ public final class DoorbellLink implements EventSource, AutoCloseable
     public DoorbellLink(final Path directory, final long clientId, final Signal signal)
     {
         this.signal = signal;
-        listener = signal::signal;
+        handler = signal::signal;
         this.directory = directory;
         this.clientId = clientId;
         open();
+    }
+
+    /** Passes the engine's wake-ups to a handler, which must raise the signal. */
+    public void handler(final Runnable newHandler)
+    {
+        handler = newHandler;
+    }
+
+    private void onWakeUp()
+    {
+        handler.run();
     }
 
     /** Makes a second attempt to connect, because a starting engine opens its doorbell after its file. */

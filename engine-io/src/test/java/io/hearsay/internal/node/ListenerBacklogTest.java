@@ -34,7 +34,7 @@ class ListenerBacklogTest
             return threads.add(cycle);
         }
     };
-    private final CallbackPool pool = new CallbackPool("callbacks", 1, host, () -> {});
+    private final CallbackPool pool = new CallbackPool("callbacks", 1, host, () -> false, () -> {});
 
     /** Each mailbox is full as soon as it holds one call. */
     private final Registrations registrations =

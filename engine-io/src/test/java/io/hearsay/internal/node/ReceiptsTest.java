@@ -15,7 +15,7 @@ class ReceiptsTest
 {
     private final int[] outcomes = {
         0, ReceiptOutcome.of(true, 5), ReceiptOutcome.of(false, 2), ReceiptOutcome.PENDING, ReceiptOutcome.PENDING};
-    private final CallbackPool pool = new CallbackPool("futures", 1, Host.REAL, () -> {});
+    private final CallbackPool pool = new CallbackPool("futures", 1, Host.REAL, () -> false, () -> {});
     private final FutureLimit limit = new FutureLimit(pool, () -> false);
     private final Receipts receipts = new Receipts(
         position -> outcomes[(int)position], outcome -> outcome == ReceiptOutcome.PENDING ? "timeout" : "unconfirmed",

@@ -68,6 +68,8 @@ public final class GossipAgent implements Agent
     private boolean isClosed;
     private boolean isRespondingFirst;
     private boolean areGaugesCurrent;
+    private boolean hasWorked;
+    private boolean isAsleep;
 
     /**
      * Creates and connects the protocol components, and restores state from the journal if journaling is enabled.
@@ -276,7 +278,7 @@ public final class GossipAgent implements Agent
     }
 
     /**
-     * Prepares a sleep after a duty cycle that has done no work. The next cycle must run when the returned time has
+     * Prepares a sleep after a duty cycle. The next cycle must run when the returned time has
      * passed, or when a datagram arrives. After any other input, such as a client's message, either run a cycle or call
      * this method again. A caller that never sleeps does not need this method.
      *
@@ -294,13 +296,21 @@ public final class GossipAgent implements Agent
             Math.min(clients.deadlineNs(), push.probeTimer.deadlineNs()));
         // Overdue packets have to wait for space in the socket buffer.
         deadlineNs = node.sender.isBlocked() ? node.clock.retryNs() : Math.max(deadlineNs, node.clock.nowNs());
+        // Work may have met a condition for which a component is polling. After a pause, only an empty poll shows that
+        // the delayed datagrams have all been received.
+        if (hasWorked && (deadlineNs <= node.clock.retryNs() || node.clock.receiveDelayNs() > 0))
+        {
+            return 0;
+        }
         if (!areGaugesCurrent)
         {
             areGaugesCurrent = true;
             gauges.onIdle();
         }
         node.clock.onSleep(deadlineNs);
-        return Math.max(0, deadlineNs - node.clock.readNs());
+        final long durationNs = Math.max(0, deadlineNs - node.clock.readNs());
+        isAsleep = durationNs > 0;
+        return durationNs;
     }
 
     private int onCycle()
@@ -309,7 +319,10 @@ public final class GossipAgent implements Agent
         protection.onCycle(node.clock.nowNs(), node.clock.nowUs());
         idRenewal.onCycle();
         node.sender.isReady(node.clock.nowNs()); // Retries a packet for which the socket had no space.
+        timers.onCycle(isAsleep);
+        isAsleep = false;
         areGaugesCurrent = false;
+        hasWorked = true;
 
         int work = 0;
         for (final DutyStep step : steps)
@@ -317,6 +330,7 @@ public final class GossipAgent implements Agent
             work += step.onCycle();
         }
 
+        hasWorked = work > 0;
         return work;
     }
 

@@ -11,6 +11,7 @@ public final class Timer
 {
     private static final IntSupplier NO_HANDLER = () -> 0;
 
+    final boolean isDataPath;
     private final CycleClock clock;
     private IntSupplier handler = NO_HANDLER;
     private Runnable poller;
@@ -21,8 +22,9 @@ public final class Timer
     /** The time at which a sleeping agent must wake up for this timer. It is never before {@link #dueNs}. */
     private long deadlineNs;
 
-    Timer(final CycleClock clock)
+    Timer(final CycleClock clock, final boolean isDataPath)
     {
+        this.isDataPath = isDataPath;
         this.clock = clock;
     }
 
@@ -35,7 +37,7 @@ public final class Timer
 
     /**
      * Sets a function that arms the timer for input whose source cannot do so, such as another thread. It is called in
-     * every duty cycle and before every sleep, so it must be cheap. Returns this timer.
+     * most duty cycles and before every sleep, so it must be cheap. Returns this timer.
      */
     public Timer poller(final Runnable function)
     {
@@ -57,7 +59,10 @@ public final class Timer
         deadlineNs = Math.min(deadlineNs, timeNs);
     }
 
-    /** Runs the handler in the first duty cycle after a delay, but does not wake a sleeping agent for it. */
+    /**
+     * Runs the handler after a delay, but does not wake a sleeping agent for it. Housekeeping is also deferred for up
+     * to 100 ms while the agent wakes only for single cycles.
+     */
     public void armDeferrable(final long delayNs)
     {
         dueNs = Math.min(dueNs, clock.nowNs() + delayNs);

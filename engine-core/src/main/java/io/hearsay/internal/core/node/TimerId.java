@@ -1,6 +1,9 @@
 package io.hearsay.internal.core.node;
 
-/** The names of a node's timers, in the order in which a duty cycle runs those that are due. */
+/**
+ * The names of a node's timers, in the order in which a duty cycle runs those that are due. The timers of the data path
+ * take part in every message, and all others do housekeeping.
+ */
 public enum TimerId
 {
     /** Warns if no other node has responded soon after the start. */
@@ -80,5 +83,15 @@ public enum TimerId
     /** Sends ACKs. It runs after delivery, so that the system call does not delay the clients. */
     ACK,
     /** Refreshes the gauges and the status tables. */
-    STATUS
+    STATUS;
+
+    boolean isDataPath()
+    {
+        return switch (this)
+        {
+            case PUSH, RESPONSE, SIGNATURE_VERIFICATION, SYNC, WATERMARK, PROBE_TIMEOUT, SLOW_MEMBER, JOURNAL, ACK ->
+                true;
+            default -> false;
+        };
+    }
 }

@@ -573,7 +573,7 @@ public final class SimulatedHost implements Host
                 isAsleep = true;
                 scheduleWithin(simulation.maxIdleNs());
             }
-            else if (work > 0 || isDead || isSuspended() || !trySleep())
+            else if (work > 0 && receiver != this || isDead || isSuspended() || !trySleep())
             {
                 wake();
             }
