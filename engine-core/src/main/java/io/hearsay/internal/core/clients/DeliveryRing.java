@@ -3,6 +3,7 @@ package io.hearsay.internal.core.clients;
 import java.lang.invoke.VarHandle;
 
 import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.memory.Unchecked;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.BatchSlice;
@@ -49,8 +50,8 @@ final class DeliveryRing
         buffer = ring.buffer();
         capacity = ring.capacity();
         maxMsgLength = ring.maxMsgLength();
-        tail = buffer.getLongVolatile(capacity + TAIL_POSITION_OFFSET);
-        head = buffer.getLongVolatile(capacity + HEAD_POSITION_OFFSET);
+        tail = Unchecked.getLongVolatile(buffer, capacity + TAIL_POSITION_OFFSET);
+        head = Unchecked.getLongVolatile(buffer, capacity + HEAD_POSITION_OFFSET);
         isCorrupt = head < 0 || tail < head || tail - head > capacity || ((head | tail) & ALIGNMENT - 1) != 0;
     }
 
@@ -220,7 +221,7 @@ final class DeliveryRing
         }
 
         tail += padding + alignedLength;
-        buffer.putLongRelease(capacity + TAIL_POSITION_OFFSET, tail);
+        Unchecked.putLongRelease(buffer, capacity + TAIL_POSITION_OFFSET, tail);
         if (padding > 0)
         {
             begin(tailIndex, padding, RingBuffer.PADDING_MSG_TYPE_ID);
@@ -263,7 +264,7 @@ final class DeliveryRing
 
     private boolean refreshHead()
     {
-        final long newHead = buffer.getLongVolatile(capacity + HEAD_POSITION_OFFSET);
+        final long newHead = Unchecked.getLongVolatile(buffer, capacity + HEAD_POSITION_OFFSET);
         isCorrupt = newHead < head || newHead > tail || (newHead & ALIGNMENT - 1) != 0;
         head = isCorrupt ? head : newHead;
         return !isCorrupt;

@@ -1,9 +1,11 @@
 package io.hearsay.internal.core.counters;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
 
+import io.hearsay.internal.core.memory.Unchecked;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersManager;
@@ -74,6 +76,7 @@ public final class EngineCounters implements AutoCloseable
         final int rowCount,
         final int clientRows)
     {
+        Arrays.stream(offsets).forEach(offset -> values.boundsCheck(offset, Long.BYTES));
         this.values = values;
         this.offsets = offsets;
         this.manager = manager;
@@ -164,17 +167,17 @@ public final class EngineCounters implements AutoCloseable
     {
         final int offset = offsets[descriptor.ordinal()];
         // No atomic add is needed, because each counter has a single writer.
-        values.putLongRelease(offset, values.getLong(offset) + amount);
+        Unchecked.putLongRelease(values, offset, Unchecked.getLong(values, offset) + amount);
     }
 
     public void set(final CounterDescriptor descriptor, final long value)
     {
-        values.putLongRelease(offsets[descriptor.ordinal()], value);
+        Unchecked.putLongRelease(values, offsets[descriptor.ordinal()], value);
     }
 
     public long get(final CounterDescriptor descriptor)
     {
-        return values.getLongVolatile(offsets[descriptor.ordinal()]);
+        return Unchecked.getLongVolatile(values, offsets[descriptor.ordinal()]);
     }
 
     /** Frees the counters. Repeated calls have no effect. */

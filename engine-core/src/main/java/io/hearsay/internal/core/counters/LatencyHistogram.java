@@ -7,6 +7,7 @@ import static io.hearsay.internal.core.counters.LatencyHistogramDescriptor.ID_OF
 import static io.hearsay.internal.core.counters.LatencyHistogramDescriptor.MAX_OFFSET;
 import static io.hearsay.internal.core.counters.LatencyHistogramDescriptor.NEGATIVE_OFFSET;
 
+import io.hearsay.internal.core.memory.Unchecked;
 import org.agrona.concurrent.AtomicBuffer;
 
 /**
@@ -48,13 +49,13 @@ public final class LatencyHistogram
         {
             // Update the maximum first, so that readers never see a sample that exceeds the maximum.
             maxUs = valueUs;
-            buffer.putLongRelease(MAX_OFFSET, valueUs);
+            Unchecked.putLongRelease(buffer, MAX_OFFSET, valueUs);
         }
         increment(COUNTS_OFFSET + LatencyHistogramDescriptor.bucketOf(valueUs) * Long.BYTES);
     }
 
     private void increment(final int offset)
     {
-        buffer.putLongRelease(offset, buffer.getLong(offset) + 1);
+        Unchecked.putLongRelease(buffer, offset, Unchecked.getLong(buffer, offset) + 1);
     }
 }

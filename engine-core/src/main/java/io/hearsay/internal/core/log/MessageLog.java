@@ -2,6 +2,7 @@ package io.hearsay.internal.core.log;
 
 import java.nio.ByteBuffer;
 
+import io.hearsay.internal.core.memory.Unchecked;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.BitUtil;
 import org.agrona.collections.ArrayUtil;
@@ -211,13 +212,13 @@ public final class MessageLog
         final int sourceOrTime,
         final long attachment)
     {
-        buffer.putInt(offset + RecordDescriptor.LENGTH_OFFSET, length);
-        buffer.putByte(offset + RecordDescriptor.KIND_OFFSET, kind);
-        buffer.putByte(offset + RecordDescriptor.FLAGS_OFFSET, (byte)flags);
-        buffer.putShort(offset + RecordDescriptor.RESERVED_OFFSET, (short)0);
-        buffer.putInt(offset + RecordDescriptor.ORIGIN_INDEX_OFFSET, originIndex);
-        buffer.putInt(offset + RecordDescriptor.SOURCE_OFFSET, sourceOrTime);
-        buffer.putLong(offset + RecordDescriptor.ATTACHMENT_OFFSET, attachment);
+        Unchecked.putInt(buffer, offset + RecordDescriptor.LENGTH_OFFSET, length);
+        Unchecked.putByte(buffer, offset + RecordDescriptor.KIND_OFFSET, kind);
+        Unchecked.putByte(buffer, offset + RecordDescriptor.FLAGS_OFFSET, (byte)flags);
+        Unchecked.putShort(buffer, offset + RecordDescriptor.RESERVED_OFFSET, (short)0);
+        Unchecked.putInt(buffer, offset + RecordDescriptor.ORIGIN_INDEX_OFFSET, originIndex);
+        Unchecked.putInt(buffer, offset + RecordDescriptor.SOURCE_OFFSET, sourceOrTime);
+        Unchecked.putLong(buffer, offset + RecordDescriptor.ATTACHMENT_OFFSET, attachment);
         final long position = head;
         head += aligned(length);
 
@@ -234,7 +235,7 @@ public final class MessageLog
         final int length = aligned(RecordDescriptor.length(buffer, from));
         buffer.putBytes(to, buffer, from, length);
         RecordDescriptor.flags(buffer, to, RecordDescriptor.flags(buffer, to) & ~clearedFlags);
-        buffer.putByte(from + RecordDescriptor.KIND_OFFSET, PADDING);
+        Unchecked.putByte(buffer, from + RecordDescriptor.KIND_OFFSET, PADDING);
         head += length;
     }
 
@@ -338,9 +339,9 @@ public final class MessageLog
             return offset;
         }
 
-        buffer.putInt(offset + RecordDescriptor.LENGTH_OFFSET, untilEnd);
-        buffer.putByte(offset + RecordDescriptor.KIND_OFFSET, PADDING);
-        buffer.putByte(offset + RecordDescriptor.FLAGS_OFFSET, (byte)0);
+        Unchecked.putInt(buffer, offset + RecordDescriptor.LENGTH_OFFSET, untilEnd);
+        Unchecked.putByte(buffer, offset + RecordDescriptor.KIND_OFFSET, PADDING);
+        Unchecked.putByte(buffer, offset + RecordDescriptor.FLAGS_OFFSET, (byte)0);
         head += untilEnd;
         return 0;
     }

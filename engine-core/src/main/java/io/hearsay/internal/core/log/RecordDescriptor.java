@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.log;
 
+import io.hearsay.internal.core.memory.Unchecked;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.BitUtil;
@@ -101,37 +102,37 @@ public final class RecordDescriptor
     /** Returns the length of a record in bytes, including its header but excluding alignment padding. */
     public static int length(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getInt(offset + LENGTH_OFFSET);
+        return Unchecked.getInt(buffer, offset + LENGTH_OFFSET);
     }
 
     public static byte kind(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getByte(offset + KIND_OFFSET);
+        return Unchecked.getByte(buffer, offset + KIND_OFFSET);
     }
 
     public static int flags(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getByte(offset + FLAGS_OFFSET) & 0xFF;
+        return Unchecked.getByte(buffer, offset + FLAGS_OFFSET) & 0xFF;
     }
 
     public static boolean is(final DirectBuffer buffer, final int offset, final byte flag)
     {
-        return (buffer.getByte(offset + FLAGS_OFFSET) & flag) != 0;
+        return (Unchecked.getByte(buffer, offset + FLAGS_OFFSET) & flag) != 0;
     }
 
     public static void flags(final MutableDirectBuffer buffer, final int offset, final int flags)
     {
-        buffer.putByte(offset + FLAGS_OFFSET, (byte)flags);
+        Unchecked.putByte(buffer, offset + FLAGS_OFFSET, (byte)flags);
     }
 
     public static int originIndex(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getInt(offset + ORIGIN_INDEX_OFFSET);
+        return Unchecked.getInt(buffer, offset + ORIGIN_INDEX_OFFSET);
     }
 
     public static int source(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getInt(offset + SOURCE_OFFSET);
+        return Unchecked.getInt(buffer, offset + SOURCE_OFFSET);
     }
 
     /** Returns the length of a batch record's body without the batch header. */
@@ -149,14 +150,14 @@ public final class RecordDescriptor
     /** Returns true if a report is addressed to the given client. */
     public static boolean isReportFor(final DirectBuffer buffer, final int offset, final long clientId)
     {
-        final long addressee = buffer.getLong(offset + CLIENT_OFFSET);
+        final long addressee = Unchecked.getLong(buffer, offset + CLIENT_OFFSET);
         return addressee == clientId || addressee == ALL_CLIENTS;
     }
 
     /** Returns true if a stream's gap or a membership event is a duplicate for a reader with the given start. */
     public static boolean isDuplicate(final DirectBuffer buffer, final int offset, final long startPosition)
     {
-        return startPosition < buffer.getLong(offset + REPEATS_OFFSET);
+        return startPosition < Unchecked.getLong(buffer, offset + REPEATS_OFFSET);
     }
 
     /** Returns true if a record is a batch that readers process. These batches are in the order of their stream. */
@@ -174,7 +175,7 @@ public final class RecordDescriptor
 
     public static int gapCause(final DirectBuffer buffer, final int record)
     {
-        return buffer.getInt(record + BODY_OFFSET + DeliveryDescriptor.GAP_CAUSE_OFFSET);
+        return Unchecked.getInt(buffer, record + BODY_OFFSET + DeliveryDescriptor.GAP_CAUSE_OFFSET);
     }
 
     /** Returns the first sequence number of the messages that a record contains or reports as lost. */
@@ -182,7 +183,8 @@ public final class RecordDescriptor
     {
         final int body = offset + BODY_OFFSET;
         return kind(buffer, offset) == GAP ?
-            buffer.getLong(body + DeliveryDescriptor.GAP_FIRST_OFFSET) : BatchFlyweight.firstSequence(buffer, body);
+            Unchecked.getLong(buffer, body + DeliveryDescriptor.GAP_FIRST_OFFSET) :
+            BatchFlyweight.firstSequence(buffer, body);
     }
 
     /** Returns the last sequence number that a message batch or gap record covers. */
@@ -190,7 +192,7 @@ public final class RecordDescriptor
     {
         final int body = offset + BODY_OFFSET;
         return kind(buffer, offset) == GAP ?
-            buffer.getLong(body + DeliveryDescriptor.GAP_LAST_OFFSET) :
+            Unchecked.getLong(buffer, body + DeliveryDescriptor.GAP_LAST_OFFSET) :
             BatchFlyweight.firstSequence(buffer, body) + BatchFlyweight.count(buffer, body) - 1;
     }
 }

@@ -5,6 +5,7 @@ import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.signing.Segments;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.BatchSlice;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -32,6 +33,9 @@ final class ResponseWriter
     private long unlistedDueNs;
     private int capacity;
     private int length;
+
+    /** Is created when a signed batch first exceeds a packet. */
+    private Segments segments;
 
     ResponseWriter(final Env env, final PeerTable peers, final PacketSender sender)
     {
@@ -68,7 +72,7 @@ final class ResponseWriter
 
     /**
      * Copies the messages that a peer requested from a batch into the response packet, until the packet is full. If the
-     * batch carries its publisher's signature, it is copied whole or not at all.
+     * batch carries its publisher's signature, it is copied whole, or in {@link Segments} if it exceeds a packet.
      *
      * @param from the first requested sequence number, which must be in the batch.
      * @param to the last requested sequence number, which may be beyond the batch.
@@ -82,6 +86,10 @@ final class ResponseWriter
         {
             final int end =
                 PacketValidator.endOfStoredBatch(buffer, batch, buffer.capacity(), BatchFlyweight.MAX_PAYLOAD_LENGTH);
+            if (end - batch > capacity && Segments.isDivisible(buffer, batch))
+            {
+                return Math.min(addSegment(buffer, batch, skipped), available);
+            }
             slice.selectRest(buffer, batch, end, 0);
         }
         else
@@ -98,6 +106,22 @@ final class ResponseWriter
         BatchFlyweight.clearDenied(sender.packet(), PacketFlyweight.BODY_OFFSET + length);
         length += slice.length();
         return Math.min(slice.count(), available);
+    }
+
+    private int addSegment(final DirectBuffer buffer, final int batch, final int skipped)
+    {
+        segments = segments == null ? new Segments() : segments;
+        segments.divide(buffer, batch);
+        final int segment = segments.segmentOf(skipped);
+        if (length > 0 && segments.length(segment) > capacity - length)
+        {
+            return 0;
+        }
+
+        segments.copyTo(segment, sender.packet(), PacketFlyweight.BODY_OFFSET + length,
+            Math.min(BatchFlyweight.hops(buffer, batch) + 1, 255));
+        length += segments.length(segment);
+        return segments.endIndex(segment) - skipped;
     }
 
     /** Sends the response packet, which must not be empty. */

@@ -92,7 +92,7 @@ final class LocalBatch
     {
         final int mixedLength = entryLength + BatchFlyweight.TOPIC_LENGTH;
         return !BatchFlyweight.isInternalTopic(topic) && !BatchFlyweight.isInternalTopic(messageTopic) &&
-            mixedLength <= BatchFlyweight.ENTRY_HEADER_LENGTH + BatchFlyweight.MAX_PAYLOAD_LENGTH &&
+            mixedLength <= BatchFlyweight.ENTRY_HEADER_LENGTH + maxPayloadLength(stream.isPointToPoint()) &&
             length + mixedLength <= capacity;
     }
 
@@ -110,10 +110,8 @@ final class LocalBatch
         final int entryLength)
     {
         final int authenticatorLength = authenticatorLength(messageStream.isPointToPoint());
-        final int datagramLength = authenticatorLength == 0 ?
-            sender.batchCapacity() : Math.min(sender.batchCapacity(), BatchFlyweight.MAX_AUTHENTICATED_LENGTH);
         final int recordLength = Math.max(
-            ENTRIES_OFFSET + entryLength + authenticatorLength, RecordDescriptor.BODY_OFFSET + datagramLength);
+            ENTRIES_OFFSET + entryLength + authenticatorLength, RecordDescriptor.BODY_OFFSET + sender.batchCapacity());
         offset = store.claim(recordLength, recordLength / BatchFlyweight.ENTRY_HEADER_LENGTH);
         if (offset == MessageLog.FULL)
         {
@@ -203,8 +201,14 @@ final class LocalBatch
         flags |= RecordDescriptor.UNSIGNED;
     }
 
+    int maxPayloadLength(final boolean isPointToPoint)
+    {
+        return authenticatorLength(isPointToPoint) == 0 ?
+            BatchFlyweight.MAX_PAYLOAD_LENGTH : AuthenticatorDescriptor.MAX_PAYLOAD_LENGTH;
+    }
+
     /** Returns the number of bytes that a signature adds to a batch. Point-to-point batches are never signed. */
-    int authenticatorLength(final boolean isPointToPoint)
+    private int authenticatorLength(final boolean isPointToPoint)
     {
         return isPointToPoint ? 0 : signer.overheadLength();
     }

@@ -311,6 +311,6 @@ public final class Publisher
     /** Returns the length of the longest message that does not have to be fragmented. */
     public int maxPayloadLength(final boolean isPointToPoint)
     {
-        return BatchFlyweight.MAX_PAYLOAD_LENGTH - batch.authenticatorLength(isPointToPoint);
+        return batch.maxPayloadLength(isPointToPoint);
     }
 }

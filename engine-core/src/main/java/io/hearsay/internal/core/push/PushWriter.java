@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.push;
 
+import io.hearsay.internal.core.wire.AuthenticatorDescriptor;
 import io.hearsay.internal.core.congestion.NetworkPath;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -13,6 +14,7 @@ import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.reliability.AckWindows;
+import io.hearsay.internal.core.signing.Segments;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.BatchSlice;
@@ -40,6 +42,9 @@ public final class PushWriter
     private int targetCount;
     private int length;
     private int entriesLength;
+
+    /** Is created when a signed batch first exceeds a packet. */
+    private Segments segments;
 
     public PushWriter(
         final Env env,
@@ -107,7 +112,7 @@ public final class PushWriter
 
     /**
      * Adds a record's messages, except the first {@code skipped}, and returns how many were added. A batch that does
-     * not fit is left for the next packet. It is split only if it exceeds an empty packet and is not signed.
+     * not fit is left for the next packet. It is split only if it exceeds an empty packet.
      */
     int add(final int record, final int skipped)
     {
@@ -115,6 +120,10 @@ public final class PushWriter
         final int batch = record + RecordDescriptor.BODY_OFFSET;
         final int capacity = sender.batchCapacity() - length;
         slice.selectRest(buffer, batch, record + RecordDescriptor.length(buffer, record), skipped);
+        if ((skipped > 0 || length == 0 && slice.length() > capacity) && Segments.isDivisible(buffer, batch))
+        {
+            return addSegment(buffer, batch, skipped, capacity);
+        }
         if (slice.length() > capacity)
         {
             if (length > 0)
@@ -131,6 +140,24 @@ public final class PushWriter
         length += slice.length();
         entriesLength += slice.length() - BatchFlyweight.HEADER_LENGTH;
         return slice.count();
+    }
+
+    private int addSegment(final UnsafeBuffer buffer, final int batch, final int skipped, final int capacity)
+    {
+        segments = segments == null ? new Segments() : segments;
+        segments.divide(buffer, batch);
+        final int segment = segments.segmentOf(skipped);
+        if (length > 0 && segments.length(segment) > capacity)
+        {
+            return 0;
+        }
+
+        segments.copyTo(segment, sender.packet(), PacketFlyweight.BODY_OFFSET + length,
+            Math.min(BatchFlyweight.hops(buffer, batch) + 1, 255));
+        length += segments.length(segment);
+        entriesLength += segments.entriesLength(segment) +
+            (segment == segments.count() - 1 ? AuthenticatorDescriptor.OVERHEAD : 0);
+        return segments.endIndex(segment) - skipped;
     }
 
     /** Sends the packet to its recipients, if there are any. */

@@ -21,8 +21,8 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
 import io.hearsay.internal.core.wire.RouteFlyweight;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Hashing;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import static io.hearsay.internal.core.config.ProtocolParameters.ACK_DELAY_NS;
 import static io.hearsay.internal.core.config.ProtocolParameters.FANOUT;
@@ -56,7 +56,7 @@ public final class Relay
     private final AckWindows ackWindows;
 
     /** The batches of the current push. Sealing encrypts in place, so each packet needs a new copy. */
-    private final ExpandableArrayBuffer batches = new ExpandableArrayBuffer();
+    private final UnsafeBuffer batches = new UnsafeBuffer(new byte[PacketFlyweight.MAX_PACKET_LENGTH]);
     private final ArrayList<Peer> leaves = new ArrayList<>();
     private final UnrelayedMembers unrelayed = new UnrelayedMembers();
     private int length;

@@ -15,6 +15,7 @@ import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.pull.PullRequester;
 import io.hearsay.internal.core.pull.StartPositions;
 import io.hearsay.internal.core.reliability.AckSender;
+import io.hearsay.internal.core.signing.Segments;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.DirectBuffer;
@@ -40,6 +41,10 @@ public final class Acceptor
     private Packet packet;
     private int recordFlags;
     private int acceptedCount;
+
+    /** These are created when a signed batch first overlaps earlier messages. */
+    private Segments segments;
+    private UnsafeBuffer segment;
 
     public Acceptor(
         final Env env,
@@ -133,27 +138,18 @@ public final class Acceptor
         final long first = BatchFlyweight.firstSequence(buffer, batch);
         final long last = first + BatchFlyweight.count(buffer, batch) - 1;
         final int acceptedBefore = acceptedCount;
-        final boolean isDuplicate = packet.isRouted() && last > window.base() && window.nextMissing(first) > last;
-        int entry = batch + BatchFlyweight.HEADER_LENGTH;
-        for (long sequence = first; sequence <= last;)
+        final long missing = window.nextMissing(first);
+        final boolean isDuplicate = packet.isRouted() && last > window.base() && missing > last;
+        if (BatchFlyweight.hasAuthenticator(buffer, batch) && missing <= last &&
+            (missing > first || window.endOfHole(first, last) < last) && Segments.isDivisible(buffer, batch))
         {
-            final long missing = window.nextMissing(sequence);
-            final long end = missing == sequence ? window.endOfHole(sequence, last) : Math.min(last, missing - 1);
-            final int count = (int)(end - sequence + 1);
-            final boolean isUpToEnd = end == last &&
-                (sequence == first || !BatchFlyweight.hasAuthenticator(buffer, batch));
-            final int sliceEnd = isUpToEnd ? batchEnd : BatchFlyweight.skipEntries(buffer, entry, count);
-            if (missing == sequence)
-            {
-                append(origin, sequence, count, batch, entry, sliceEnd - entry);
-            }
-            else
-            {
-                counters.add(CounterDescriptor.DUPLICATES_DROPPED, count);
-            }
-            sequence = end + 1;
-            entry = sliceEnd;
+            appendSegments(origin, batch);
         }
+        else
+        {
+            appendMissing(origin, buffer, batch, batchEnd);
+        }
+
         if (packet.isRouted())
         {
             requester.onRouted(origin, isDuplicate);
@@ -168,8 +164,53 @@ public final class Acceptor
         }
     }
 
+    /** Stores the rest of a signed batch of which some segments have arrived, so that it can still be forwarded. */
+    private void appendSegments(final Origin origin, final int batch)
+    {
+        if (segments == null)
+        {
+            segments = new Segments();
+            segment = new UnsafeBuffer(new byte[PacketFlyweight.MAX_PACKET_LENGTH]);
+        }
+
+        segments.divide(packet.buffer, batch);
+        for (int i = 0; i < segments.count(); i++)
+        {
+            segments.copyTo(i, segment, 0, BatchFlyweight.hops(packet.buffer, batch));
+            appendMissing(origin, segment, 0, segments.length(i));
+        }
+    }
+
+    private void appendMissing(final Origin origin, final DirectBuffer buffer, final int batch, final int batchEnd)
+    {
+        final ReceiveWindow window = origin.window;
+        final long first = BatchFlyweight.firstSequence(buffer, batch);
+        final long last = first + BatchFlyweight.count(buffer, batch) - 1;
+        int entry = batch + BatchFlyweight.HEADER_LENGTH;
+        for (long sequence = first; sequence <= last;)
+        {
+            final long missing = window.nextMissing(sequence);
+            final long end = missing == sequence ? window.endOfHole(sequence, last) : Math.min(last, missing - 1);
+            final int count = (int)(end - sequence + 1);
+            final boolean isUpToEnd = end == last &&
+                (sequence == first || !BatchFlyweight.hasAuthenticator(buffer, batch));
+            final int sliceEnd = isUpToEnd ? batchEnd : BatchFlyweight.skipEntries(buffer, entry, count);
+            if (missing == sequence)
+            {
+                append(origin, buffer, sequence, count, batch, entry, sliceEnd - entry);
+            }
+            else
+            {
+                counters.add(CounterDescriptor.DUPLICATES_DROPPED, count);
+            }
+            sequence = end + 1;
+            entry = sliceEnd;
+        }
+    }
+
     private void append(
         final Origin origin,
+        final DirectBuffer buffer,
         final long first,
         final int count,
         final int batch,
@@ -178,7 +219,7 @@ public final class Acceptor
     {
         final int length = RecordDescriptor.BODY_OFFSET + BatchFlyweight.HEADER_LENGTH + entriesLength;
         final boolean isNext = first == origin.window.released() + 1 &&
-            releaser.prepare(origin, BatchFlyweight.topic(packet.buffer, batch), packet.address);
+            releaser.prepare(origin, BatchFlyweight.topic(buffer, batch), packet.address);
 
         // Relays do not know the push window, and keep pushing to a node that is catching up.
         final boolean isOverWindow = !isNext && packet.isRouted() && length > store.budget().pushReorderSpace();
@@ -192,9 +233,9 @@ public final class Acceptor
         }
         final UnsafeBuffer logBuffer = log.buffer();
         final int body = offset + RecordDescriptor.BODY_OFFSET;
-        BatchFlyweight.copyHeader(logBuffer, body, packet.buffer, batch, origin.publisher(), first, count);
-        logBuffer.putBytes(body + BatchFlyweight.HEADER_LENGTH, packet.buffer, entries, entriesLength);
-        if (count < BatchFlyweight.count(packet.buffer, batch))
+        BatchFlyweight.copyHeader(logBuffer, body, buffer, batch, origin.publisher(), first, count);
+        logBuffer.putBytes(body + BatchFlyweight.HEADER_LENGTH, buffer, entries, entriesLength);
+        if (count < BatchFlyweight.count(buffer, batch))
         {
             BatchFlyweight.hasAuthenticator(logBuffer, body, false);
         }

@@ -57,6 +57,7 @@ public final class PacketReceiver implements PacketHandler
     @Override
     public void onPacket(final int address, final MutableDirectBuffer buffer, final int offset, final int length)
     {
+        buffer.boundsCheck(offset, length); // The fields of the packet are read without further checks.
         clock.onDatagram(length);
         counters.increment(CounterDescriptor.PACKETS_RECEIVED);
         counters.add(CounterDescriptor.BYTES_RECEIVED, length);

@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.rings;
 
+import io.hearsay.internal.core.memory.Unchecked;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.ControlledMessageHandler;
@@ -42,7 +43,7 @@ public final class RingReader
     {
         buffer = ring.buffer();
         capacity = ring.capacity();
-        head = buffer.getLongVolatile(capacity + HEAD_POSITION_OFFSET);
+        head = Unchecked.getLongVolatile(buffer, capacity + HEAD_POSITION_OFFSET);
         isCorrupt = head < 0 || (head & ALIGNMENT - 1) != 0;
     }
 
@@ -68,7 +69,7 @@ public final class RingReader
         {
             while (index < capacity && count < limit)
             {
-                final int length = buffer.getIntVolatile(lengthOffset(index));
+                final int length = Unchecked.getIntVolatile(buffer, lengthOffset(index));
                 if (length < HEADER_LENGTH || length > capacity - index)
                 {
                     isCorrupt = length > 0 || count == 0 && !isHeadIntact();
@@ -76,7 +77,7 @@ public final class RingReader
                 }
 
                 final int record = index;
-                final int typeId = buffer.getInt(typeOffset(record));
+                final int typeId = Unchecked.getInt(buffer, typeOffset(record));
                 index += BitUtil.align(length, ALIGNMENT);
                 count++;
                 if (typeId == RingBuffer.PADDING_MSG_TYPE_ID)
@@ -126,7 +127,7 @@ public final class RingReader
      */
     public int unread()
     {
-        final long length = buffer.getLongVolatile(capacity + TAIL_POSITION_OFFSET) - head;
+        final long length = Unchecked.getLongVolatile(buffer, capacity + TAIL_POSITION_OFFSET) - head;
         return (int)Math.max(0, Math.min(length, capacity));
     }
 
@@ -136,7 +137,7 @@ public final class RingReader
      */
     public boolean isEmpty()
     {
-        return buffer.getLongVolatile(capacity + TAIL_POSITION_OFFSET) == head;
+        return Unchecked.getLongVolatile(buffer, capacity + TAIL_POSITION_OFFSET) == head;
     }
 
     /** Returns true if the handler has left a record in the ring during the latest read. */
@@ -148,13 +149,13 @@ public final class RingReader
     /** Returns true if a read would find a record. */
     public boolean isRecordCommitted()
     {
-        return buffer.getIntVolatile(lengthOffset((int)head & capacity - 1)) >= HEADER_LENGTH;
+        return Unchecked.getIntVolatile(buffer, lengthOffset((int)head & capacity - 1)) >= HEADER_LENGTH;
     }
 
     /** Returns true if a producer has claimed the next record but not committed it. Later records must then wait. */
     public boolean isClaimOpen()
     {
-        return unread() > 0 && buffer.getIntVolatile(lengthOffset((int)head & capacity - 1)) <= 0;
+        return unread() > 0 && Unchecked.getIntVolatile(buffer, lengthOffset((int)head & capacity - 1)) <= 0;
     }
 
     /**
@@ -167,7 +168,7 @@ public final class RingReader
      */
     public int skipClaim()
     {
-        final long unread = buffer.getLongVolatile(capacity + TAIL_POSITION_OFFSET) - head;
+        final long unread = Unchecked.getLongVolatile(buffer, capacity + TAIL_POSITION_OFFSET) - head;
         final int index = (int)head & capacity - 1;
         if (isCorrupt || unread > capacity || (unread & ALIGNMENT - 1) != 0)
         {
@@ -199,9 +200,9 @@ public final class RingReader
         head = 0;
         isCorrupt = false;
         zero(0, capacity);
-        buffer.putLongRelease(capacity + HEAD_POSITION_OFFSET, 0);
+        Unchecked.putLongRelease(buffer, capacity + HEAD_POSITION_OFFSET, 0);
         buffer.putLongRelease(capacity + HEAD_CACHE_POSITION_OFFSET, 0);
-        buffer.putLongRelease(capacity + TAIL_POSITION_OFFSET, 0);
+        Unchecked.putLongRelease(buffer, capacity + TAIL_POSITION_OFFSET, 0);
     }
 
     /**
@@ -226,14 +227,14 @@ public final class RingReader
      */
     private boolean isHeadIntact()
     {
-        return buffer.getLongVolatile(capacity + HEAD_POSITION_OFFSET) == head;
+        return Unchecked.getLongVolatile(buffer, capacity + HEAD_POSITION_OFFSET) == head;
     }
 
     private void release(final int index, final int length)
     {
         zero(index, length);
         head += length;
-        buffer.putLongRelease(capacity + HEAD_POSITION_OFFSET, head);
+        Unchecked.putLongRelease(buffer, capacity + HEAD_POSITION_OFFSET, head);
     }
 
     /** Zeroes a range by copying from an array, because setMemory crashes JDK 17 if the mapped file was truncated. */

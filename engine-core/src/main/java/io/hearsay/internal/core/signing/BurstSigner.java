@@ -13,7 +13,6 @@ import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.origin.RetainedIndex;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.wire.AuthenticatorDescriptor;
-import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.BitUtil;
 import org.agrona.collections.LongArrayQueue;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -39,9 +38,9 @@ public final class BurstSigner implements BroadcastSigner
     private final Timer timer;
     private final MessageStore store;
     private final OriginAuthenticator authenticator;
-    private final MerkleHash hash = new MerkleHash();
+    private final Segments segments = new Segments();
 
-    /** The hashes of a tree in heap order: the root has index 1, and the children of i are 2i and 2i + 1. */
+    /** The hashes of a burst, in the order of {@link MerkleHash#buildTree}. */
     private final byte[] tree = new byte[2 * MAX_BATCHES * HASH_LENGTH];
 
     /** The origin and first sequence number of each batch that is not yet part of a burst. */
@@ -166,30 +165,18 @@ public final class BurstSigner implements BroadcastSigner
             final int record = find(burst, i);
             if (record >= 0)
             {
-                final int batch = record + RecordDescriptor.BODY_OFFSET;
-                final int length = authenticatorOf(record) - BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH - batch;
-                hash.leaf(store.log().buffer(), batch, length, tree, (width + i) * HASH_LENGTH);
+                segments.root(
+                    store.log().buffer(), record + RecordDescriptor.BODY_OFFSET, tree, (width + i) * HASH_LENGTH);
             }
         }
-        for (int node = width - 1; node > 0; node--)
-        {
-            hash.parent(burst.origin, tree, 2 * node * HASH_LENGTH, tree, node * HASH_LENGTH);
-        }
+        segments.hash.buildTree(burst.origin, tree, width);
     }
 
     private void putPath(final int record, final int width, final int index)
     {
         if (record >= 0)
         {
-            final UnsafeBuffer buffer = store.log().buffer();
-            final int offset = authenticatorOf(record);
-            buffer.putByte(offset + AuthenticatorDescriptor.DEPTH_OFFSET, (byte)Integer.numberOfTrailingZeros(width));
-            buffer.putByte(offset + AuthenticatorDescriptor.INDEX_OFFSET, (byte)index);
-            int at = offset + AuthenticatorDescriptor.PATH_OFFSET;
-            for (int node = width + index; node > 1; node >>= 1, at += HASH_LENGTH)
-            {
-                buffer.putBytes(at, tree, (node ^ 1) * HASH_LENGTH, HASH_LENGTH);
-            }
+            MerkleHash.putPath(store.log().buffer(), authenticatorOf(record), tree, width, index);
         }
     }
 

@@ -37,7 +37,7 @@ public final class BurstVerifier
     private static final int SIGNATURE_LENGTH = OriginAuthenticator.SIGNATURE_LENGTH;
 
     private final OriginAuthenticator authenticator;
-    private final MerkleHash hash = new MerkleHash();
+    private final Segments segments = new Segments();
     private final byte[] pair = new byte[2 * HASH_LENGTH];
     private final byte[] node = new byte[HASH_LENGTH];
     private final Task candidate = new Task(0);
@@ -57,8 +57,9 @@ public final class BurstVerifier
     {
         final int entriesEnd = BatchFlyweight.skipEntries(
             buffer, batch + BatchFlyweight.HEADER_LENGTH, BatchFlyweight.count(buffer, batch));
-        if (batchEnd - entriesEnd != AuthenticatorDescriptor.OVERHEAD ||
-            batchEnd - batch > BatchFlyweight.MAX_AUTHENTICATED_LENGTH)
+        final boolean isSegment = batchEnd - entriesEnd ==
+            BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH + AuthenticatorDescriptor.SEGMENT_LENGTH;
+        if (!isSegment && batchEnd - entriesEnd != AuthenticatorDescriptor.OVERHEAD)
         {
             return Verdict.INVALID;
         }
@@ -70,7 +71,7 @@ public final class BurstVerifier
             return Verdict.UNKNOWN_ORIGIN;
         }
 
-        return readCandidate(buffer, batch, entriesEnd) ? lookUp(verifier) : Verdict.INVALID;
+        return readCandidate(buffer, batch, entriesEnd, isSegment) ? lookUp(verifier) : Verdict.INVALID;
     }
 
     /** Returns a token for the background task that caused the latest {@link Verdict#PENDING}. */
@@ -84,29 +85,43 @@ public final class BurstVerifier
         return tasks[token].verdict == Verdict.PENDING;
     }
 
-    private boolean readCandidate(final DirectBuffer buffer, final int batch, final int entriesEnd)
+    private boolean readCandidate(
+        final DirectBuffer buffer, final int batch, final int entriesEnd, final boolean isSegment)
     {
         final int offset = entriesEnd + BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH;
-        final int depth = buffer.getByte(offset + AuthenticatorDescriptor.DEPTH_OFFSET) & 0xFF;
-        final int index = buffer.getByte(offset + AuthenticatorDescriptor.INDEX_OFFSET) & 0xFF;
-        if (depth > AuthenticatorDescriptor.MAX_DEPTH || index >= 1 << depth)
+        final long origin = BatchFlyweight.origin(buffer, batch);
+        segments.root(buffer, batch, node, 0);
+        // Several segments with the authenticator of one could not be divided again.
+        if (isSegment && (segments.count() > 1 || !climb(
+            origin, buffer, offset + AuthenticatorDescriptor.LENGTH, AuthenticatorDescriptor.MAX_SEGMENT_DEPTH)) ||
+            !climb(origin, buffer, offset, AuthenticatorDescriptor.MAX_DEPTH))
         {
             return false;
         }
 
-        final long origin = BatchFlyweight.origin(buffer, batch);
-        hash.leaf(buffer, batch, entriesEnd - batch, node, 0);
+        MerkleHash.putSigned(candidate.signed, origin, node, 0);
+        candidate.signature.putBytes(0, buffer, offset + AuthenticatorDescriptor.SIGNATURE_OFFSET, SIGNATURE_LENGTH);
+        return true;
+    }
+
+    /** Replaces {@link #node} with the root that a path leads to. Returns false if the path is malformed. */
+    private boolean climb(final long origin, final DirectBuffer buffer, final int offset, final int maxDepth)
+    {
+        final int depth = buffer.getByte(offset + AuthenticatorDescriptor.DEPTH_OFFSET) & 0xFF;
+        final int index = buffer.getByte(offset + AuthenticatorDescriptor.INDEX_OFFSET) & 0xFF;
+        if (depth > maxDepth || index >= 1 << depth)
+        {
+            return false;
+        }
+
         for (int level = 0; level < depth; level++)
         {
             final int own = (index >> level & 1) * HASH_LENGTH;
             final int sibling = offset + AuthenticatorDescriptor.PATH_OFFSET + level * HASH_LENGTH;
             System.arraycopy(node, 0, pair, own, HASH_LENGTH);
             buffer.getBytes(sibling, pair, HASH_LENGTH - own, HASH_LENGTH);
-            hash.parent(origin, pair, 0, node, 0);
+            segments.hash.parent(origin, pair, 0, node, 0);
         }
-        MerkleHash.putSigned(candidate.signed, origin, node, 0);
-        candidate.signature.putBytes(0, buffer, offset + AuthenticatorDescriptor.SIGNATURE_OFFSET, SIGNATURE_LENGTH);
-
         return true;
     }
 

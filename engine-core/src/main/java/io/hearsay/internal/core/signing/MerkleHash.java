@@ -2,6 +2,7 @@ package io.hearsay.internal.core.signing;
 
 import io.hearsay.internal.core.ids.Sha256Digest;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
+import io.hearsay.internal.core.wire.AuthenticatorDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.DirectBuffer;
@@ -27,13 +28,49 @@ final class MerkleHash
     private final UnsafeBuffer input = new UnsafeBuffer(new byte[PacketFlyweight.MAX_PACKET_LENGTH]);
     private final byte[] output = new byte[sha256.getDigestLength()];
 
-    /** Hashes the header and messages of a batch, except for the hop count, which relays change. */
-    void leaf(final DirectBuffer buffer, final int batch, final int length, final byte[] target, final int offset)
+    /** Hashes consecutive messages of a batch as a batch of their own, with a hop count of 0, as relays change it. */
+    void leaf(
+        final DirectBuffer buffer,
+        final int batch,
+        final int skippedCount,
+        final int count,
+        final int entries,
+        final int entriesLength,
+        final byte[] target,
+        final int offset)
     {
         input.putByte(0, LEAF);
-        input.putBytes(Byte.BYTES, buffer, batch, length);
+        BatchFlyweight.copyHeader(
+            input, Byte.BYTES, buffer, batch, BatchFlyweight.origin(buffer, batch),
+            BatchFlyweight.firstSequence(buffer, batch) + skippedCount, count);
         BatchFlyweight.hops(input, Byte.BYTES, 0);
-        digest(Byte.BYTES + length, target, offset);
+        input.putBytes(Byte.BYTES + BatchFlyweight.HEADER_LENGTH, buffer, entries, entriesLength);
+        digest(Byte.BYTES + BatchFlyweight.HEADER_LENGTH + entriesLength, target, offset);
+    }
+
+    /**
+     * Computes the inner nodes of a tree in heap order: the root has index 1, the children of i are 2i and 2i + 1, and
+     * the leaves start at {@code width}.
+     */
+    void buildTree(final long origin, final byte[] tree, final int width)
+    {
+        for (int node = width - 1; node > 0; node--)
+        {
+            parent(origin, tree, 2 * node * HASH_LENGTH, tree, node * HASH_LENGTH);
+        }
+    }
+
+    /** Writes the depth, the index and the sibling hashes of a leaf. */
+    static void putPath(
+        final MutableDirectBuffer buffer, final int offset, final byte[] tree, final int width, final int index)
+    {
+        buffer.putByte(offset + AuthenticatorDescriptor.DEPTH_OFFSET, (byte)Integer.numberOfTrailingZeros(width));
+        buffer.putByte(offset + AuthenticatorDescriptor.INDEX_OFFSET, (byte)index);
+        int at = offset + AuthenticatorDescriptor.PATH_OFFSET;
+        for (int node = width + index; node > 1; node >>= 1, at += HASH_LENGTH)
+        {
+            buffer.putBytes(at, tree, (node ^ 1) * HASH_LENGTH, HASH_LENGTH);
+        }
     }
 
     /** Hashes two adjacent hashes. */

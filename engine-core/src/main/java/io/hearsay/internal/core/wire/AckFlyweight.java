@@ -1,9 +1,8 @@
 package io.hearsay.internal.core.wire;
 
+import io.hearsay.internal.core.memory.Unchecked;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
-
-import static java.nio.ByteOrder.BIG_ENDIAN;
 
 /**
  * Reads and writes the body of a PushAck packet. The ACK of a probe ends after the packet number.
@@ -48,8 +47,8 @@ public final class AckFlyweight
     public static void putHeader(
         final MutableDirectBuffer buffer, final int offset, final long to, final long packetNumber)
     {
-        buffer.putLong(offset + TO_OFFSET, to, BIG_ENDIAN);
-        buffer.putLong(offset + PACKET_NUMBER_OFFSET, packetNumber, BIG_ENDIAN);
+        Unchecked.putLongBigEndian(buffer, offset + TO_OFFSET, to);
+        Unchecked.putLongBigEndian(buffer, offset + PACKET_NUMBER_OFFSET, packetNumber);
     }
 
     public static void putPath(
@@ -60,76 +59,76 @@ public final class AckFlyweight
         final int receiveWindow,
         final int pushWindow)
     {
-        buffer.putInt(offset + RECEIVED_OFFSET, received, BIG_ENDIAN);
-        buffer.putInt(offset + DELAY_OFFSET, delayUs, BIG_ENDIAN);
-        buffer.putInt(offset + RECEIVE_WINDOW_OFFSET, receiveWindow, BIG_ENDIAN);
-        buffer.putInt(offset + PUSH_WINDOW_OFFSET, pushWindow, BIG_ENDIAN);
+        Unchecked.putIntBigEndian(buffer, offset + RECEIVED_OFFSET, received);
+        Unchecked.putIntBigEndian(buffer, offset + DELAY_OFFSET, delayUs);
+        Unchecked.putIntBigEndian(buffer, offset + RECEIVE_WINDOW_OFFSET, receiveWindow);
+        Unchecked.putIntBigEndian(buffer, offset + PUSH_WINDOW_OFFSET, pushWindow);
     }
 
     /** Writes a cumulative ACK. The offset includes {@link #BROADCAST_OFFSET} or {@link #POINT_TO_POINT_OFFSET}. */
     public static void putStream(
         final MutableDirectBuffer buffer, final int streamOffset, final long contiguous, final long highestSkipped)
     {
-        buffer.putLong(streamOffset, contiguous, BIG_ENDIAN);
-        buffer.putLong(streamOffset + Long.BYTES, highestSkipped, BIG_ENDIAN);
+        Unchecked.putLongBigEndian(buffer, streamOffset, contiguous);
+        Unchecked.putLongBigEndian(buffer, streamOffset + Long.BYTES, highestSkipped);
     }
 
     public static long to(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getLong(offset + TO_OFFSET, BIG_ENDIAN);
+        return Unchecked.getLongBigEndian(buffer, offset + TO_OFFSET);
     }
 
     public static long packetNumber(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getLong(offset + PACKET_NUMBER_OFFSET, BIG_ENDIAN);
+        return Unchecked.getLongBigEndian(buffer, offset + PACKET_NUMBER_OFFSET);
     }
 
     public static int received(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getInt(offset + RECEIVED_OFFSET, BIG_ENDIAN);
+        return Unchecked.getIntBigEndian(buffer, offset + RECEIVED_OFFSET);
     }
 
     public static int delayUs(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getInt(offset + DELAY_OFFSET, BIG_ENDIAN);
+        return Unchecked.getIntBigEndian(buffer, offset + DELAY_OFFSET);
     }
 
     public static int receiveWindow(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getInt(offset + RECEIVE_WINDOW_OFFSET, BIG_ENDIAN);
+        return Unchecked.getIntBigEndian(buffer, offset + RECEIVE_WINDOW_OFFSET);
     }
 
     public static int pushWindow(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getInt(offset + PUSH_WINDOW_OFFSET, BIG_ENDIAN);
+        return Unchecked.getIntBigEndian(buffer, offset + PUSH_WINDOW_OFFSET);
     }
 
     public static long contiguous(final DirectBuffer buffer, final int streamOffset)
     {
-        return buffer.getLong(streamOffset, BIG_ENDIAN);
+        return Unchecked.getLongBigEndian(buffer, streamOffset);
     }
 
     public static long highestSkipped(final DirectBuffer buffer, final int streamOffset)
     {
-        return buffer.getLong(streamOffset + Long.BYTES, BIG_ENDIAN);
+        return Unchecked.getLongBigEndian(buffer, streamOffset + Long.BYTES);
     }
 
     /** Appends the optional fields up to the last that is not 0. Returns the length of the body. */
     public static int putOptional(
         final MutableDirectBuffer buffer, final int offset, final long outOfOrder, final long refused)
     {
-        buffer.putLong(offset + OUT_OF_ORDER_OFFSET, outOfOrder, BIG_ENDIAN);
-        buffer.putLong(offset + REFUSED_OFFSET, refused, BIG_ENDIAN);
+        Unchecked.putLongBigEndian(buffer, offset + OUT_OF_ORDER_OFFSET, outOfOrder);
+        Unchecked.putLongBigEndian(buffer, offset + REFUSED_OFFSET, refused);
         return refused != 0 ? MAX_LENGTH : outOfOrder != 0 ? EXTENDED_LENGTH : LENGTH;
     }
 
     public static long outOfOrder(final DirectBuffer buffer, final int offset, final int length)
     {
-        return length >= EXTENDED_LENGTH ? buffer.getLong(offset + OUT_OF_ORDER_OFFSET, BIG_ENDIAN) : 0;
+        return length >= EXTENDED_LENGTH ? Unchecked.getLongBigEndian(buffer, offset + OUT_OF_ORDER_OFFSET) : 0;
     }
 
     public static long refused(final DirectBuffer buffer, final int offset, final int length)
     {
-        return length == MAX_LENGTH ? buffer.getLong(offset + REFUSED_OFFSET, BIG_ENDIAN) : 0;
+        return length == MAX_LENGTH ? Unchecked.getLongBigEndian(buffer, offset + REFUSED_OFFSET) : 0;
     }
 }

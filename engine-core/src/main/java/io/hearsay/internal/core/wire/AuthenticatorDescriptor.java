@@ -9,6 +9,12 @@ package io.hearsay.internal.core.wire;
  *  | depth (1) | leaf index (1) | sibling hashes, leaf first (6 x 20) | signature (64) |
  *  +-----------+----------------+------------------------------------+----------------+
  * </pre>
+ * A segment that has been cut from its batch also carries its path to the root of that batch:
+ * <pre>
+ *  +-------------+-------------------+-------------------+-------------------------------------+
+ *  | above (186) | segment depth (1) | segment index (1) | sibling hashes, leaf first (5 x 20) |
+ *  +-------------+-------------------+-------------------+-------------------------------------+
+ * </pre>
  */
 public final class AuthenticatorDescriptor
 {
@@ -24,6 +30,15 @@ public final class AuthenticatorDescriptor
 
     /** The number of bytes that signing adds to a batch. */
     public static final int OVERHEAD = BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH + LENGTH;
+
+    public static final int MAX_SEGMENT_DEPTH = 5;
+
+    /** The length of a segment's authenticator. Its suffix has the layout of the first three fields. */
+    public static final int SEGMENT_LENGTH = LENGTH + PATH_OFFSET + MAX_SEGMENT_DEPTH * HASH_LENGTH;
+
+    /** The longest payload of a signed batch. With the authenticator of a segment, it fits the smallest datagram. */
+    public static final int MAX_PAYLOAD_LENGTH =
+        BatchFlyweight.MAX_PAYLOAD_LENGTH - BatchFlyweight.AUTHENTICATOR_HEADER_LENGTH - SEGMENT_LENGTH;
 
     private AuthenticatorDescriptor()
     {

@@ -2,6 +2,7 @@ package io.hearsay.internal.core.wire;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
+import io.hearsay.internal.core.memory.Unchecked;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -59,12 +60,6 @@ public final class BatchFlyweight
     public static final int MAX_PAYLOAD_LENGTH = PacketFlyweight.BASE_PACKET_LENGTH - PacketFlyweight.BODY_OFFSET -
         PacketFlyweight.MAX_OVERHEAD_LENGTH - HEADER_LENGTH - ENTRY_HEADER_LENGTH;
 
-    /**
-     * Maximum length of a batch that carries its publisher's signature. Splitting it would invalidate that, so
-     * the batch must fit the smallest supported path MTU.
-     */
-    public static final int MAX_AUTHENTICATED_LENGTH = HEADER_LENGTH + ENTRY_HEADER_LENGTH + MAX_PAYLOAD_LENGTH;
-
     public static final int MAX_COUNT = 0xFFFF;
 
     /**
@@ -117,10 +112,10 @@ public final class BatchFlyweight
         final int hops,
         final int count)
     {
-        buffer.putLong(offset + ORIGIN_OFFSET, origin, BIG_ENDIAN);
-        buffer.putLong(offset + FIRST_SEQUENCE_OFFSET, firstSequence, BIG_ENDIAN);
-        buffer.putLong(offset + HOPS_OFFSET, (long)hops << 56, BIG_ENDIAN);
-        buffer.putInt(offset + TOPIC_OFFSET, topic, BIG_ENDIAN);
+        Unchecked.putLongBigEndian(buffer, offset + ORIGIN_OFFSET, origin);
+        Unchecked.putLongBigEndian(buffer, offset + FIRST_SEQUENCE_OFFSET, firstSequence);
+        Unchecked.putLongBigEndian(buffer, offset + HOPS_OFFSET, (long)hops << 56);
+        Unchecked.putIntBigEndian(buffer, offset + TOPIC_OFFSET, topic);
         count(buffer, offset, count);
     }
 
@@ -134,22 +129,22 @@ public final class BatchFlyweight
         final long firstSequence,
         final int count)
     {
-        buffer.putLong(offset + ORIGIN_OFFSET, origin, BIG_ENDIAN);
-        buffer.putLong(offset + FIRST_SEQUENCE_OFFSET, firstSequence, BIG_ENDIAN);
+        Unchecked.putLongBigEndian(buffer, offset + ORIGIN_OFFSET, origin);
+        Unchecked.putLongBigEndian(buffer, offset + FIRST_SEQUENCE_OFFSET, firstSequence);
         // Copy the hop count, the flags and the publication time together, because they share one 64-bit word.
-        buffer.putLong(offset + HOPS_OFFSET, source.getLong(batch + HOPS_OFFSET));
-        buffer.putInt(offset + TOPIC_OFFSET, source.getInt(batch + TOPIC_OFFSET));
+        Unchecked.putLong(buffer, offset + HOPS_OFFSET, Unchecked.getLong(source, batch + HOPS_OFFSET));
+        Unchecked.putInt(buffer, offset + TOPIC_OFFSET, Unchecked.getInt(source, batch + TOPIC_OFFSET));
         count(buffer, offset, count);
     }
 
     public static long origin(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getLong(offset + ORIGIN_OFFSET, BIG_ENDIAN);
+        return Unchecked.getLongBigEndian(buffer, offset + ORIGIN_OFFSET);
     }
 
     public static long firstSequence(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getLong(offset + FIRST_SEQUENCE_OFFSET, BIG_ENDIAN);
+        return Unchecked.getLongBigEndian(buffer, offset + FIRST_SEQUENCE_OFFSET);
     }
 
     public static long lastSequence(final DirectBuffer buffer, final int offset)
@@ -169,22 +164,22 @@ public final class BatchFlyweight
 
     public static int topic(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getInt(offset + TOPIC_OFFSET, BIG_ENDIAN);
+        return Unchecked.getIntBigEndian(buffer, offset + TOPIC_OFFSET);
     }
 
     public static int hops(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getByte(offset + HOPS_OFFSET) & 0xFF;
+        return Unchecked.getByte(buffer, offset + HOPS_OFFSET) & 0xFF;
     }
 
     public static void hops(final MutableDirectBuffer buffer, final int offset, final int hops)
     {
-        buffer.putByte(offset + HOPS_OFFSET, (byte)hops);
+        Unchecked.putByte(buffer, offset + HOPS_OFFSET, (byte)hops);
     }
 
     public static byte flags(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getByte(offset + FLAGS_OFFSET);
+        return Unchecked.getByte(buffer, offset + FLAGS_OFFSET);
     }
 
     public static boolean hasAuthenticator(final DirectBuffer buffer, final int offset)
@@ -196,29 +191,30 @@ public final class BatchFlyweight
         final MutableDirectBuffer buffer, final int offset, final boolean hasAuthenticator)
     {
         final int others = flags(buffer, offset) & ~HAS_AUTHENTICATOR;
-        buffer.putByte(offset + FLAGS_OFFSET, (byte)(hasAuthenticator ? others | HAS_AUTHENTICATOR : others));
+        Unchecked.putByte(
+            buffer, offset + FLAGS_OFFSET, (byte)(hasAuthenticator ? others | HAS_AUTHENTICATOR : others));
     }
 
     /** Returns the 48-bit publication time in epoch milliseconds, according to the publisher's clock. */
     public static long publishedMs(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getLong(offset + HOPS_OFFSET, BIG_ENDIAN) & PUBLISHED_MASK;
+        return Unchecked.getLongBigEndian(buffer, offset + HOPS_OFFSET) & PUBLISHED_MASK;
     }
 
     public static void publishedMs(final MutableDirectBuffer buffer, final int offset, final long timeMs)
     {
-        buffer.putShort(offset + PUBLISHED_OFFSET, (short)(timeMs >>> Integer.SIZE), BIG_ENDIAN);
-        buffer.putInt(offset + PUBLISHED_OFFSET + Short.BYTES, (int)timeMs, BIG_ENDIAN);
+        Unchecked.putShortBigEndian(buffer, offset + PUBLISHED_OFFSET, (short)(timeMs >>> Integer.SIZE));
+        Unchecked.putIntBigEndian(buffer, offset + PUBLISHED_OFFSET + Short.BYTES, (int)timeMs);
     }
 
     public static int count(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getShort(offset + COUNT_OFFSET, BIG_ENDIAN) & 0xFFFF;
+        return Unchecked.getShortBigEndian(buffer, offset + COUNT_OFFSET) & 0xFFFF;
     }
 
     public static void count(final MutableDirectBuffer buffer, final int offset, final int count)
     {
-        buffer.putShort(offset + COUNT_OFFSET, (short)count, BIG_ENDIAN);
+        Unchecked.putShortBigEndian(buffer, offset + COUNT_OFFSET, (short)count);
     }
 
     public static int entryLength(final DirectBuffer buffer, final int entryOffset)

@@ -1,9 +1,8 @@
 package io.hearsay.internal.core.wire;
 
+import io.hearsay.internal.core.memory.Unchecked;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
-
-import static java.nio.ByteOrder.BIG_ENDIAN;
 
 /**
  * Accessors for the big-endian label (the first six bytes) and header of a datagram.
@@ -110,33 +109,33 @@ public final class PacketFlyweight
         final long packetNumber,
         final long sentAtUs)
     {
-        buffer.putByte(offset + TYPE_OFFSET, type);
-        buffer.putByte(offset + VERSION_OFFSET, VERSION);
-        buffer.putByte(offset + FLAGS_OFFSET, (byte)0);
-        buffer.putShort(offset + PADDING_OFFSET, (short)0);
-        buffer.putLong(offset + SENDER_OFFSET, sender, BIG_ENDIAN);
-        buffer.putLong(offset + PACKET_NUMBER_OFFSET, packetNumber, BIG_ENDIAN);
-        buffer.putLong(offset + SENT_AT_OFFSET, sentAtUs, BIG_ENDIAN);
+        Unchecked.putByte(buffer, offset + TYPE_OFFSET, type);
+        Unchecked.putByte(buffer, offset + VERSION_OFFSET, VERSION);
+        Unchecked.putByte(buffer, offset + FLAGS_OFFSET, (byte)0);
+        Unchecked.putShort(buffer, offset + PADDING_OFFSET, (short)0);
+        Unchecked.putLongBigEndian(buffer, offset + SENDER_OFFSET, sender);
+        Unchecked.putLongBigEndian(buffer, offset + PACKET_NUMBER_OFFSET, packetNumber);
+        Unchecked.putLongBigEndian(buffer, offset + SENT_AT_OFFSET, sentAtUs);
     }
 
     public static void flags(final MutableDirectBuffer buffer, final int offset, final byte flags)
     {
-        buffer.putByte(offset + FLAGS_OFFSET, flags);
+        Unchecked.putByte(buffer, offset + FLAGS_OFFSET, flags);
     }
 
     public static byte flags(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getByte(offset + FLAGS_OFFSET);
+        return Unchecked.getByte(buffer, offset + FLAGS_OFFSET);
     }
 
     public static boolean isLeaving(final DirectBuffer buffer, final int offset)
     {
-        return (buffer.getByte(offset + FLAGS_OFFSET) & LEAVING) != 0;
+        return (Unchecked.getByte(buffer, offset + FLAGS_OFFSET) & LEAVING) != 0;
     }
 
     public static boolean isNew(final DirectBuffer buffer, final int offset)
     {
-        return (buffer.getByte(offset + FLAGS_OFFSET) & NEW) != 0;
+        return (Unchecked.getByte(buffer, offset + FLAGS_OFFSET) & NEW) != 0;
     }
 
     /** Returns the length of the trailer of a packet that has MACs for the given number of receivers. */
@@ -153,19 +152,19 @@ public final class PacketFlyweight
     public static void putProtection(
         final MutableDirectBuffer buffer, final int offset, final byte algorithm, final int length, final int keyId)
     {
-        buffer.putByte(offset + ALGORITHM_OFFSET, algorithm);
-        buffer.putInt(offset + SIZE_OFFSET, length - LABEL_LENGTH, BIG_ENDIAN);
-        buffer.putInt(offset + KEY_ID_OFFSET, keyId, BIG_ENDIAN);
+        Unchecked.putByte(buffer, offset + ALGORITHM_OFFSET, algorithm);
+        Unchecked.putIntBigEndian(buffer, offset + SIZE_OFFSET, length - LABEL_LENGTH);
+        Unchecked.putIntBigEndian(buffer, offset + KEY_ID_OFFSET, keyId);
     }
 
     public static byte type(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getByte(offset + TYPE_OFFSET);
+        return Unchecked.getByte(buffer, offset + TYPE_OFFSET);
     }
 
     public static byte algorithm(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getByte(offset + ALGORITHM_OFFSET);
+        return Unchecked.getByte(buffer, offset + ALGORITHM_OFFSET);
     }
 
     /** Returns true if packets of this type carry message batches. */
@@ -183,47 +182,47 @@ public final class PacketFlyweight
     /** Returns the value of the packet's size field, which is the datagram length excluding the first six bytes. */
     public static int size(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getInt(offset + SIZE_OFFSET, BIG_ENDIAN);
+        return Unchecked.getIntBigEndian(buffer, offset + SIZE_OFFSET);
     }
 
     public static void size(final MutableDirectBuffer buffer, final int offset, final int size)
     {
-        buffer.putInt(offset + SIZE_OFFSET, size, BIG_ENDIAN);
+        Unchecked.putIntBigEndian(buffer, offset + SIZE_OFFSET, size);
     }
 
     public static byte version(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getByte(offset + VERSION_OFFSET);
+        return Unchecked.getByte(buffer, offset + VERSION_OFFSET);
     }
 
     /** Returns the length of the padding at the end of the plaintext body. */
     public static int padding(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getShort(offset + PADDING_OFFSET, BIG_ENDIAN) & 0xFFFF;
+        return Unchecked.getShortBigEndian(buffer, offset + PADDING_OFFSET) & 0xFFFF;
     }
 
     public static void padding(final MutableDirectBuffer buffer, final int offset, final int length)
     {
-        buffer.putShort(offset + PADDING_OFFSET, (short)length, BIG_ENDIAN);
+        Unchecked.putShortBigEndian(buffer, offset + PADDING_OFFSET, (short)length);
     }
 
     public static int keyId(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getInt(offset + KEY_ID_OFFSET, BIG_ENDIAN);
+        return Unchecked.getIntBigEndian(buffer, offset + KEY_ID_OFFSET);
     }
 
     public static long sender(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getLong(offset + SENDER_OFFSET, BIG_ENDIAN);
+        return Unchecked.getLongBigEndian(buffer, offset + SENDER_OFFSET);
     }
 
     public static long packetNumber(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getLong(offset + PACKET_NUMBER_OFFSET, BIG_ENDIAN);
+        return Unchecked.getLongBigEndian(buffer, offset + PACKET_NUMBER_OFFSET);
     }
 
     public static long sentAtUs(final DirectBuffer buffer, final int offset)
     {
-        return buffer.getLong(offset + SENT_AT_OFFSET, BIG_ENDIAN);
+        return Unchecked.getLongBigEndian(buffer, offset + SENT_AT_OFFSET);
     }
 }

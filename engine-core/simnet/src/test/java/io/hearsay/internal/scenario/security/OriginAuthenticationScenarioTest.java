@@ -28,6 +28,8 @@ class OriginAuthenticationScenarioTest
 {
     /** The offset of a byte in the signature, counted from the end of the batch. */
     private static final int SIGNATURE_OFFSET = -9;
+    private static final int BURST = 300;
+    private static final SimulatedLink NARROWEST = SimulatedLink.LAN.withMaxLength(PacketFlyweight.BASE_PACKET_LENGTH);
 
     @Test
     void shouldFragmentMessageThatDoesNotFitWithAuthenticator()
@@ -35,16 +37,84 @@ class OriginAuthenticationScenarioTest
         final SimulatedCluster cluster =
             new SimulatedCluster(2).signedBroadcasts().link(SimulatedLink.LAN.withLoss(0.1)).start(3);
         cluster.run(SECOND_NS);
-        for (int length = 780; length <= 930; length += 10)
+        for (int length = 680; length <= 830; length += 10)
         {
             assertTrue(cluster.node(0).client().offer("x".repeat(length)));
         }
 
         cluster.settle(10 * SECOND_NS);
 
-        // A batch holds 1,050 payload bytes. The authenticator takes 188 of them, so 7 messages are fragmented.
+        // A batch holds 1,050 payload bytes. The authenticator of a segment takes 290, so 7 messages are fragmented.
         assertEquals(16 + 7, cluster.node(0).messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertEquals(0, cluster.sum(CounterDescriptor.REJECTED_SIGNATURE));
+    }
+
+    @Test
+    void shouldFillDatagramsWithOneSignedBatch()
+    {
+        final SimulatedCluster cluster = startWithLongDatagrams(2, 1);
+        final WireTap tap = WireTap.on(cluster);
+
+        offerBurst(cluster);
+        cluster.settle(SECOND_NS);
+
+        assertTrue(tap.pushes().stream().flatMap(push -> push.ranges().stream())
+            .anyMatch(batch -> batch.last() - batch.first() >= 70), "A batch should have about 8 kB of messages");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void shouldForwardLongSignedBatchesOverTheNarrowestPathsAfterThePublisherHasCrashed(final int seed)
+    {
+        final SimulatedCluster cluster = startWithLongDatagrams(4, seed);
+        final List<String> addresses = cluster.nodes().stream().map(SimulatedNode::address).toList();
+        cluster.network().link(addresses.get(1), addresses.get(2), NARROWEST.withLoss(0.05));
+        cluster.network().block(addresses.get(1), addresses.get(3));
+        cluster.run(12 * SECOND_NS);
+        cluster.network().block(addresses.get(0), addresses.get(2));
+        cluster.network().block(addresses.get(0), addresses.get(3));
+
+        offerBurst(cluster);
+        cluster.runUntil(() -> cluster.node(1).client().messages().size() == BURST, 5 * SECOND_NS);
+        cluster.crash(0);
+
+        cluster.runUntil(() -> cluster.node(3).client().messages().size() == BURST, 30 * SECOND_NS);
+        assertEquals(List.of(), cluster.node(3).client().gaps());
+        assertEquals(0, cluster.node(2).counter(CounterDescriptor.REJECTED_SIGNATURE));
+        assertEquals(0, cluster.node(3).counter(CounterDescriptor.REJECTED_SIGNATURE));
+    }
+
+    @Test
+    void shouldPushSegmentsWhenThePathNarrowsBelowQueuedBatches()
+    {
+        final SimulatedCluster cluster = startWithLongDatagrams(3, 4);
+        cluster.link(NARROWEST.withBandwidth(20_000_000, 100_000));
+
+        for (int i = 0; i < 10; i++)
+        {
+            offerBurst(cluster);
+        }
+        cluster.settle(20 * SECOND_NS);
+
+        assertEquals(10 * BURST, cluster.node(2).client().messages().size());
+        assertEquals(0, cluster.sum(CounterDescriptor.REJECTED_SIGNATURE));
+    }
+
+    private static SimulatedCluster startWithLongDatagrams(final int nodeCount, final int seed)
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(seed).signedBroadcasts()
+            .transports(transport -> transport.maxDatagramLength(PacketFlyweight.MAX_PACKET_LENGTH)).start(nodeCount);
+        cluster.run(SECOND_NS);
+        return cluster;
+    }
+
+    private static void offerBurst(final SimulatedCluster cluster)
+    {
+        for (int i = 0; i < BURST; i++)
+        {
+            final int topic = i % 3;
+            cluster.runUntil(() -> cluster.node(0).client().offer(topic, 0, new byte[100]), 10 * SECOND_NS);
+        }
     }
 
     @ParameterizedTest

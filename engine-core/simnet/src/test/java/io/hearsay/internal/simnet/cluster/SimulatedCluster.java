@@ -15,7 +15,6 @@ import io.hearsay.internal.core.config.Settings;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.wire.AuthenticatorDescriptor;
-import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.simnet.NetworkEvent;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.SimulatedNetwork;
@@ -164,7 +163,7 @@ public final class SimulatedCluster
     public SimulatedCluster signedBroadcasts()
     {
         options.signsBroadcasts = true;
-        ledger.maxPayloadLength(BatchFlyweight.MAX_PAYLOAD_LENGTH - AuthenticatorDescriptor.OVERHEAD);
+        ledger.maxPayloadLength(AuthenticatorDescriptor.MAX_PAYLOAD_LENGTH);
         return this;
     }
 

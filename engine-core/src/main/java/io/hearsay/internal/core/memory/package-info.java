@@ -1,0 +1,2 @@
+/** Access to memory whose bounds have already been checked. */
+package io.hearsay.internal.core.memory;
