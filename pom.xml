@@ -328,6 +328,8 @@
                         <compilerArgs>
                             <arg>-Xlint:all</arg>
                             <arg>-Werror</arg>
+                            <!-- Linking each concatenation at its first use would lengthen a node's startup. -->
+                            <arg>-XDstringConcat=inline</arg>
                         </compilerArgs>
                     </configuration>
                 </plugin>

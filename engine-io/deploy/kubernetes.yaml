@@ -49,7 +49,7 @@ spec:
             initialDelaySeconds: 30
           resources:
             requests: {cpu: 500m, memory: 512Mi}
-            limits: {memory: 512Mi}   # Includes the heap, direct memory and /dev/shm.
+            limits: {memory: 512Mi}   # Includes the heap, the message log and /dev/shm.
           volumeMounts:
             - {name: shm, mountPath: /dev/shm}
             - {name: key, mountPath: /keys, readOnly: true}

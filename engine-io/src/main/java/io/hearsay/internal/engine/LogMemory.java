@@ -2,35 +2,34 @@ package io.hearsay.internal.engine;
 
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.Unit;
-import io.hearsay.internal.host.Host;
-import org.agrona.BufferUtil;
+import org.agrona.UnsafeApi;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Owns the direct memory of the message log. The engine frees the memory when it closes, so that restarting an engine
- * does not depend on garbage collection.
+ * Owns the native memory of the message log. Unlike a direct buffer, it is not filled with zeros, so the operating
+ * system provides each page only when the log first reaches it. The log never reads what it has not written.
  */
 public final class LogMemory implements AutoCloseable
 {
     private final UnsafeBuffer buffer;
+    private boolean isFreed;
 
     /**
-     * Allocates zeroed memory for a log of the given length in bytes.
+     * Allocates memory for a log of the given length in bytes.
      *
-     * @throws IllegalStateException if the JVM does not have enough direct memory.
+     * @throws IllegalStateException if the operating system refuses the allocation.
      */
-    public LogMemory(final Host host, final int logLength)
+    public LogMemory(final int logLength)
     {
         try
         {
-            buffer = new UnsafeBuffer(host.allocateDirect(logLength));
+            buffer = new UnsafeBuffer(UnsafeApi.allocateMemory(logLength), logLength);
         }
         catch (final OutOfMemoryError ex)
         {
             throw new IllegalStateException(
-                "Cannot allocate direct memory for the message log (" + EngineOption.LOG_LENGTH.key() + "=" +
-                Unit.BYTES.format(logLength) + "). Reduce the log length or increase -XX:MaxDirectMemorySize, " +
-                "which defaults to the maximum heap size.", ex);
+                "Cannot allocate memory for the message log (" + EngineOption.LOG_LENGTH.key() + "=" +
+                Unit.BYTES.format(logLength) + "). Reduce the log length, or raise the process's memory limit.", ex);
         }
     }
 
@@ -41,8 +40,12 @@ public final class LogMemory implements AutoCloseable
 
     /** Frees the memory. The buffer must not be accessed afterwards. Repeated calls have no effect. */
     @Override
-    public void close()
+    public synchronized void close()
     {
-        BufferUtil.free(buffer);
+        if (!isFreed)
+        {
+            isFreed = true;
+            UnsafeApi.freeMemory(buffer.addressOffset());
+        }
     }
 }

@@ -6,7 +6,6 @@ import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -184,12 +183,6 @@ public interface Host extends NanoClock, EpochClock
     default <T> CompletableFuture<T> newFuture()
     {
         return new HandoverFuture<>();
-    }
-
-    /** Allocates zeroed direct memory, which the caller frees with <code>BufferUtil.free</code>. */
-    default ByteBuffer allocateDirect(final int length)
-    {
-        return ByteBuffer.allocateDirect(length);
     }
 
     /** Returns the device that holds a directory. */

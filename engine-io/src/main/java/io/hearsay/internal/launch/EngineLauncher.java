@@ -329,7 +329,7 @@ public final class EngineLauncher
             counterReader,
             errors,
             new EngineClock(inputs.host::nanoTime, inputs.host::time),
-            undoable(new LogMemory(inputs.host, inputs.settings.getInt(EngineOption.LOG_LENGTH))),
+            undoable(new LogMemory(inputs.settings.getInt(EngineOption.LOG_LENGTH))),
             table,
             journal,
             inputs.settings.get(EngineOption.CLOSE_TIMEOUT),

@@ -19,7 +19,7 @@ public final class DirectMemory
         {
             throw new IllegalStateException(
                 "The JVM is out of direct memory: " + failure.getMessage() + ". Increase -XX:MaxDirectMemorySize, " +
-                "which defaults to the maximum heap size, or reduce hearsay.logLength.",
+                "which defaults to the maximum heap size.",
                 failure);
         }
     }

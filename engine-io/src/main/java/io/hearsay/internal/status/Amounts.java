@@ -1,5 +1,6 @@
 package io.hearsay.internal.status;
 
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
@@ -57,6 +58,6 @@ public final class Amounts
     /** Formats a node ID as 16 hexadecimal digits. */
     public static String nodeId(final long nodeId)
     {
-        return String.format("%016x", nodeId);
+        return HexFormat.of().toHexDigits(nodeId);
     }
 }

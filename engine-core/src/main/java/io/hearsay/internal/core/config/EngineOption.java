@@ -32,7 +32,7 @@ public enum EngineOption
     CLOSE_TIMEOUT("closeTimeout", TIME, 5_000_000_000L, 0, 3_600_000_000_000L,
         "Maximum time that a closing engine waits for peers to acknowledge its remaining messages."),
     LOG_LENGTH("logLength", BYTES, 16 * 1024 * 1024, 64 * 1024, 1 << 30,
-        "Size of the message log in direct memory, which buffers messages for delivery and repair. Must be a power " +
+        "Size of the message log in native memory, which buffers messages for delivery and repair. Must be a power " +
         "of two."),
     TABLE_LENGTH("tableLength", BYTES, 64 * 1024 * 1024, 64 * 1024, 1 << 30,
         "Size to which the store of all replicated tables can grow. Must be a power of two. Current entries can use " +

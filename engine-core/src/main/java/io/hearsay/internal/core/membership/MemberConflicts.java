@@ -40,8 +40,20 @@ final class MemberConflicts
     {
     }
 
+    /** Every node hashes claims when it starts, and linking the first generated method of a record takes 25 ms. */
     private record Claim(String attribute, String value)
     {
+        @Override
+        public boolean equals(final Object other)
+        {
+            return other instanceof Claim claim && attribute.equals(claim.attribute) && value.equals(claim.value);
+        }
+
+        @Override
+        public int hashCode()
+        {
+            return 31 * attribute.hashCode() + value.hashCode();
+        }
     }
 
     private record Conflict(Claim claim, KnownMember rival, long sinceNs)

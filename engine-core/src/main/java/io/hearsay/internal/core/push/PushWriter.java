@@ -1,6 +1,5 @@
 package io.hearsay.internal.core.push;
 
-import io.hearsay.internal.core.wire.AuthenticatorDescriptor;
 import io.hearsay.internal.core.congestion.NetworkPath;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -16,6 +15,7 @@ import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.reliability.AckWindows;
 import io.hearsay.internal.core.signing.Segments;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.wire.AuthenticatorDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.BatchSlice;
 import io.hearsay.internal.core.wire.PacketFlyweight;

@@ -44,6 +44,19 @@ class TimerTableTest
     }
 
     @Test
+    void shouldDeferOnlyOptionalHousekeepingAfterASleepAndOnlyForALimitedTime()
+    {
+        timers.onCycle(false);
+        timer.armDeferrable(5);
+        timers.get(TimerId.ACK).handler(() -> 10).armDeferrable(5);
+        timers.get(TimerId.RELEASE).handler(() -> 100).arm(START_NS + 5);
+
+        assertEquals(110, runAfterSleepAt(START_NS + 5));
+        assertEquals(0, runAfterSleepAt(START_NS + 99 * MS_NS));
+        assertEquals(1, runAfterSleepAt(START_NS + 100 * MS_NS));
+    }
+
+    @Test
     void shouldPollForInputBeforeASleep()
     {
         timer.poller(timer::wake);
@@ -64,6 +77,13 @@ class TimerTableTest
         assertEquals(START_NS + MS_NS, timers.pollDeadlineNs());
         assertEquals(1, runAt(START_NS));
         assertEquals(NEVER, timers.pollDeadlineNs());
+    }
+
+    private int runAfterSleepAt(final long timeNs)
+    {
+        clock.update(timeNs, 0);
+        timers.onCycle(true);
+        return runAt(timeNs);
     }
 
     private int runAt(final long timeNs)

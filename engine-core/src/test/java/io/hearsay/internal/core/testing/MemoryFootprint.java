@@ -16,6 +16,7 @@ import java.util.TreeMap;
 
 import org.agrona.BitUtil;
 import org.agrona.UnsafeApi;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Measures the heap and direct memory that is reachable from a set of objects, using this JVM's object layout. Each
@@ -136,6 +137,11 @@ public final class MemoryFootprint
         final Layout layout = layouts.computeIfAbsent(type, MemoryFootprint::layout);
         addHeap(owner, layout.length());
         if (object instanceof ByteBuffer buffer && buffer.isDirect() && !isView(buffer))
+        {
+            directLength += buffer.capacity();
+            lengthByOwner.merge(owner, (long)buffer.capacity(), Long::sum);
+        }
+        else if (object instanceof UnsafeBuffer buffer && buffer.byteBuffer() == null && buffer.byteArray() == null)
         {
             directLength += buffer.capacity();
             lengthByOwner.merge(owner, (long)buffer.capacity(), Long::sum);

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.engine.ChildJvm;
-import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.crypto.keys.KeyFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -78,22 +77,9 @@ class SmallHeapTest
         assertTrue(Files.notExists(engine()), "The engine directory was not removed");
     }
 
-    @Test
-    void shouldReportLogThatExceedsDirectMemoryLimit() throws IOException, InterruptedException
-    {
-        final Path key = directory.resolve("key");
-        KeyFile.generate(key);
-        final Process node = startNode("--key-file", key, "-Dhearsay.logLength=128m");
-
-        final String output = new String(node.getInputStream().readAllBytes(), UTF_8);
-        assertTrue(output.contains("hearsay.logLength=128m") && output.contains("-XX:MaxDirectMemorySize"), output);
-        assertEquals(1, node.waitFor());
-        assertTrue(Files.notExists(engine()), "The engine directory was not removed");
-    }
-
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = {"32k", "16420k", "16500k"})
+    @ValueSource(strings = {"32k", "100k"})
     void shouldReportDirectMemoryExhaustionDuringLaunch(final String limit) throws IOException, InterruptedException
     {
         final Path key = directory.resolve("key");
@@ -104,30 +90,5 @@ class SmallHeapTest
         assertTrue(output.contains("-XX:MaxDirectMemorySize") && !output.contains("OutOfMemoryError"), output);
         assertEquals(1, node.waitFor());
         assertTrue(Files.notExists(engine()), "The engine directory was not removed");
-    }
-
-    @Tag("long")
-    @Test
-    void shouldRestartEngineWithoutGarbageCollection() throws IOException, InterruptedException
-    {
-        final List<String> command = new ArrayList<>(ChildJvm.command(Restarter.class, engine().toString()));
-        command.add(command.indexOf(ChildJvm.SMALL_HEAP), "-XX:+DisableExplicitGC");
-        final Process process = processes.fork(command, (builder) -> builder.redirectErrorStream(true));
-
-        final String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-        assertEquals(0, process.waitFor(), output);
-    }
-
-    /** Starts and closes engines whose logs together exceed the direct memory limit. */
-    static final class Restarter
-    {
-        public static void main(final String[] args)
-        {
-            System.setProperty("hearsay.insecure", "true");
-            for (int i = 0; i < 10; i++)
-            {
-                GossipEngine.launch(new GossipEngine.Context().bind("127.0.0.1:0").directory(Path.of(args[0]))).close();
-            }
-        }
     }
 }

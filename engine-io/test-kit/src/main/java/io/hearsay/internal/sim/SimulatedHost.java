@@ -11,11 +11,6 @@ import io.hearsay.internal.simnet.SimulatedTransport;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,10 +27,6 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-
-import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
-import static java.nio.file.StandardOpenOption.READ;
-import static java.nio.file.StandardOpenOption.WRITE;
 
 /**
  * A simulated process on a simulated machine. Each of its threads is simulated by repeatedly running one iteration of
@@ -378,21 +369,6 @@ public final class SimulatedHost implements Host
     public Disk disk(final Path directory)
     {
         return mount != null && mount.contains(directory) ? mount : SimulatedDisk.FAULTLESS;
-    }
-
-    /** Maps a sparse file, which is much faster than zeroing memory that a short simulation never uses. */
-    @Override
-    public ByteBuffer allocateDirect(final int length)
-    {
-        try (FileChannel channel = FileChannel.open(
-            Files.createTempFile(simulation.directory(), "memory-", null), READ, WRITE, DELETE_ON_CLOSE))
-        {
-            return channel.map(FileChannel.MapMode.READ_WRITE, 0, length);
-        }
-        catch (final IOException ex)
-        {
-            throw new UncheckedIOException(ex);
-        }
     }
 
     @Override
