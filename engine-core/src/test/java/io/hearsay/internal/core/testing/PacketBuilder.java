@@ -10,7 +10,6 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import io.hearsay.internal.core.wire.RouteFlyweight;
 import io.hearsay.internal.core.wire.StatusFlyweight;
-import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -19,7 +18,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class PacketBuilder
 {
-    private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(256);
+    private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[2 * PacketFlyweight.MAX_PACKET_LENGTH]);
     private int length = PacketFlyweight.BODY_OFFSET;
 
     private PacketBuilder(final byte type, final long sender, final long packetNumber, final long sentAtUs)

@@ -9,7 +9,7 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.protection.ClusterProtection;
-import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Creates packet protection instances and encrypted datagrams for tests, using only public classes.
@@ -84,8 +84,8 @@ public final class TestProtection
         final long sentAtUs,
         final byte... body)
     {
-        final ExpandableArrayBuffer packet = new ExpandableArrayBuffer(
-            PacketFlyweight.BODY_OFFSET + body.length + PacketFlyweight.MAX_OVERHEAD_LENGTH);
+        final UnsafeBuffer packet =
+            new UnsafeBuffer(new byte[PacketFlyweight.BODY_OFFSET + body.length + PacketFlyweight.MAX_OVERHEAD_LENGTH]);
         PacketFlyweight.putHeader(packet, 0, type, sender, packetNumber, sentAtUs);
         packet.putBytes(PacketFlyweight.BODY_OFFSET, body);
         final byte[] datagram = new byte[protection.seal(packet, 0, body.length)];
