@@ -24,7 +24,7 @@ import org.jgroups.util.MessageBatch;
  * <p>
  * Under a {@link LoadSpec}, it has its standard <code>udp.xml</code> stack, modified to use unicast so that all traffic
  * stays on loopback. Members in different processes discover each other through a file. A single node has the
- * <code>tcp.xml</code> stack that JGroups ships, which needs no multicast.
+ * <code>tcp.xml</code> stack that JGroups ships, which needs no multicast, with a longer send queue.
  * <p>
  * A put is a broadcast, as in <code>ReplicatedHashMap</code>, and a request is a pair of unicast messages. The building
  * blocks of JGroups would add overhead.
@@ -71,6 +71,9 @@ final class JGroupsProduct implements Product
         System.setProperty("jgroups.bind_addr", spec.address().getHostString());
         System.setProperty(
             "jgroups.tcpping.initial_hosts", spec.seed().getHostString() + '[' + spec.seed().getPort() + ']');
+        // Flow control admits 32,000 short messages, but the default queue drops all beyond 16,000. Their
+        // retransmission waits for a timer, which stalls a flood for a second at a time.
+        System.setProperty("jgroups.bundler.capacity", "128k");
         final JChannel channel = new JChannel("tcp.xml");
         byNode = new JChannel[]{channel};
         channels.add(channel);
