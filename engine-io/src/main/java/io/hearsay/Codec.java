@@ -59,7 +59,24 @@ public interface Codec<T>
      */
     static Codec<byte[]> bytes()
     {
-        return of(bytes -> bytes, bytes -> bytes);
+        /** Is a singleton, so that a node can recognize it as a codec that never blocks. */
+        enum Bytes implements Codec<byte[]>
+        {
+            INSTANCE;
+
+            @Override
+            public byte[] encode(final byte[] value)
+            {
+                return value;
+            }
+
+            @Override
+            public byte[] decode(final byte[] bytes)
+            {
+                return bytes;
+            }
+        }
+        return Bytes.INSTANCE;
     }
 
     /**

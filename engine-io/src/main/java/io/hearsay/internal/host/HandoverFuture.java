@@ -1,5 +1,6 @@
 package io.hearsay.internal.host;
 
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +32,7 @@ public final class HandoverFuture<T> extends CompletableFuture<T>
         return current != null && !current.isDone() && getNumberOfDependents() <= 1;
     }
 
-    /** Returns true if a waiting thread will run the task, which must complete this future. */
+    /** Returns true if a waiting thread will run the task, which must complete this future without blocking. */
     public boolean tryHandOver(final Runnable completion)
     {
         final CompletableFuture<Runnable> current = handover;
@@ -57,10 +58,11 @@ public final class HandoverFuture<T> extends CompletableFuture<T>
             {
                 handover.get();
             }
-            finally
+            catch (final InterruptedException ignore)
             {
-                endWait();
+                Thread.currentThread().interrupt(); // The next call throws, unless the result has just arrived.
             }
+            endWait();
         }
         return super.get();
     }
@@ -69,18 +71,30 @@ public final class HandoverFuture<T> extends CompletableFuture<T>
     public T get(final long timeout, final TimeUnit unit)
         throws InterruptedException, ExecutionException, TimeoutException
     {
-        if (beginWait())
+        Objects.requireNonNull(unit, "unit");
+        if (!beginWait())
         {
-            try
-            {
-                handover.get(timeout, unit);
-            }
-            finally
-            {
-                endWait();
-            }
+            return super.get(timeout, unit);
         }
-        return super.get(timeout, unit);
+
+        try
+        {
+            handover.get(timeout, unit);
+        }
+        catch (final InterruptedException ignore)
+        {
+            Thread.currentThread().interrupt();
+        }
+        catch (final TimeoutException ignore)
+        {
+            // The result may be there nevertheless, if a slow stage has delayed the notification.
+        }
+        endWait();
+        if (!isDone() && Thread.interrupted())
+        {
+            throw new InterruptedException();
+        }
+        return super.get(0, unit);
     }
 
     private boolean beginWait()

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
+import io.hearsay.Codec;
 import io.hearsay.Member;
 import io.hearsay.MemberUnreachableException;
 import io.hearsay.NoResponderException;
@@ -119,7 +120,7 @@ final class Requester
             }
 
             operations.futureLimit.release(permit);
-            completions.submit(future, () ->
+            final Runnable completion = () ->
             {
                 try
                 {
@@ -129,7 +130,16 @@ final class Requester
                 {
                     future.completeExceptionally(ex);
                 }
-            });
+            };
+            // Any other codec may block, and the timeout or an interrupt of a waiting thread must not depend on it.
+            if (request.responses.codec() == Codec.bytes() || request.responses.codec() == Codec.text())
+            {
+                completions.submit(future, completion);
+            }
+            else
+            {
+                completions.submit(completion);
+            }
         }
 
         /** Many requests can fail together, and capturing their stack traces here would stall the conductor. */

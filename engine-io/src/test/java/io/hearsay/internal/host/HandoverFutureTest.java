@@ -24,6 +24,7 @@ class HandoverFutureTest
 {
     private final HandoverFuture<String> future = new HandoverFuture<>();
     private final Runnable completion = () -> future.complete(Thread.currentThread().getName());
+    private volatile boolean isStageRunning;
 
     @ParameterizedTest
     @ValueSource(strings = {"join", "get", "timed get"})
@@ -76,6 +77,31 @@ class HandoverFutureTest
         assertFalse(future.hasWaiter());
         future.complete("other");
         assertEquals("other", waiter.get());
+    }
+
+    @Test
+    void shouldReturnTheResultAtTheTimeoutIfASlowStageDelaysTheNotification() throws Exception
+    {
+        final FutureTask<String> waiter = startWaiter(() ->
+        {
+            try
+            {
+                return future.get(500, TimeUnit.MILLISECONDS);
+            }
+            catch (final TimeoutException ignore)
+            {
+                return isStageRunning ? "timeout" : "result"; // The timeout is correct if this test was delayed.
+            }
+        });
+        future.thenRun(() ->
+        {
+            isStageRunning = true;
+            Await.until(waiter::isDone, "the waiter");
+        });
+
+        future.complete("result");
+
+        assertEquals("result", waiter.get());
     }
 
     private FutureTask<String> startWaiter(final Callable<String> wait)

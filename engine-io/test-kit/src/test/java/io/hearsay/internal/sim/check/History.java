@@ -239,10 +239,17 @@ public final class History
             mayHaveMissedDeparture(node, member, period.endNs()));
     }
 
+    /** A restarted node misses a departure if its predecessor failed before the journal had stored that. */
     private boolean mayHaveMissedDeparture(final NodeHistory node, final NodeHistory member, final long timeNs)
     {
-        return member.stopNs() <= timeNs &&
-            faults.hasOutage(node, member, new Interval(member.stopNs(), member.endNs()), 0);
+        if (member.stopNs() > timeNs)
+        {
+            return false;
+        }
+
+        final Interval departure = new Interval(member.stopNs(), member.endNs());
+        return faults.hasOutage(node, member, departure, 0) || node.journalPredecessor() != null &&
+            faults.has(node.journalPredecessor(), Fault.FAILURES, departure.extend(0, 2 * Timeouts.SECOND_NS));
     }
 
     /** Returns true if a member may have refused a table write in a period, because its table could not grow. */
