@@ -9,7 +9,9 @@ import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -43,6 +45,7 @@ public final class NodeProcess
     private static final byte PONG = 2;
 
     private final List<Double> latenciesUs = new ArrayList<>();
+    private final Map<Long, Long> allocatedByThread = new HashMap<>();
     private final LongAdder receivedCount = new LongAdder();
     private final ExecutorService flooder = Executors.newSingleThreadExecutor();
     private volatile boolean isFlooding;
@@ -109,11 +112,15 @@ public final class NodeProcess
         return latenciesUs.size();
     }
 
-    /** Returns the bytes that the live threads have allocated. */
-    private static long allocatedBytes()
+    /** Returns the bytes that all threads have allocated. One that has ended keeps its last reading. */
+    private long allocatedBytes()
     {
         final ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
-        return Arrays.stream(threads.getThreadAllocatedBytes(threads.getAllThreadIds())).sum();
+        for (final long id : threads.getAllThreadIds())
+        {
+            allocatedByThread.merge(id, threads.getThreadAllocatedBytes(id), Math::max);
+        }
+        return allocatedByThread.values().stream().mapToLong(Long::longValue).sum();
     }
 
     private synchronized void record(final long sentNs)
