@@ -23,6 +23,7 @@
         <module>engine-io/aeron</module>
         <module>engine-io/bom</module>
         <module>engine-io/cli</module>
+        <module>engine-io/hibernate</module>
         <module>engine-io/test-kit</module>
         <module>engine-io/spring-boot-starter</module>
         <module>engine-io/examples</module>
@@ -88,6 +89,7 @@
         <jackson3.version>3.1.8</jackson3.version>
         <jspecify.version>1.0.1</jspecify.version>
         <h2.version>2.3.232</h2.version>
+        <hibernate.version>7.4.15.Final</hibernate.version>
         <hazelcast.version>5.7.0</hazelcast.version>
         <jackson-jr.version>2.21.2</jackson-jr.version>
         <jnats.version>2.26.4</jnats.version>

@@ -41,6 +41,11 @@
             </dependency>
             <dependency>
                 <groupId>io.hearsay</groupId>
+                <artifactId>hearsay-hibernate</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.hearsay</groupId>
                 <artifactId>hearsay-aeron</artifactId>
                 <version>${project.version}</version>
             </dependency>

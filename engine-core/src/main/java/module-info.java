@@ -7,7 +7,7 @@ module io.hearsay.core
 
     exports io.hearsay.internal.core.agent to io.hearsay;
     exports io.hearsay.internal.core.config to
-        io.hearsay, io.hearsay.cli, io.hearsay.crypto, io.hearsay.spring, io.hearsay.test;
+        io.hearsay, io.hearsay.cli, io.hearsay.crypto, io.hearsay.hibernate, io.hearsay.spring, io.hearsay.test;
     exports io.hearsay.internal.core.counters to io.hearsay, io.hearsay.cli, io.hearsay.spring;
     exports io.hearsay.internal.core.ids to io.hearsay, io.hearsay.crypto;
     exports io.hearsay.internal.core.node to io.hearsay;

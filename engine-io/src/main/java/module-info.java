@@ -26,12 +26,14 @@ module io.hearsay
     exports io.hearsay.cache;
     exports io.hearsay.engine;
 
+    exports io.hearsay.internal.cache to io.hearsay.hibernate, io.hearsay.spring;
     exports io.hearsay.internal.host to io.hearsay.aeron, io.hearsay.cli, io.hearsay.test;
     exports io.hearsay.internal.journal to io.hearsay.cli;
     exports io.hearsay.internal.keys to io.hearsay.cli;
     exports io.hearsay.internal.member to io.hearsay.cli;
     exports io.hearsay.internal.metrics to io.hearsay.cli, io.hearsay.spring;
     exports io.hearsay.internal.net to io.hearsay.cli;
+    exports io.hearsay.internal.node to io.hearsay.hibernate, io.hearsay.spring;
     exports io.hearsay.internal.provider to io.hearsay.aeron, io.hearsay.test;
     exports io.hearsay.internal.shm to io.hearsay.cli, io.hearsay.test;
     exports io.hearsay.internal.status to io.hearsay.cli, io.hearsay.spring;

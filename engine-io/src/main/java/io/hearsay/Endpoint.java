@@ -99,6 +99,18 @@ public interface Endpoint<Q, R>
     CompletableFuture<R> request(Member member, Q request, Duration timeout);
 
     /**
+     * Works like {@link #request(Member, Object, Duration)}, and adds {@linkplain Message#headers() headers}.
+     *
+     * @param member  the destination.
+     * @param request the request.
+     * @param headers the headers, which may be empty.
+     * @param timeout the maximum time from this call to a response.
+     * @return the response.
+     * @throws IllegalArgumentException if the headers or the encoded value are too long.
+     */
+    CompletableFuture<R> request(Member member, Q request, Map<String, String> headers, Duration timeout);
+
+    /**
      * Sends a request to the less busy of two random {@linkplain #servers() servers}. Servers that are not
      * running, or that have let a request time out, are chosen last. Another server is tried only if the chosen one has
      * declined the request, because a request must not be executed twice. If no server is known, the request
@@ -114,6 +126,17 @@ public interface Endpoint<Q, R>
     CompletableFuture<R> requestAny(Q request, Duration timeout);
 
     /**
+     * Works like {@link #requestAny(Object, Duration)}, and adds {@linkplain Message#headers() headers}.
+     *
+     * @param request the request.
+     * @param headers the headers, which may be empty.
+     * @param timeout the maximum time from this call to a response.
+     * @return the response.
+     * @throws IllegalArgumentException if the headers or the encoded value are too long.
+     */
+    CompletableFuture<R> requestAny(Q request, Map<String, String> headers, Duration timeout);
+
+    /**
      * Sends a request to all current {@linkplain #servers() servers}.
      *
      * @param request the request.
@@ -125,4 +148,15 @@ public interface Endpoint<Q, R>
      * @throws NodeClosedException if the node is closed.
      */
     Map<Member, CompletableFuture<R>> requestAll(Q request, Duration timeout);
+
+    /**
+     * Works like {@link #requestAll(Object, Duration)}, and adds {@linkplain Message#headers() headers}.
+     *
+     * @param request the request.
+     * @param headers the headers, which may be empty.
+     * @param timeout the maximum time from this call to a response.
+     * @return the response of each server.
+     * @throws IllegalArgumentException if the headers or the encoded value are too long.
+     */
+    Map<Member, CompletableFuture<R>> requestAll(Q request, Map<String, String> headers, Duration timeout);
 }

@@ -274,6 +274,18 @@ public interface HearsayBuilder
     }
 
     /**
+     * Serves the status page, health probes and Prometheus metrics over HTTP. This requires
+     * <code>io.prometheus:prometheus-metrics-exporter-common</code>.
+     *
+     * @param address the local address and TCP port, such as <code>127.0.0.1:9100</code>.
+     * @return this builder.
+     */
+    default HearsayBuilder metrics(final String address)
+    {
+        return option(EngineProperty.METRICS.key(), address);
+    }
+
+    /**
      * Sets the journal size above which the oldest segments are deleted, which is 8 GiB by default.
      *
      * @param bytes the size in bytes, at least 192 MiB. It includes up to 128 MiB of preallocated space.

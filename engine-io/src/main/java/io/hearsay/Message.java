@@ -1,6 +1,7 @@
 package io.hearsay;
 
 import java.time.Instant;
+import java.util.Map;
 
 /**
  * A received message or request. Immutable, except possibly for its value.
@@ -22,6 +23,14 @@ public interface Message<T>
      * @return the decoded value, which no other listener shares.
      */
     T value();
+
+    /**
+     * Returns the headers that the sender has added. They have at most 4,096 bytes in UTF-8, including 4 for each
+     * header.
+     *
+     * @return an immutable map, which may be empty.
+     */
+    Map<String, String> headers();
 
     /**
      * Returns the member that sent the message.

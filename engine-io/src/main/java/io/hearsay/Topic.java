@@ -1,5 +1,6 @@
 package io.hearsay;
 
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -48,9 +49,19 @@ public interface Topic<T>
     CompletableFuture<Receipt> publish(T value);
 
     /**
+     * Works like {@link #publish(Object)}, and adds {@linkplain Message#headers() headers}.
+     *
+     * @param value   the value.
+     * @param headers the headers, which may be empty.
+     * @return a future that completes when every live member has the message.
+     * @throws IllegalArgumentException if the headers or the encoded value are too long.
+     */
+    CompletableFuture<Receipt> publish(T value, Map<String, String> headers);
+
+    /**
      * Publishes a message unless that would block. The message is as reliable as any other, but has no receipt.
      *
-     * @param value the value, as described for {@link #publish}.
+     * @param value the value, as described for {@link #publish(Object)}.
      * @return true if the message was accepted, or false during back pressure.
      * @throws CodecException if the value cannot be encoded.
      * @throws IllegalArgumentException if the encoded value is too long.
@@ -60,12 +71,12 @@ public interface Topic<T>
     boolean tryPublish(T value);
 
     /**
-     * Sends a one-way message to the subscribers on one member. Blocks like {@link #publish}. Messages to one member
-     * arrive once and in order, but are not ordered relative to published messages. If the member leaves or stays
-     * unreachable, the error handler receives a {@link MemberUnreachableException}.
+     * Sends a one-way message to the subscribers on one member. Blocks like {@link #publish(Object)}. Messages to one
+     * member arrive once and in order, but are not ordered relative to published messages. If the member leaves or
+     * stays unreachable, the error handler receives a {@link MemberUnreachableException}.
      *
      * @param member the destination, which may be this member.
-     * @param value  the value, as described for {@link #publish}.
+     * @param value  the value, as described for {@link #publish(Object)}.
      * @throws BackPressureException if the message was not accepted in time.
      * @throws CodecException if the value cannot be encoded.
      * @throws IllegalArgumentException if the encoded value is too long.
@@ -73,6 +84,16 @@ public interface Topic<T>
      * @throws NodeClosedException if the node is closed.
      */
     void send(Member member, T value);
+
+    /**
+     * Works like {@link #send(Member, Object)}, and adds {@linkplain Message#headers() headers}.
+     *
+     * @param member  the destination.
+     * @param value   the value.
+     * @param headers the headers, which may be empty.
+     * @throws IllegalArgumentException if the headers or the encoded value are too long.
+     */
+    void send(Member member, T value, Map<String, String> headers);
 
     /**
      * Adds a listener, which receives each later message once and in its publisher's order, unless a {@link Gap} is

@@ -5,14 +5,16 @@ import java.io.InputStream;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.ref.WeakReference;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
-import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -115,6 +117,10 @@ class ClassLoaderTest extends HearsayFixture
         assertReleased(run(new Loader(List.of("io.hearsay."), List.of(missing))));
     }
 
+    private record Key(int id)
+    {
+    }
+
     @Test
     void shouldReleaseAnApplicationThatSharesHearsay() throws Exception
     {
@@ -125,11 +131,12 @@ class ClassLoaderTest extends HearsayFixture
     {
         assertEquals("b", ((Callable<?>)loader.loadClass(APPLICATION + "Json").getConstructor().newInstance()).call());
 
-        // The text of a cache key is derived through static state, which must not tie a JDK class to the loader.
-        final Method keyText =
-            loader.loadClass("io.hearsay.internal.cache.KeyText").getDeclaredMethod("of", Object.class);
-        keyText.setAccessible(true);
-        keyText.invoke(null, new UUID(1, 2));
+        // Fingerprints of cache keys are derived through static state, which must not tie a record class to the loader.
+        final Class<?> type = loader.loadClass("io.hearsay.internal.cache.Fingerprints");
+        final Constructor<?> constructor = type.getDeclaredConstructor(UnaryOperator.class);
+        final Method of = type.getDeclaredMethod("of", Object.class);
+        AccessibleObject.setAccessible(new AccessibleObject[]{constructor, of}, true);
+        of.invoke(constructor.newInstance(UnaryOperator.identity()), new Key(7));
         return new WeakReference<>(loader);
     }
 

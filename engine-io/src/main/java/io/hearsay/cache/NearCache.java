@@ -1,5 +1,6 @@
 package io.hearsay.cache;
 
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -24,16 +25,17 @@ import org.jspecify.annotations.Nullable;
  * Other members can return the old value until the invalidation arrives, but no stale value survives a fault:
  * <ul>
  * <li>A value is not stored if its key was invalidated while the value was being loaded.</li>
- * <li>The cache is cleared after a gap, and when a member joins, leaves or fails.</li>
- * <li>A member that seems to have failed may still be writing on the other side of a partition. The cache is therefore
- * cleared again 5 s after a failure, and then at intervals that double each time.</li>
- * <li>The cache is bypassed while the node is not running, or cannot deliver messages promptly.</li>
+ * <li>The cache is cleared when it may have missed an invalidation, for one of the {@linkplain ClearCause causes}. A
+ * member that joins or leaves normally clears nothing.</li>
+ * <li>A member that seems to have failed may still be writing on the other side of a partition. Until it returns or is
+ * replaced, the cache is cleared again after 5 s, and then at intervals that double.</li>
+ * <li>The cache is bypassed during the node's initial sync, and while the node is catching up.</li>
  * </ul>
  * Configure an expiry as well, for changes by processes that are not members or that never made contact with one.
  * <p>
- * Equal keys must have the same text on all members. Strings, numbers, enums, and any records, collections, maps and
- * arrays of supported types meet this requirement. Any other key class must override <code>toString</code> so that it
- * depends only on the fields that <code>equals</code> compares.
+ * Any object can be a key, and an invalidation removes every equal key. Other members can tell strings, numbers, enums,
+ * UUIDs, dates and times apart, and also lists, sets, maps and records of those. They invalidate all keys that differ
+ * only in objects of other classes together.
  *
  * @param <K> the type of the keys.
  * @param <V> the type of the values.
@@ -47,8 +49,8 @@ public interface NearCache<K, V> extends AutoCloseable
      * @param <V>     the type of the values.
      * @param node    a node from {@link Hearsay#builder()}.
      * @param name    the name that identifies the cache on all members, at most 186 bytes in UTF-8.
-     * @param builder the size limit and expiry. It must not use weak keys. A weigher, a custom expiry or a listener
-     *     receives the key's text as its key, and a <code>Map.Entry</code> with the key and the value as its value.
+     * @param builder the size limit and expiry. It must not use weak keys. Its weigher and listeners must not use
+     *     this cache.
      * @return the cache.
      * @throws IllegalArgumentException if the name is too long.
      * @throws NodeClosedException if the node is closed.
@@ -66,7 +68,6 @@ public interface NearCache<K, V> extends AutoCloseable
      *
      * @param key the key.
      * @return the value, or null if it is not cached.
-     * @throws IllegalArgumentException if the key's class is not supported.
      */
     @Nullable V getIfPresent(K key);
 
@@ -77,14 +78,13 @@ public interface NearCache<K, V> extends AutoCloseable
      * @param key    the key.
      * @param loader reads the value from the source. Its exceptions are propagated, and a null result is not cached.
      * @return the value, or null if the loader returned null.
-     * @throws IllegalArgumentException if the key's class is not supported.
      */
     @Nullable V get(K key, Function<? super K, ? extends @Nullable V> loader);
 
     /**
      * Returns a stamp for {@link #putLoaded} or {@link #putWritten}. Obtain it before accessing the source.
      *
-     * @return a number that identifies the present moment in this cache's sequence of invalidations.
+     * @return a number that identifies the present moment. It is valid for all caches of the node.
      */
     long stamp();
 
@@ -94,7 +94,6 @@ public interface NearCache<K, V> extends AutoCloseable
      * @param key   the key.
      * @param value the value.
      * @param stamp the result of {@link #stamp()} from before the read.
-     * @throws IllegalArgumentException if the key's class is not supported.
      */
     void putLoaded(K key, V value, long stamp);
 
@@ -106,7 +105,6 @@ public interface NearCache<K, V> extends AutoCloseable
      * @param value the value.
      * @param stamp the result of {@link #stamp()} from before the write.
      * @return a future as described for {@link #invalidate}.
-     * @throws IllegalArgumentException if the key's class is not supported.
      */
     CompletableFuture<Void> putWritten(K key, V value, long stamp);
 
@@ -118,7 +116,6 @@ public interface NearCache<K, V> extends AutoCloseable
      * @param key the key.
      * @return a future that completes when every live member has received the invalidation, or fails as described for
      *     {@link Topic#publish}. The caller need not retry.
-     * @throws IllegalArgumentException if the key's class is not supported.
      */
     CompletableFuture<Void> invalidate(K key);
 
@@ -128,6 +125,23 @@ public interface NearCache<K, V> extends AutoCloseable
      * @return a future as described for {@link #invalidate}.
      */
     CompletableFuture<Void> invalidateAll();
+
+    /**
+     * Waits until every in-sync member has applied the invalidations that this node's caches have sent so far. No read
+     * that starts afterwards returns a value that they have invalidated.
+     *
+     * @param timeout the longest time to wait.
+     * @return false if the time has passed or an invalidation was not confirmed, which is also reported to the node's
+     *     error handler, or if the thread is interrupted.
+     */
+    boolean awaitInvalidations(Duration timeout);
+
+    /**
+     * Returns the statistics of this cache.
+     *
+     * @return the current counts.
+     */
+    NearCacheStats stats();
 
     /** Stops listening for invalidations and stops caching. Repeated calls have no effect. */
     @Override

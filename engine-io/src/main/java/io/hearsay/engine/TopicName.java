@@ -1,8 +1,10 @@
 package io.hearsay.engine;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 
 import io.hearsay.Topic;
+import io.hearsay.internal.core.wire.HeaderBlock;
 import io.hearsay.internal.core.wire.TopicPrefix;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -81,7 +83,7 @@ public final class TopicName
         }
 
         final byte[] bytes = new byte[nameLength];
-        buffer.getBytes(offset + TopicPrefix.NAME_OFFSET, bytes);
+        buffer.getBytes(offset + TopicPrefix.nameOffset(buffer, offset, length), bytes);
         final TopicName result = new TopicName(new String(bytes, StandardCharsets.UTF_8), bytes);
         return result.number == topic ? result : null;
     }
@@ -97,7 +99,7 @@ public final class TopicName
     }
 
     /**
-     * Returns the length of the prefix, which is also the offset of the value in a payload.
+     * Returns the length of the prefix that {@link #putPrefix} writes. To read a message, use {@link #valueOffset}.
      *
      * @return the length in bytes.
      */
@@ -130,12 +132,49 @@ public final class TopicName
      */
     public boolean matches(final int topic, final DirectBuffer buffer, final int offset, final int length)
     {
-        boolean isMatch = topic == number && length >= prefix.length;
+        final int skipped = TopicPrefix.nameOffset(buffer, offset, length) - 1;
+        boolean isMatch = topic == number && length - skipped >= prefix.length;
         for (int i = 0; isMatch && i < prefix.length; i++)
         {
-            isMatch = buffer.getByte(offset + i) == prefix[i];
+            isMatch = buffer.getByte(offset + skipped + i) == prefix[i];
         }
         return isMatch;
+    }
+
+    /**
+     * Finds the value of a message that {@linkplain #matches matches} this topic. It follows the name and any headers.
+     *
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes.
+     * @return the offset of the value in the buffer, which extends to the end of the payload.
+     */
+    public int valueOffset(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final int block = offset + 1 + prefix.length;
+        return TopicPrefix.hasHeaders(buffer, offset, length) ?
+            block + HeaderBlock.length(buffer, block, offset + length - block) : offset + prefix.length;
+    }
+
+    /**
+     * Reads the headers of a message that {@linkplain #matches matches} this topic. Allocates if there are any.
+     *
+     * @param buffer the buffer that contains the payload.
+     * @param offset the offset of the payload in the buffer, in bytes.
+     * @param length the payload length in bytes.
+     * @return the immutable headers.
+     * @throws IllegalArgumentException if the headers are malformed.
+     */
+    public Map<String, String> headers(final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (!TopicPrefix.hasHeaders(buffer, offset, length))
+        {
+            return Map.of();
+        }
+
+        final byte[] block = new byte[valueOffset(buffer, offset, length) - offset - 1 - prefix.length];
+        buffer.getBytes(offset + 1 + prefix.length, block);
+        return HeaderBlock.decode(block);
     }
 
     /**

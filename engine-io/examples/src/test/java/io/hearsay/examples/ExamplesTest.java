@@ -109,6 +109,7 @@ class ExamplesTest
         FeatureFlags.run(output::add);
         ServiceRegistry.run(output::add);
         PriceFeed.run(output::add);
+        HibernateCache.run(output::add);
 
         assertEquals(
             List.of(
@@ -118,7 +119,9 @@ class ExamplesTest
                 "pricing-2 is at http://10.0.0.8:8080",
                 "pricing-1 is gone",
                 "Available: [http://10.0.0.8:8080]",
-                "Received 100000 prices with the sum 5000050000"),
+                "Received 100000 prices with the sum 5000050000",
+                "Queries for 1,000 reads: 1",
+                "The other instance sees 90"),
             output);
     }
 

@@ -60,7 +60,7 @@ class ReferenceTest
     @Test
     void shouldLimitSupportedOptionsAndMetrics()
     {
-        assertTrue(options(true).size() <= 26, "More than 26 options are supported");
+        assertTrue(options(true).size() <= 27, "More than 27 options are supported");
         assertTrue(supportedMetrics().size() <= 40, "More than 40 metrics are supported");
     }
 

@@ -1,19 +1,33 @@
 package io.hearsay.spring;
 
+import java.util.List;
+
+import com.github.benmanes.caffeine.cache.CacheLoader;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.CaffeineSpec;
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.cache.CacheSettings;
 import io.hearsay.internal.metrics.StatusPage;
+import io.hearsay.internal.node.Node;
 import io.hearsay.internal.spring.Boot3HealthIndicator;
+import io.hearsay.internal.spring.HearsayCacheInterceptor;
 import io.hearsay.internal.spring.HearsayEndpoint;
 import io.hearsay.internal.spring.HearsayLifecycle;
 import io.hearsay.internal.spring.HearsayListeners;
 import io.hearsay.internal.spring.HearsayOptions;
 import io.hearsay.internal.spring.ListenerAnnotations;
+import io.hearsay.internal.spring.NearCacheMetrics;
 import io.hearsay.internal.spring.NodeHealth;
+import io.hearsay.internal.spring.ObservingInterceptor;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -22,13 +36,14 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.cache.CacheManager;
-import org.springframework.cache.annotation.CachingConfigurer;
 import org.springframework.cache.interceptor.CacheAspectSupport;
-import org.springframework.cache.interceptor.CacheResolver;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -78,9 +93,23 @@ public final class HearsayAutoConfiguration
     }
 
     @Bean
-    HearsayLifecycle hearsayLifecycle(final Hearsay node, final HearsayListeners listeners)
+    HearsayLifecycle hearsayLifecycle(
+        final ApplicationContext context, final Hearsay node, final HearsayListeners listeners)
     {
-        return new HearsayLifecycle(node, listeners);
+        return new HearsayLifecycle(context, node, listeners);
+    }
+
+    /** Hibernate's cache finds its settings and the node among the beans. */
+    @Bean
+    CacheSettings hearsayCacheSettings(final Environment environment)
+    {
+        return HearsayOptions.cacheSettings(environment);
+    }
+
+    @Bean
+    static HearsayCacheInterceptor.Installer hearsayCacheInterceptorInstaller(final BeanFactory beans)
+    {
+        return new HearsayCacheInterceptor.Installer(beans);
     }
 
     /** Provides the caches of an application that has enabled caching and has not chosen another provider. */
@@ -90,31 +119,46 @@ public final class HearsayAutoConfiguration
     @ConditionalOnExpression("'${spring.cache.type:}'.isEmpty()")
     static class CacheConfiguration
     {
+        /** Takes its settings from the same sources as Spring Boot's Caffeine manager, after Hearsay's own. */
         @Bean
-        HearsayCacheManager cacheManager(final Hearsay node, final Environment environment)
+        HearsayCacheManager cacheManager(
+            final Hearsay node,
+            final Environment environment,
+            final CacheSettings settings,
+            final ObjectProvider<CaffeineSpec> specs,
+            final ObjectProvider<Caffeine<Object, Object>> builders,
+            final ObjectProvider<CacheLoader<Object, Object>> loaders)
         {
+            final boolean hasProperty = HearsayOptions.cacheSpec(environment) != null;
+            final CaffeineSpec spec = hasProperty ? null : specs.getIfAvailable();
+            final Caffeine<Object, Object> builder =
+                hasProperty ? null : spec == null ? builders.getIfAvailable() : Caffeine.from(spec);
             return new HearsayCacheManager(
-                node, environment.getProperty(HearsayOptions.CACHE_SPEC, HearsayCacheManager.DEFAULT_SPEC));
+                node,
+                name -> builder == null || settings.specs().containsKey(name) ? settings.builder(name) : builder,
+                loaders.getIfAvailable(),
+                Binder.get(environment).bind("spring.cache.cache-names", Bindable.listOf(String.class))
+                    .orElse(List.of()),
+                settings.await());
         }
+    }
 
+    /** Propagates traces if the application uses Micrometer Tracing. */
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "io.micrometer.tracing.Tracer")
+    static class TracingConfiguration
+    {
         @Bean
-        @ConditionalOnMissingBean
-        static CachingConfigurer hearsayCachingConfigurer(final ObjectProvider<HearsayCacheManager> manager)
+        SmartInitializingSingleton hearsayTracing(
+            final Hearsay node, final ObjectProvider<ObservationRegistry> registries)
         {
-            return new CachingConfigurer()
+            return () -> registries.ifUnique(registry ->
             {
-                @Override
-                public CacheManager cacheManager()
+                if (node instanceof Node real) // A test may have replaced the node with a mock.
                 {
-                    return manager.getObject();
+                    real.intercept(new ObservingInterceptor(registry));
                 }
-
-                @Override
-                public CacheResolver cacheResolver()
-                {
-                    return manager.getObject().cacheResolver();
-                }
-            };
+            });
         }
     }
 
@@ -157,6 +201,18 @@ public final class HearsayAutoConfiguration
         HearsayMetrics hearsayMetrics(final Hearsay node)
         {
             return new HearsayMetrics(node);
+        }
+
+        /** Uses the tags of Spring Boot's cache metrics, which do not cover the caches that are created later. */
+        @Bean
+        MeterBinder hearsayCacheMetrics(final ListableBeanFactory beans)
+        {
+            return registry -> beans.getBeansOfType(HearsayCacheManager.class).forEach((beanName, manager) ->
+            {
+                final Tags tags = Tags.of("cache.manager", beanName.replaceFirst("(?i)(?<=.)cacheManager$", ""));
+                manager.observe(
+                    (name, cache) -> new NearCacheMetrics(cache, name, tags.and("name", name)).bindTo(registry));
+            });
         }
     }
 

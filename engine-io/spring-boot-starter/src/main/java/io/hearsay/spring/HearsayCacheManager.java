@@ -1,42 +1,49 @@
 package io.hearsay.spring;
 
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 
+import com.github.benmanes.caffeine.cache.CacheLoader;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.CaffeineSpec;
 import io.hearsay.Hearsay;
 import io.hearsay.cache.NearCache;
+import io.hearsay.internal.cache.CacheSettings;
+import io.hearsay.internal.cache.InvalidatedCache;
+import io.hearsay.internal.node.Invalidations;
+import io.hearsay.internal.node.Node;
 import io.hearsay.internal.spring.CacheTransactions;
 import io.hearsay.internal.spring.HearsayCache;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
-import org.springframework.cache.interceptor.CacheResolver;
-import org.springframework.cache.interceptor.CacheableOperation;
 
 /**
- * Provides local caches whose evictions and updates invalidate the same key on every member. Each cache is a
- * {@link NearCache}, which describes the guarantees and the supported keys. Thread-safe.
- * <p>
- * The starter creates this manager if caching is enabled. An application that defines a <code>CachingConfigurer</code>
- * should return {@link #cacheResolver()} from it.
+ * Provides local Caffeine caches whose evictions and updates invalidate the same key on every member. Each cache is a
+ * {@link NearCache}, which describes the guarantees. Its native cache is Caffeine's, and must only be read. The starter
+ * creates this manager if caching is enabled. Thread-safe.
  */
 public final class HearsayCacheManager implements CacheManager, BeanFactoryAware, SmartInitializingSingleton
 {
-    /** The Caffeine specification that applies unless <code>hearsay.cache.spec</code> is set. */
-    public static final String DEFAULT_SPEC = "maximumSize=10000,expireAfterWrite=10m";
+    /** The Caffeine specification that applies unless the application sets another. */
+    public static final String DEFAULT_SPEC = CacheSettings.DEFAULT_SPEC;
 
-    private final Hearsay node;
-    private final CaffeineSpec spec;
+    private final Function<String, HearsayCache> factory;
+    private final CacheTransactions transactions;
     private final Map<String, HearsayCache> caches = new ConcurrentHashMap<>();
-    private final CacheTransactions transactions =
-        CacheTransactions.create(() -> caches.values().stream().map(HearsayCache::getNativeCache));
+    private final List<BiConsumer<String, NearCache<?, ?>>> observers = new ArrayList<>();
+    private final boolean isDynamic;
     private BeanFactory beans;
 
     /**
@@ -48,13 +55,22 @@ public final class HearsayCacheManager implements CacheManager, BeanFactoryAware
      */
     public HearsayCacheManager(final Hearsay node, final String spec)
     {
-        if (spec.contains("weakKeys"))
-        {
-            throw new IllegalArgumentException("Invalid cache specification " + spec + ": remove weakKeys.");
-        }
-        this.node = node;
-        this.spec = CaffeineSpec.parse(spec);
-        Caffeine.from(this.spec).build(); // Reports conflicting settings at startup instead of on first use.
+        this(node, new CacheSettings(spec, Map.of(), Duration.ZERO)::builder, null, List.of(), Duration.ZERO);
+    }
+
+    /** Creates a manager that has only the named caches, or that creates any cache if there are no names. */
+    HearsayCacheManager(
+        final Hearsay node,
+        final Function<String, Caffeine<Object, Object>> builders,
+        final CacheLoader<Object, Object> loader,
+        final Collection<String> names,
+        final Duration await)
+    {
+        final Invalidations invalidations = Node.of(node).invalidations();
+        transactions = new CacheTransactions(() -> InvalidatedCache.stamp(invalidations), await);
+        factory = name -> new HearsayCache(node, name, builders.apply(name), loader, transactions);
+        isDynamic = names.isEmpty();
+        names.forEach(this::create);
     }
 
     @Override
@@ -74,9 +90,10 @@ public final class HearsayCacheManager implements CacheManager, BeanFactoryAware
     }
 
     @Override
-    public Cache getCache(final String name)
+    public @Nullable Cache getCache(final String name)
     {
-        return cache(name);
+        final HearsayCache cache = caches.get(name);
+        return cache == null && isDynamic ? create(name) : cache;
     }
 
     @Override
@@ -85,21 +102,21 @@ public final class HearsayCacheManager implements CacheManager, BeanFactoryAware
         return Set.copyOf(caches.keySet());
     }
 
-    /**
-     * Returns a resolver that passes the kind of each operation to the caches. Without it, a cache cannot
-     * distinguish a loaded value from an update, so every load invalidates the key on the other members.
-     *
-     * @return the resolver for <code>CachingConfigurer.cacheResolver()</code>.
-     */
-    public CacheResolver cacheResolver()
+    /** Passes every present and future cache to an observer. */
+    synchronized void observe(final BiConsumer<String, NearCache<?, ?>> observer)
     {
-        return context -> context.getOperation().getCacheNames().stream()
-            .map(name -> cache(name).forInvocation(context.getOperation() instanceof CacheableOperation)).toList();
+        observers.add(observer);
+        caches.forEach((name, cache) -> observer.accept(name, cache.nearCache()));
     }
 
-    private HearsayCache cache(final String name)
+    private synchronized HearsayCache create(final String name)
     {
-        return caches.computeIfAbsent(
-            name, ignore -> new HearsayCache(name, NearCache.create(node, name, Caffeine.from(spec)), transactions));
+        if (!caches.containsKey(name))
+        {
+            final HearsayCache cache = factory.apply(name);
+            caches.put(name, cache);
+            observers.forEach(observer -> observer.accept(name, cache.nearCache()));
+        }
+        return caches.get(name);
     }
 }

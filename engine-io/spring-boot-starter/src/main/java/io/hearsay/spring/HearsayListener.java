@@ -11,6 +11,8 @@ import java.lang.annotation.Target;
  * parameter of type <code>T</code> or <code>Message&lt;T&gt;</code>. The listener is active from the start of the node
  * until shutdown begins, and follows the threading rules of {@link io.hearsay.Hearsay}.
  * <p>
+ * The result of the method is ignored. A reactive return type such as <code>Mono</code> is therefore rejected.
+ * <p>
  * If the application has a bean of type <code>Codec&lt;T&gt;</code>, that codec decodes the payload. Otherwise, types
  * other than <code>String</code> and <code>byte[]</code> are decoded with {@link io.hearsay.Codec#json(Class)}.
  */
@@ -25,4 +27,11 @@ public @interface HearsayListener
      * @return the name, which may contain property placeholders such as <code>${shop.topic}</code>.
      */
     String value();
+
+    /**
+     * Returns the executor that calls the method. The calls are still made one at a time and in order.
+     *
+     * @return the name of an <code>Executor</code> bean, or an empty string for the node's own threads.
+     */
+    String executor() default "";
 }

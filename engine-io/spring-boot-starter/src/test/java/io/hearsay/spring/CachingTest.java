@@ -10,7 +10,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -18,6 +17,10 @@ import io.hearsay.Codec;
 import io.hearsay.Hearsay;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.keys.KeyTable;
+import io.hearsay.internal.node.Node;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,17 +33,17 @@ import org.springframework.cache.CacheManager;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
+import org.springframework.cache.annotation.CachingConfigurer;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
-import org.springframework.transaction.support.TransactionSynchronization;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -106,24 +109,10 @@ class CachingTest
         new TransactionTemplate(applications.get(0).getBean(Transactions.class)).executeWithoutResult(body);
     }
 
-    /** Waits until the second application has processed the first one's invalidations, which are ordered per cache. */
+    /** Waits until the other application has applied the first one's invalidations. */
     private void drain()
     {
-        for (final String name : List.of("prices", "names", "futures"))
-        {
-            final Cache first = applications.get(0).getBean(CacheManager.class).getCache(name);
-            final Cache second = applications.get(1).getBean(CacheManager.class).getCache(name);
-            // A cache tracks the misses of each thread, and the caller may be in the middle of a load.
-            CompletableFuture.runAsync(() ->
-            {
-                second.get("marker", () -> "loaded");
-                first.evict("marker");
-                while (second.get("marker") != null)
-                {
-                    node(0).topic("round-trip").publish("").join();
-                }
-            }).orTimeout(30, TimeUnit.SECONDS).join();
-        }
+        assertTrue(Node.of(node(0)).invalidations().await(Duration.ofSeconds(30)));
     }
 
     @Test
@@ -147,6 +136,55 @@ class CachingTest
         a.evict(1, Size.LARGE);
         drain();
         assertEquals("3", b.price(1, Size.LARGE, () -> {}));
+    }
+
+    @Test
+    void shouldLoadOncePerMemberWhicheverResolverSuppliesTheCache()
+    {
+        final List<Prices> instances = List.of(startPrices(), startPrices());
+        final AtomicInteger loads = new AtomicInteger();
+        for (int i = 0; i < 10; i++)
+        {
+            instances.get(i % 2).price(1, Size.LARGE, loads::incrementAndGet);
+            instances.get(i % 2).fromNamedManager(loads::incrementAndGet);
+            drain();
+        }
+
+        assertEquals(4, loads.get());
+    }
+
+    @Test
+    void shouldNeverReturnAnOldValueAfterAChangeThatWaits()
+    {
+        final Prices a = startPrices("hearsay.cache.await=30s");
+        final Prices b = startPrices();
+        for (int i = 0; i < 300; i++)
+        {
+            final String price = Integer.toString(i);
+            if (i % 2 == 0)
+            {
+                transaction(status -> a.update(1, Size.LARGE, price));
+            }
+            else
+            {
+                DATABASE.put(1L, price);
+                a.evict(1, Size.LARGE);
+            }
+            assertEquals(price, b.price(1, Size.LARGE, () -> {}));
+        }
+    }
+
+    @Test
+    void shouldConfigureAndMeasureACacheThatIsCreatedLater()
+    {
+        final ConfigurableApplicationContext shop = start("hearsay.cache.specs.smallCache=maximumSize=5");
+        final Cache cache = shop.getBean(CacheManager.class).getCache("smallCache");
+        cache.clear();
+
+        assertEquals(5, ((com.github.benmanes.caffeine.cache.Cache<?, ?>)cache.getNativeCache())
+            .policy().eviction().orElseThrow().getMaximum());
+        assertEquals(1, shop.getBean(MeterRegistry.class).get("cache.clears")
+            .tags("cache", "smallCache", "cause", "invalidation").functionCounter().count());
     }
 
     @Test
@@ -189,16 +227,15 @@ class CachingTest
     {
         final Prices a = startPrices();
         final Prices b = startPrices();
-        DATABASE.put(1L, "uncommitted");
-        TransactionSynchronizationManager.initSynchronization();
-        a.evict(1, Size.LARGE);
-        final List<TransactionSynchronization> callbacks = TransactionSynchronizationManager.getSynchronizations();
-        TransactionSynchronizationManager.clearSynchronization();
-        drain();
-        b.price(1, Size.LARGE, () -> {});
+        DATABASE.put(1L, "old");
 
-        DATABASE.put(1L, "committed");
-        callbacks.forEach(callback -> callback.afterCompletion(TransactionSynchronization.STATUS_COMMITTED));
+        transaction(status ->
+        {
+            a.evict(1, Size.LARGE);
+            drain();
+            CompletableFuture.runAsync(() -> b.price(1, Size.LARGE, () -> {})).join();
+            DATABASE.put(1L, "committed");
+        });
         drain();
 
         assertEquals("committed", b.price(1, Size.LARGE, () -> {}));
@@ -261,12 +298,15 @@ class CachingTest
     }
 
     @Test
-    void shouldNotStoreARacingValueWithPutIfAbsent()
+    void shouldNotStoreADirectPutThatRacedWithAnotherMember()
     {
-        final Cache cache = start().getBean(CacheManager.class).getCache("manual");
+        startPrices();
+        startPrices();
+        final Cache cache = applications.get(1).getBean(CacheManager.class).getCache("manual");
         assertNull(cache.get("key"));
 
-        cache.evict("key");
+        applications.get(0).getBean(CacheManager.class).getCache("manual").evict("key");
+        drain();
         assertNull(cache.putIfAbsent("key", "old"));
 
         assertNull(cache.get("key"));
@@ -275,27 +315,13 @@ class CachingTest
     }
 
     @Test
-    void shouldCallALazyListenerWithARecordOnAConfiguredTopic() throws InterruptedException
+    void shouldCallALazyListenerOfAConfiguredTopicOnItsExecutor() throws InterruptedException
     {
         final ConfigurableApplicationContext shop = start("spring.main.lazy-initialization=true", "shop.topic=new");
 
         node(0).topic("new", Codec.json(Product.class)).publish(new Product(7, Size.LARGE));
 
         assertEquals(new Product(7, Size.LARGE), shop.getBean(Catalog.class).products.take());
-    }
-
-    @Test
-    void shouldNotStoreARacingValueThatAnotherThreadPutsDirectly()
-    {
-        final Cache cache = start().getBean(CacheManager.class).getCache("manual");
-        cache.put("warm", "1");
-        assertEquals("1", cache.get("warm", String.class));
-        assertNull(cache.get("key"));
-
-        cache.evict("key");
-        CompletableFuture.runAsync(() -> cache.put("key", "old")).join();
-
-        assertNull(cache.get("key"));
     }
 
     @Test
@@ -319,8 +345,13 @@ class CachingTest
     @EnableAutoConfiguration
     @EnableCaching
     @Import({Prices.class, Catalog.class, Transactions.class})
-    static class Shop
+    static class Shop implements CachingConfigurer
     {
+        @Bean
+        Executor worker()
+        {
+            return task -> new Thread(task, "worker").start();
+        }
     }
 
     /** Runs Spring's transaction lifecycle without a database. */
@@ -353,9 +384,10 @@ class CachingTest
     {
         private final BlockingQueue<Product> products = new LinkedBlockingQueue<>();
 
-        @HearsayListener("${shop.topic:products}")
+        @HearsayListener(value = "${shop.topic:products}", executor = "worker")
         void onProduct(final Product product)
         {
+            assertEquals("worker", Thread.currentThread().getName());
             products.add(product);
         }
     }
@@ -375,6 +407,13 @@ class CachingTest
         {
             DATABASE.put(id, price);
             return price;
+        }
+
+        @Cacheable(cacheNames = "named", cacheManager = "cacheManager", key = "'key'")
+        public String fromNamedManager(final Runnable load)
+        {
+            load.run();
+            return "value";
         }
 
         @CacheEvict("prices")

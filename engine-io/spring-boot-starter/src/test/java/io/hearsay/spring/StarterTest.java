@@ -42,7 +42,9 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.StandardEnvironment;
+import reactor.core.publisher.Mono;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -175,14 +177,33 @@ class StarterTest
     }
 
     @Test
-    void shouldReportAGapAfterTheContextWasStopped() throws InterruptedException
+    void shouldCloseTheNodeWhenTheContextStops()
     {
         final ConfigurableApplicationContext one = start("one");
+
         one.stop();
 
-        one.start();
+        assertEquals(Hearsay.State.CLOSED, node(one).state());
+        final Throwable cause = assertThrows(RuntimeException.class, one::start).getCause();
+        assertTrue(cause.getMessage().contains("Create a new context"), cause::toString);
+    }
 
-        assertEquals(List.of("DISCONNECTED"), one.getBean(Application.class).take(1));
+    @Test
+    void shouldRejectAReactiveListener()
+    {
+        final RuntimeException failure = assertThrows(
+            RuntimeException.class, () -> start("one", "--spring.main.sources=" + Reactive.class.getName()));
+
+        assertTrue(NestedExceptionUtils.getMostSpecificCause(failure).getMessage().contains("a reactive type"));
+    }
+
+    static class Reactive
+    {
+        @HearsayListener("topic")
+        Mono<Void> onMessage(final String message)
+        {
+            return Mono.empty();
+        }
     }
 
     private static Status status(final ConfigurableApplicationContext application)

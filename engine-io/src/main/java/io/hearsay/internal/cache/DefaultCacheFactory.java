@@ -11,6 +11,6 @@ public final class DefaultCacheFactory implements CacheFactory<Hearsay, Caffeine
     @Override
     public NearCache<?, ?> newCache(final Hearsay node, final String name, final Caffeine<Object, Object> builder)
     {
-        return new InvalidatedCache<>(node, name, builder);
+        return new InvalidatedCache<>(node, name, builder.build(), key -> key);
     }
 }

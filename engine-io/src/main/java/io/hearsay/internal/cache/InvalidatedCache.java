@@ -1,365 +1,613 @@
 package io.hearsay.internal.cache;
 
-import java.nio.ByteBuffer;
-import java.util.HashSet;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.Set;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 import com.github.benmanes.caffeine.cache.Cache;
-import com.github.benmanes.caffeine.cache.Caffeine;
-import io.hearsay.Codec;
+import com.github.benmanes.caffeine.cache.stats.CacheStats;
 import io.hearsay.Hearsay;
-import io.hearsay.Member;
-import io.hearsay.Message;
 import io.hearsay.NotAuthorizedException;
 import io.hearsay.NotConfirmedException;
-import io.hearsay.Subscription;
-import io.hearsay.SubscriptionOptions;
-import io.hearsay.Topic;
+import io.hearsay.cache.ClearCause;
 import io.hearsay.cache.NearCache;
+import io.hearsay.cache.NearCacheStats;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.core.wire.TopicPrefix;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.node.Invalidations;
 import io.hearsay.internal.node.Node;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
+import static java.nio.ByteOrder.BIG_ENDIAN;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
- * Implements {@link NearCache}.
+ * Implements {@link NearCache}, and adds the operations that Spring and Hibernate need. Caffeine holds the
+ * application's keys and values, so a hit costs little more than it does in Caffeine.
  * <p>
- * Every invalidation takes the next number of a local sequence, and records that number in the stripe of its key before
- * it removes the entry. A value is stored only if its stamp is not below the stripe's number, which is checked under
- * Caffeine's lock for the key. A racing value is therefore either not stored or removed. Clearing cannot lock all keys,
- * so readers compare each entry's stamp with the number of the latest clear.
+ * Members identify a key by its {@linkplain Fingerprints fingerprint}, which also selects a <em>stripe</em>. Every
+ * invalidation takes the next number of a sequence, and records it in the stripe. A value is stored only if its stamp
+ * is not below that number. Both hold the stripe's lock, so a racing value is either not stored or removed.
  * <p>
- * An invalidation message has the sending cache's random ID (8 bytes), followed by a kind (1 byte) and, for a single
- * key, its {@linkplain KeyText text} in UTF-8.
+ * Removing an entry runs application code, so the node only queues the invalidations that it receives. They take effect
+ * at once nevertheless, because every operation first applies the queue.
+ * <p>
+ * A message has the sending cache's random ID (8 bytes), followed by a fingerprint (8 bytes) unless it clears the
+ * cache.
  */
-final class InvalidatedCache<K, V> implements NearCache<K, V>
+public final class InvalidatedCache<K, V> implements NearCache<K, V>
 {
-    private static final String TOPIC_PREFIX = TopicPrefix.CACHE_PREFIX;
+    /** The stamp of a moment at which the node may not have been receiving invalidations. */
+    public static final long NO_STAMP = -1;
+
     private static final int STRIPES = 1_024;
-    private static final int HEADER_LENGTH = Long.BYTES + 1;
-    private static final byte ALL_KEYS = 0;
-    private static final byte ONE_KEY = 1;
+    private static final int MAX_QUEUED = 64 * 1024;
 
-    /** Longer texts are truncated, which keeps messages small. Keys with a common prefix then evict each other. */
-    private static final int MAX_TEXT_LENGTH = 8_192;
-    private static final long FIRST_REPEAT_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final long NEVER = Long.MAX_VALUE;
+    /** All caches share the sequence, so that one stamp covers a transaction that uses several. */
+    private static final AtomicLong SEQUENCE = new AtomicLong();
 
-    private final Node node;
     private final Host host;
+    private final Invalidations node;
     private final long id;
-    private final Topic<byte[]> topic;
-    private final Cache<String, Entry<K, V>> entries;
+    private final Fingerprints fingerprints;
+    private final Cache<K, V> entries;
+    private final Receiver receiver;
+    private final AtomicReferenceArray<Stripe> stripes = new AtomicReferenceArray<>(STRIPES);
     private final Map<K, Load<V>> loads = new ConcurrentHashMap<>();
-    private final AtomicLong sequence = new AtomicLong();
-    private final AtomicLong cleared = new AtomicLong();
-    private final AtomicLongArray invalidated = new AtomicLongArray(STRIPES);
+    private final AtomicReference<Mark> cleared = new AtomicReference<>(Mark.NONE.next(true));
 
-    /** The members that were present when this cache was created, and whose join event it has yet to receive. */
-    private final Set<Member> initialMembers = new HashSet<>();
-    private final List<Subscription> subscriptions;
-    private final AtomicBoolean isClearPending = new AtomicBoolean();
-    private long repeatIntervalNs = NEVER;
-    private long intervalStartNs;
+    /** The received invalidations. Each is a fingerprint or a {@link ClearCause}, and counts until it is applied. */
+    private final Queue<Object> queue = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger queuedCount = new AtomicInteger();
+    private final AtomicBoolean hasOverflowed = new AtomicBoolean();
+    private final AtomicBoolean isClearUnsent = new AtomicBoolean();
+    private final LongAdder putCount = new LongAdder();
+    private final LongAdder bypassedCount = new LongAdder();
+    private final AtomicLongArray clearCounts = new AtomicLongArray(ClearCause.values().length);
     private volatile boolean isClosed;
 
-    private record Entry<K, V>(K key, V value, long stamp) implements Map.Entry<K, V>
+    /** The invalidations that keep a value from being stored if they follow its stamp. */
+    public enum Races
     {
-        @Override
-        public K getKey()
+        ALL,
+
+        /** Suits a write that has occupied its thread since the stamp, and so supersedes that thread's operations. */
+        OTHER_THREADS,
+
+        /** Suits a put that must behave as in a local cache. */
+        OTHER_MEMBERS
+    }
+
+    /**
+     * The numbers of the latest invalidations of a stripe or of the whole cache.
+     *
+     * @param threadId the thread of the latest one, or 0 if it was remote.
+     * @param ofOthers the latest one that is not from that thread.
+     */
+    private record Mark(long latest, long threadId, long ofOthers, long remote)
+    {
+        static final Mark NONE = new Mark(0, 0, 0, 0);
+
+        Mark next(final boolean isRemote)
         {
-            return key;
+            final long number = SEQUENCE.incrementAndGet();
+            final long id = isRemote ? 0 : Thread.currentThread().getId();
+            return new Mark(number, id, id == threadId ? ofOthers : latest, isRemote ? number : remote);
         }
 
-        @Override
-        public V getValue()
+        boolean precedes(final long stamp, final Races races)
         {
-            return value;
-        }
-
-        @Override
-        public V setValue(final V newValue)
-        {
-            throw new UnsupportedOperationException("Use the cache to change a value.");
+            return stamp >= (races == Races.OTHER_MEMBERS ? remote :
+                races == Races.OTHER_THREADS && threadId == Thread.currentThread().getId() ? ofOthers : latest);
         }
     }
 
-    /** A running call of a loader, whose result is null if the loader throws. */
-    private record Load<V>(long stamp, Thread thread, CompletableFuture<Optional<V>> result)
+    /** A running call of a loader. The thread is null if the loader is asynchronous. */
+    private record Load<V>(long stamp, Thread thread, CompletableFuture<V> result)
     {
     }
 
-    InvalidatedCache(final Hearsay hearsay, final String name, final Caffeine<Object, Object> builder)
+    /** The keys whose fingerprints select one lock. That lock guards all fields. */
+    private final class Stripe
     {
-        if (!(hearsay instanceof Node))
+        /** The fingerprint of every cached key, and of some that Caffeine has evicted. */
+        private final Map<K, Long> keys = new HashMap<>();
+        private int pruningSize;
+        private Mark invalidated = Mark.NONE;
+
+        boolean isCurrent(final long stamp, final Races races)
         {
-            throw new IllegalArgumentException("A cache needs a node from Hearsay.builder(), not a proxy or a mock.");
+            return invalidated.precedes(stamp, races) && cleared.get().precedes(stamp, races) && !isClosed;
         }
 
-        if (name.getBytes(UTF_8).length > TopicName.MAX_LENGTH - TOPIC_PREFIX.length())
+        void put(final K key, final long fingerprint, final V value)
         {
-            throw new IllegalArgumentException("The cache name " + name + " is too long: the limit is " +
-                (TopicName.MAX_LENGTH - TOPIC_PREFIX.length()) + " bytes in UTF-8.");
-        }
-
-        node = (Node)hearsay;
-        host = node.host();
-        id = host.random();
-        topic = node.topic(TOPIC_PREFIX + name, Codec.bytes());
-        entries = builder.build();
-        if (node.state() != Hearsay.State.CREATED)
-        {
-            initialMembers.addAll(node.members());
-            if (node.formerMembers().stream().anyMatch(member -> member.state() == Member.State.FAILED))
+            if (keys.size() >= pruningSize)
             {
-                scheduleRepeats();
+                keys.keySet().removeIf(other -> !entries.asMap().containsKey(other));
+                pruningSize = 2 * keys.size() + 2;
+            }
+            keys.put(key, fingerprint);
+            entries.put(key, value);
+            putCount.increment();
+        }
+
+        void write(final K key, final long fingerprint, final V value)
+        {
+            invalidated = invalidated.next(false);
+            if (value == null)
+            {
+                remove(key);
+            }
+            else
+            {
+                put(key, fingerprint, value);
             }
         }
-        subscriptions = List.of(
-            node.onMember(this::onMember),
-            topic.subscribe(this::onInvalidation, SubscriptionOptions.defaults().onGap(gap -> clear())));
-        node.addTimerTask(this::onTimer);
+
+        void remove(final K key)
+        {
+            keys.remove(key);
+            entries.invalidate(key);
+        }
+    }
+
+    private final class Receiver implements Invalidations.Receiver
+    {
+        private final TopicName topic;
+
+        Receiver(final TopicName topic)
+        {
+            this.topic = topic;
+        }
+
+        @Override
+        public TopicName topic()
+        {
+            return topic;
+        }
+
+        @Override
+        public void onInvalidation(final DirectBuffer buffer, final int offset, final int length)
+        {
+            if (length < Long.BYTES || buffer.getLong(offset, BIG_ENDIAN) != id)
+            {
+                enqueue(length == 2 * Long.BYTES ?
+                    buffer.getLong(offset + Long.BYTES, BIG_ENDIAN) : ClearCause.INVALIDATION);
+            }
+        }
+
+        @Override
+        public void onMissed(final ClearCause cause)
+        {
+            enqueue(cause);
+        }
+
+        @Override
+        public boolean flush()
+        {
+            if (isClearUnsent.getAndSet(false))
+            {
+                broadcast(null);
+            }
+            if (isClosed && !isClearUnsent.get())
+            {
+                node.remove(this);
+            }
+            return !isClearUnsent.get();
+        }
+    }
+
+    /**
+     * Creates a cache.
+     *
+     * @param entries an empty Caffeine cache.
+     * @param unwrapper returns the contents of a framework's key class, or its argument for any other object.
+     */
+    public InvalidatedCache(
+        final Hearsay hearsay, final String name, final Cache<K, V> entries, final UnaryOperator<Object> unwrapper)
+    {
+        final int maxLength = TopicName.MAX_LENGTH - TopicPrefix.CACHE_PREFIX.length();
+        if (name.getBytes(UTF_8).length > maxLength)
+        {
+            throw new IllegalArgumentException(
+                "The cache name " + name + " is too long: the limit is " + maxLength + " bytes in UTF-8.");
+        }
+
+        node = Node.of(hearsay).invalidations();
+        host = Node.of(hearsay).host();
+        id = host.random();
+        this.entries = entries;
+        fingerprints = new Fingerprints(unwrapper);
+        receiver = new Receiver(TopicName.of(TopicPrefix.CACHE_PREFIX + name));
+        node.add(receiver);
+    }
+
+    /** Returns a stamp that is valid for all caches of a node. */
+    public static long stamp(final Invalidations node)
+    {
+        return node.isUsable() ? SEQUENCE.get() : NO_STAMP;
+    }
+
+    /** Returns the Caffeine cache, which must not be modified. */
+    public Cache<K, V> entries()
+    {
+        return entries;
     }
 
     @Override
     public V getIfPresent(final K key)
     {
-        final Entry<K, V> entry = entries.getIfPresent(text(key));
-        return entry != null && entry.stamp >= cleared.get() && Objects.deepEquals(entry.key, key) && isUsable() ?
-            entry.value : null;
+        if (isUsable())
+        {
+            return entries.getIfPresent(key);
+        }
+        Objects.requireNonNull(key, "key");
+        bypassedCount.increment();
+        return null;
     }
 
     @Override
     public V get(final K key, final Function<? super K, ? extends V> loader)
     {
+        V value = getIfPresent(key);
+        while (value == null)
+        {
+            final Load<V> load = new Load<>(stamp(), Thread.currentThread(), host.newFuture());
+            final Load<V> running = share(key, load);
+            if (running == load)
+            {
+                return load(key, load, loader);
+            }
+            try
+            {
+                return running.result.join();
+            }
+            catch (final CompletionException ignore) // As in Caffeine, the waiting threads then try one at a time.
+            {
+                value = peek(key);
+            }
+        }
+        return value;
+    }
+
+    private V load(final K key, final Load<V> load, final Function<? super K, ? extends V> loader)
+    {
+        try
+        {
+            final V cached = peek(key);
+            final V value = cached == null ? loader.apply(key) : cached;
+            finish(key, load, cached == null, value, null);
+            return value;
+        }
+        catch (final Throwable ex)
+        {
+            finish(key, load, false, null, ex);
+            throw ex;
+        }
+    }
+
+    /** Works like {@link #get} with an asynchronous loader. The callers that share a load also share its failure. */
+    public CompletableFuture<V> getAsync(final K key, final Supplier<CompletableFuture<V>> loader)
+    {
         final V cached = getIfPresent(key);
         if (cached != null)
         {
-            return cached;
+            return CompletableFuture.completedFuture(cached);
         }
 
-        final String text = text(key);
-        final Load<V> load = new Load<>(stamp(), Thread.currentThread(), host.newFuture());
-        final Load<V> running = loads.compute(key, (ignore, other) ->
-            other != null && other.thread != load.thread && isCurrent(text, other.stamp) && isUsable() ? other : load);
-        if (running != load)
-        {
-            // If the other thread's loader has failed, this thread gets its own result or exception.
-            final Optional<V> shared = running.result.join();
-            return shared == null ? loader.apply(key) : shared.orElse(null);
-        }
-
-        Optional<V> outcome = null;
+        final Load<V> load = new Load<>(stamp(), null, host.newFuture());
+        final Load<V> running = share(key, load);
         try
         {
-            V value = getIfPresent(key);
-            if (value == null)
+            final V loaded = running == load ? peek(key) : null;
+            if (running == load)
             {
-                value = loader.apply(key);
-                if (value != null)
-                {
-                    putLoaded(key, value, load.stamp);
-                }
+                (loaded == null ? loader.get() : CompletableFuture.completedFuture(loaded))
+                    .whenComplete((value, failure) -> finish(key, load, loaded == null, value, failure));
             }
-            outcome = Optional.ofNullable(value);
-            return value;
+        }
+        catch (final Throwable ex)
+        {
+            finish(key, load, false, null, ex);
+            throw ex;
+        }
+        return running.result.copy();
+    }
+
+    /** Returns the running load of a key if its result is still acceptable, and otherwise registers the given one. */
+    private Load<V> share(final K key, final Load<V> load)
+    {
+        while (true)
+        {
+            final Load<V> other = loads.putIfAbsent(key, load);
+            if (other != null && other.thread != Thread.currentThread() && isCurrent(key, other.stamp))
+            {
+                return other;
+            }
+            if (other == null || loads.replace(key, other, load))
+            {
+                return load;
+            }
+        }
+    }
+
+    private void finish(final K key, final Load<V> load, final boolean isNew, final V value, final Throwable failure)
+    {
+        try
+        {
+            if (isNew && value != null)
+            {
+                putLoaded(key, value, load.stamp);
+            }
         }
         finally
         {
             loads.remove(key, load);
-            load.result.complete(outcome);
+            if (failure == null)
+            {
+                load.result.complete(value);
+            }
+            else
+            {
+                load.result.completeExceptionally(
+                    failure instanceof CompletionException ? failure : new CompletionException(failure));
+            }
         }
+    }
+
+    /** Returns a cached value without counting the read. */
+    public V peek(final K key)
+    {
+        return isUsable() ? entries.policy().getIfPresentQuietly(key) : null;
     }
 
     @Override
     public long stamp()
     {
-        // The node may never receive an invalidation that is published while it is not running.
-        return isUsable() ? sequence.get() : -1;
+        return isUsable() ? SEQUENCE.get() : NO_STAMP;
+    }
+
+    /** Returns true if a key has certainly not been invalidated since a stamp was obtained. */
+    public boolean isCurrent(final K key, final long stamp)
+    {
+        final Stripe stripe = stripe(fingerprints.of(key));
+        if (!isUsable())
+        {
+            return false;
+        }
+        synchronized (stripe)
+        {
+            return stripe.isCurrent(stamp, Races.ALL);
+        }
     }
 
     @Override
     public void putLoaded(final K key, final V value, final long stamp)
     {
-        final Entry<K, V> entry = new Entry<>(key, Objects.requireNonNull(value, "value"), stamp);
-        entries.asMap().compute(text(key), (text, old) -> isCurrent(text, stamp) ? entry : old);
+        Objects.requireNonNull(value, "value");
+        final long fingerprint = fingerprints.of(Objects.requireNonNull(key, "key"));
+        final Stripe stripe = stripe(fingerprint);
+        synchronized (stripe)
+        {
+            if (stripe.isCurrent(stamp, Races.ALL))
+            {
+                stripe.put(key, fingerprint, value);
+            }
+        }
     }
 
     @Override
     public CompletableFuture<Void> putWritten(final K key, final V value, final long stamp)
     {
-        Objects.requireNonNull(value, "value");
-        final String text = text(key);
-        entries.asMap().compute(text, (ignore, old) ->
-        {
-            final long number = sequence.incrementAndGet();
-            final long previous = invalidated.getAndAccumulate(stripe(text), number, Math::max);
-            return stamp >= previous && stamp >= cleared.get() ? new Entry<>(key, value, stamp) : null;
-        });
-        return broadcast(ONE_KEY, text);
+        return write(key, Objects.requireNonNull(value, "value"), stamp, Races.ALL);
     }
 
     @Override
     public CompletableFuture<Void> invalidate(final K key)
     {
-        final String text = text(key);
-        remove(text);
-        return broadcast(ONE_KEY, text);
+        return write(key, null, NO_STAMP, Races.ALL);
+    }
+
+    /** Invalidates a key on all members, and stores a value unless it is null or has lost a race. */
+    public CompletableFuture<Void> write(final K key, final V value, final long stamp, final Races races)
+    {
+        final long fingerprint = fingerprints.of(Objects.requireNonNull(key, "key"));
+        final Stripe stripe = stripe(fingerprint);
+        synchronized (stripe)
+        {
+            stripe.write(key, fingerprint, stripe.isCurrent(stamp, races) ? value : null);
+        }
+        return broadcast(fingerprint);
+    }
+
+    /** Returns the value of a key if it has one, and otherwise writes a value as a local cache would. */
+    public V putIfAbsent(final K key, final V value, final long stamp)
+    {
+        final long fingerprint = fingerprints.of(Objects.requireNonNull(key, "key"));
+        final Stripe stripe = stripe(fingerprint);
+        final boolean isUsable = isUsable();
+        synchronized (stripe)
+        {
+            final V previous = isUsable ? entries.policy().getIfPresentQuietly(key) : null;
+            if (previous != null)
+            {
+                return previous;
+            }
+            stripe.write(key, fingerprint, stripe.isCurrent(stamp, Races.OTHER_MEMBERS) ? value : null);
+        }
+        broadcast(fingerprint);
+        return null;
     }
 
     @Override
     public CompletableFuture<Void> invalidateAll()
     {
-        clear();
-        return broadcast(ALL_KEYS, "");
+        clear(ClearCause.INVALIDATION, false);
+        return broadcast(null);
+    }
+
+    @Override
+    public boolean awaitInvalidations(final Duration timeout)
+    {
+        return node.await(timeout);
+    }
+
+    @Override
+    public NearCacheStats stats()
+    {
+        applyQueue();
+        final CacheStats stats = entries.stats();
+        final Map<ClearCause, Long> clears = new EnumMap<>(ClearCause.class);
+        for (final ClearCause cause : ClearCause.values())
+        {
+            clears.put(cause, clearCounts.get(cause.ordinal()));
+        }
+        return new NearCacheStats(
+            stats.hitCount(), stats.missCount(), bypassedCount.sum(), putCount.sum(), stats.evictionCount(),
+            entries.estimatedSize(), Collections.unmodifiableMap(clears));
     }
 
     @Override
     public void close()
     {
         isClosed = true;
-        subscriptions.forEach(Subscription::close);
-        clear();
-    }
-
-    /** Returns the text of a key as it survives the conversion to UTF-8, which replaces unpaired surrogates. */
-    private static String text(final Object key)
-    {
-        final String whole = KeyText.of(Objects.requireNonNull(key, "key"));
-        final String text = whole.length() > MAX_TEXT_LENGTH ? whole.substring(0, MAX_TEXT_LENGTH) : whole;
-        for (int i = 0; i < text.length(); i++)
-        {
-            if (Character.isSurrogate(text.charAt(i)))
-            {
-                return new String(text.getBytes(UTF_8), UTF_8);
-            }
-        }
-        return text;
-    }
-
-    private static int stripe(final String text)
-    {
-        final int hash = text.hashCode();
-        return (hash ^ hash >>> 16) & STRIPES - 1;
+        receiver.flush();
+        removeAll();
     }
 
     private boolean isUsable()
     {
-        return !isClosed && node.isReceiving();
+        final boolean isUsable = node.isUsable() && !isClosed;
+        if (queuedCount.get() > 0)
+        {
+            applyQueue();
+        }
+        return isUsable;
     }
 
-    private boolean isCurrent(final String text, final long stamp)
+    private Stripe stripe(final long fingerprint)
     {
-        return stamp >= invalidated.get(stripe(text)) && stamp >= cleared.get();
+        final int index = (int)fingerprint & STRIPES - 1;
+        final Stripe stripe = stripes.get(index);
+        return stripe != null ? stripe : stripes.updateAndGet(index, other -> other == null ? new Stripe() : other);
     }
 
-    private void remove(final String text)
+    private void enqueue(final Object invalidation)
     {
-        invalidated.accumulateAndGet(stripe(text), sequence.incrementAndGet(), Math::max);
-        // Unlike invalidate(), compute() always waits for a concurrent computation of the same key.
-        entries.asMap().compute(text, (ignore, old) -> null);
+        final boolean isFull = queuedCount.get() >= MAX_QUEUED;
+        if (!isFull || !hasOverflowed.getAndSet(true))
+        {
+            queue.add(isFull ? hasOverflowed : invalidation);
+            if (queuedCount.getAndIncrement() == 0)
+            {
+                node.executor.execute(this::applyQueue);
+            }
+        }
     }
 
-    private void clear()
+    private void applyQueue()
     {
-        cleared.accumulateAndGet(sequence.incrementAndGet(), Math::max);
+        synchronized (queue)
+        {
+            for (Object invalidation = queue.poll(); invalidation != null; invalidation = queue.poll())
+            {
+                try
+                {
+                    apply(invalidation);
+                }
+                finally
+                {
+                    queuedCount.decrementAndGet();
+                }
+            }
+        }
+    }
+
+    private void apply(final Object invalidation)
+    {
+        if (invalidation instanceof Long fingerprint)
+        {
+            final Stripe stripe = stripe(fingerprint);
+            synchronized (stripe)
+            {
+                stripe.invalidated = stripe.invalidated.next(true);
+                stripe.keys.entrySet().stream().filter(entry -> fingerprint.equals(entry.getValue()))
+                    .map(Map.Entry::getKey).toList().forEach(stripe::remove);
+            }
+            return;
+        }
+
+        hasOverflowed.compareAndSet(invalidation == hasOverflowed, false);
+        clear(invalidation instanceof ClearCause cause ? cause : ClearCause.INVALIDATION, true);
+    }
+
+    private void clear(final ClearCause cause, final boolean isRemote)
+    {
+        clearCounts.incrementAndGet(cause.ordinal());
+        cleared.updateAndGet(mark -> mark.next(isRemote));
+        removeAll();
+    }
+
+    /** Taking each lock waits for the puts that have not seen the clear. Later puts may stay or be removed. */
+    private void removeAll()
+    {
+        for (int i = 0; i < STRIPES; i++)
+        {
+            final Stripe stripe = stripes.get(i);
+            if (stripe != null)
+            {
+                synchronized (stripe)
+                {
+                    List.copyOf(stripe.keys.keySet()).forEach(stripe::remove);
+                }
+            }
+        }
         entries.invalidateAll();
     }
 
-    private byte[] encode(final byte kind, final String text)
+    /** Sends an invalidation, which clears the cache if the fingerprint is null. */
+    private CompletableFuture<Void> broadcast(final Long fingerprint)
     {
-        final byte[] bytes = text.getBytes(UTF_8);
-        return ByteBuffer.allocate(HEADER_LENGTH + bytes.length).putLong(id).put(kind).put(bytes).array();
-    }
+        final int length = receiver.topic.prefixLength() + (fingerprint == null ? 1 : 2) * Long.BYTES;
+        final UnsafeBuffer payload = new UnsafeBuffer(new byte[length]);
+        final int offset = receiver.topic.putPrefix(payload, 0);
+        payload.putLong(offset, id, BIG_ENDIAN);
+        if (fingerprint != null)
+        {
+            payload.putLong(offset + Long.BYTES, fingerprint, BIG_ENDIAN);
+        }
 
-    private CompletableFuture<Void> broadcast(final byte kind, final String text)
-    {
-        return node.publishInvalidation(topic, encode(kind, text), failure ->
+        return node.publish(receiver.topic, payload, failure ->
         {
             // An accepted message is delivered or reported as a gap, even if its receipt fails.
             // Without the permission, the clear would be refused too.
             if (!(failure instanceof NotAuthorizedException) &&
-                (!(failure instanceof NotConfirmedException) || !node.isReceiving()))
+                (!(failure instanceof NotConfirmedException) || !node.isUsable()))
             {
-                isClearPending.set(true);
+                isClearUnsent.set(true);
             }
         });
-    }
-
-    private void onInvalidation(final Message<byte[]> message)
-    {
-        final byte[] bytes = message.value();
-        final boolean hasHeader = bytes.length >= HEADER_LENGTH;
-        if (hasHeader && ByteBuffer.wrap(bytes).getLong() == id)
-        {
-            return;
-        }
-
-        if (hasHeader && bytes[Long.BYTES] == ONE_KEY)
-        {
-            remove(new String(bytes, HEADER_LENGTH, bytes.length - HEADER_LENGTH, UTF_8));
-        }
-        else
-        {
-            clear();
-        }
-    }
-
-    private void onMember(final Member.Event event, final Member member)
-    {
-        if (event == Member.Event.UPDATED || event == Member.Event.JOINED && initialMembers.remove(member))
-        {
-            return;
-        }
-
-        final Member self = node.self();
-        if (member.equals(self))
-        {
-            return;
-        }
-        // A node receives an older member's messages only from the time at which that member has learned of the node,
-        // which can be after the join event.
-        if (event == Member.Event.FAILED ||
-            event == Member.Event.JOINED && !member.startedAt().isAfter(self.startedAt()))
-        {
-            scheduleRepeats();
-        }
-        clear();
-    }
-
-    private synchronized void scheduleRepeats()
-    {
-        intervalStartNs = host.nanoTime();
-        repeatIntervalNs = FIRST_REPEAT_NS;
-    }
-
-    /** Returns true once the cache is closed and has no pending clear to broadcast. */
-    private synchronized boolean onTimer(final long nowNs)
-    {
-        if (nowNs - intervalStartNs >= repeatIntervalNs && repeatIntervalNs != NEVER)
-        {
-            intervalStartNs = nowNs;
-            repeatIntervalNs *= 2;
-            // Removing the entries could take too long for the node's thread. Readers ignore them from now on.
-            cleared.accumulateAndGet(sequence.incrementAndGet(), Math::max);
-        }
-        if (node.isReceiving() && isClearPending.getAndSet(false))
-        {
-            broadcast(ALL_KEYS, "");
-        }
-        return isClosed && !isClearPending.get();
     }
 }

@@ -101,6 +101,12 @@ public final class EngineClient implements GossipClient
         return attachment != null;
     }
 
+    /** Returns true if the client has been neither started nor closed. */
+    public boolean isNew()
+    {
+        return attachment == null && !isCloseCalled;
+    }
+
     /** Throws an exception unless the client has started. It may have been closed since. */
     public void requireStarted()
     {
@@ -425,6 +431,12 @@ public final class EngineClient implements GossipClient
     public long respond(final MessageHeader request, final DirectBuffer buffer, final int offset, final int length)
     {
         return attachment().requests().respond(request, Requests.STATUS_OK, buffer, offset, length);
+    }
+
+    /** Sends a response whose body starts with a header block. */
+    public long respondWithHeaders(final MessageHeader request, final DirectBuffer body)
+    {
+        return attachment().requests().respond(request, Requests.STATUS_OK_WITH_HEADERS, body, 0, body.capacity());
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.ResponseHandler;
 import io.hearsay.internal.client.PendingRequests.Request;
+import io.hearsay.internal.core.wire.HeaderBlock;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
@@ -53,6 +54,7 @@ final class Requests
     private static final byte STATUS_FAILED = 1;
     private static final byte STATUS_DECLINED = 2;
     private static final byte STATUS_CLOSING = 3;
+    static final byte STATUS_OK_WITH_HEADERS = 4;
     private static final int MAX_REASON_CHARS = 300;
     private static final int MAX_CLOSING_NODES = 1_024;
     private static final DirectBuffer NOT_EXECUTED =
@@ -265,6 +267,15 @@ final class Requests
                 request.handler().onResponse(
                     ResponseHandler.Outcome.NO_RESPONDER, payload, offset + Integer.BYTES, length - Integer.BYTES);
             }
+        }
+        else if (status == STATUS_OK_WITH_HEADERS)
+        {
+            final int blockLength = HeaderBlock.length(payload, offset, length);
+            if (request.handler() instanceof HeaderReceiver receiver)
+            {
+                receiver.onHeaders(payload, offset, blockLength);
+            }
+            onResponse(request, STATUS_OK, payload, offset + blockLength, length - blockLength);
         }
         else if (pending.remove(request))
         {

@@ -53,6 +53,7 @@ public final class EngineAgent implements Agent
     private final MessageHandler onCommand;
     private final String roleName;
     private final CountDownLatch released = new CountDownLatch(1);
+    private AutoCloseable monitoring;
     private long heartbeatDeadlineNs;
     private boolean isReleased;
     /**
@@ -218,6 +219,12 @@ public final class EngineAgent implements Agent
         return isCloseRequested && !clients.isLeaving() ? 0 : idleNs;
     }
 
+    /** Sets a reader of the engine's files, or null, to be closed before them. The agent must not have started. */
+    public void closeFirst(final AutoCloseable reader)
+    {
+        monitoring = reader;
+    }
+
     public Wakeups wakeups()
     {
         return wakeups;
@@ -290,6 +297,7 @@ public final class EngineAgent implements Agent
         isReleased = true;
         try
         {
+            close(monitoring);
             close(protocol.agent()::onClose);
             close(journal);
             close(clients::close);

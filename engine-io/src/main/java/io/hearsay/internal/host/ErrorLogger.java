@@ -31,13 +31,13 @@ public final class ErrorLogger implements EventLog
     @Override
     public void onEvent(final String message)
     {
-        System.getLogger(NAME).log(System.Logger.Level.INFO, message);
+        Log.info(NAME, message);
     }
 
     @Override
     public void onError(final Throwable error)
     {
         final String message = error.getMessage() == null ? error.toString() : error.getMessage();
-        System.getLogger(NAME).log(System.Logger.Level.ERROR, message, error);
+        Log.error(NAME, message, error);
     }
 }

@@ -32,12 +32,17 @@ final class ByteWindow
         store = BytesStore.wrap(array);
     }
 
-    /** Throws a descriptive exception if Chronicle Bytes is missing. */
+    /** Throws a descriptive exception if Chronicle Bytes is missing or cannot run. */
     static void requireLibrary() throws IOException
     {
         try
         {
-            BytesStore.class.getName();
+            BytesStore.wrap(new byte[1]);
+        }
+        catch (final ExceptionInInitializerError ex)
+        {
+            throw new IOException("The journal cannot initialize Chronicle Bytes, which uses sun.misc.Unsafe. " +
+                "On JDK 23 and later, set the JVM flag --sun-misc-unsafe-memory-access=allow.", ex);
         }
         catch (final LinkageError ex)
         {

@@ -35,7 +35,9 @@ import io.hearsay.internal.host.Host;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.keys.KeyRotation;
 import io.hearsay.internal.keys.NodeCredentials;
+import io.hearsay.internal.metrics.MetricsServer;
 import io.hearsay.internal.net.AdvertisedAddress;
+import io.hearsay.internal.net.LocalAddress;
 import io.hearsay.internal.net.LossGenerator;
 import io.hearsay.internal.net.LossyTransport;
 import io.hearsay.internal.net.UdpTransport;
@@ -182,6 +184,7 @@ public final class EngineLauncher
         final EngineAgent agent = new EngineAgent(resources, gossip, keys, wakeups, "hearsay-" + inputs.nodeName);
         undo.clear();
         undo.push(agent::onClose);
+        agent.closeFirst(serveMetrics(resources));
 
         final LocalMember member = new LocalMember(
             self, port, thenWake(gossip::describe, wakeups), thenWake(gossip::discovered, wakeups));
@@ -198,6 +201,22 @@ public final class EngineLauncher
             discovery,
             resources,
             port.address());
+    }
+
+    /** Returns the HTTP server, or null. */
+    private AutoCloseable serveMetrics(final EngineResources resources)
+    {
+        final String address = inputs.get(EngineProperty.METRICS);
+        try
+        {
+            return address.isEmpty() || inputs.host != Host.REAL ? null : MetricsServer.start(
+                LocalAddress.parseBind(address), resources.directory().path(), inputs.host, resources.errors());
+        }
+        catch (final NoClassDefFoundError ex)
+        {
+            throw new IllegalStateException(EngineProperty.METRICS.key() +
+                " requires io.prometheus:prometheus-metrics-exporter-common on the class path.", ex);
+        }
     }
 
     private static <T> Consumer<T> thenWake(final Consumer<T> input, final Wakeups wakeups)
@@ -238,15 +257,19 @@ public final class EngineLauncher
         // Omit the version in simulations. The version is known only when running from a jar, so including it would
         // make the simulated packets depend on how the code was packaged.
         final String version = inputs.host != Host.REAL ? null : version();
-        return new MemberEntry(
-            // Sort the attributes so that their encoding is deterministic in simulations.
-            new TreeMap<>(Map.of(
-                MemberEntry.NAME, name,
-                MemberEntry.ADDRESS, "",
-                MemberEntry.VERSION, version == null ? "" : version,
-                MemberEntry.TAGS, MemberTags.encode(MemberTags.parse(inputs.get(EngineProperty.TAGS))),
-                MemberEntry.STARTED, Long.toString(inputs.host.time()))),
-            new byte[0]).withZone(inputs.get(EngineProperty.ZONE));
+        // Sort the attributes so that their encoding is deterministic in simulations.
+        final Map<String, String> attributes = new TreeMap<>(Map.of(
+            MemberEntry.NAME, name,
+            MemberEntry.ADDRESS, "",
+            MemberEntry.VERSION, version == null ? "" : version,
+            MemberEntry.TAGS, MemberTags.encode(MemberTags.parse(inputs.get(EngineProperty.TAGS))),
+            MemberEntry.STARTED, Long.toString(inputs.host.time())));
+        final String cluster = inputs.get(EngineProperty.CLUSTER);
+        if (!cluster.isEmpty())
+        {
+            attributes.put(MemberEntry.CLUSTER, cluster.replaceAll("\\p{C}", "?").replaceFirst("^(.{63}).+", "$1"));
+        }
+        return new MemberEntry(attributes, new byte[0]).withZone(inputs.get(EngineProperty.ZONE));
     }
 
     /** Returns the version from the module descriptor or the jar's manifest, or null if there is neither. */

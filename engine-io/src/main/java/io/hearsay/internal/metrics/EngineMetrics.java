@@ -73,7 +73,11 @@ final class EngineMetrics
                 "cause", limit.cause().label(), "member", limit.member(), "topic", limit.topic()), null))));
         for (final CounterScope scope : CounterScope.values())
         {
-            addCounters(snapshots, status, scope);
+            // The members of a dead engine would otherwise count as alive in the alerts of the whole cluster.
+            if (scope != CounterScope.MEMBER || status.state(nowMs) == EngineState.RUNNING)
+            {
+                addCounters(snapshots, status, scope);
+            }
         }
         for (final LatencyFamily family : LATENCIES)
         {

@@ -13,7 +13,8 @@ import io.hearsay.internal.status.TableSizes;
  * Lists the members, topics and tables for the status page. They are not metrics, because each name would create a time
  * series. The format is private to the page. Each line consists of tab-separated fields:
  * <pre>
- * member           id  state  last seen (ms)  name  zone  address  unreachable members
+ * member           id  state  last seen (ms)  name  zone  address  unreachable members  version  tags  endpoints
+ *                  cluster
  * topic            number  messages  last seen (ms)  name
  * table            name  keys  bytes
  * unlisted-tables  keys
@@ -49,7 +50,9 @@ final class Inventory
             status.members().forEach(member -> append(
                 text, "member", Amounts.nodeId(member.nodeId()), member.state(), member.lastSeenMs(),
                 member.entry().name(), member.entry().get(MemberEntry.ZONE), member.entry().get(MemberEntry.ADDRESS),
-                String.join(", ", member.entry().unreachable())));
+                String.join(", ", member.entry().unreachable()), member.entry().get(MemberEntry.VERSION),
+                member.entry().get(MemberEntry.TAGS), member.entry().get(MemberEntry.ENDPOINTS),
+                member.entry().get(MemberEntry.CLUSTER)));
             status.topics().forEach(topic ->
                 append(text, "topic", topic.number(), topic.messageCount(), topic.lastSeenMs(), topic.label()));
         }

@@ -2,20 +2,19 @@ package io.hearsay.internal.node;
 
 import java.util.List;
 import java.util.Locale;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongPredicate;
 
 import io.hearsay.Health;
 import io.hearsay.Hearsay;
 import io.hearsay.Member;
 import io.hearsay.NodeClosedException;
+import io.hearsay.cache.ClearCause;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.MessageHandler;
 import io.hearsay.internal.client.Attachment;
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.client.MemberMap;
@@ -69,9 +68,7 @@ final class Conductor implements ConductorLoop.Work
     final GapListeners gaps;
     final StateListeners states;
     final HealthMonitor monitor;
-
-    /** Tasks that run on this thread every 50 ms to 1 s until they return true, and must not block. */
-    final Queue<LongPredicate> timerTasks = new ConcurrentLinkedQueue<>();
+    final Invalidations invalidations;
 
     private final NodeOptions options;
     private final MemberMap memberMap = new MemberMap(this::onMember);
@@ -86,6 +83,7 @@ final class Conductor implements ConductorLoop.Work
     private final DurableTopics durableTopics;
     private final Diagnosis diagnosis;
     private final EndpointDirectory directory;
+    private final MessageHandler messageHandler;
     private final long closeTimeoutNs;
     private volatile Thread thread;
 
@@ -113,6 +111,7 @@ final class Conductor implements ConductorLoop.Work
      * message or notification may have been lost.
      */
     private volatile OutOfMemoryError fatalError;
+    private volatile boolean hasSynced;
     private volatile boolean isStarted;
     private volatile boolean hasFailed;
     private volatile boolean isCloseRequested;
@@ -151,6 +150,13 @@ final class Conductor implements ConductorLoop.Work
         responders = new Responders(host, client, operations, registrations, directory, mailboxes);
         requester = new Requester(host, client, operations, completions, directory, members);
         monitor = new HealthMonitor(client, () -> engine, mailboxes, completions, errors, nowNs);
+        invalidations = new Invalidations(
+            host, client, operations, callbacks::submit, this::isReceiving, requester::pingAll);
+        messageHandler = (buffer, offset, length, header) ->
+        {
+            invalidations.onMessage(header.topic(), buffer, offset, length);
+            subscriptions.onMessage(buffer, offset, length, header);
+        };
     }
 
     /** Connects to the engine, starts the work loop, and waits until the local node appears in its member list. */
@@ -170,6 +176,8 @@ final class Conductor implements ConductorLoop.Work
             if (engine != null)
             {
                 client.wakeUpHandler(loop::onEngineEvent);
+                errors.onEvent("Started node " + Amounts.nodeId(engine.nodeId()) + " at " + engine.localAddress() +
+                    " with directory " + engine.directory() + ".");
             }
             if (!host.tryRun(loop::cycle, loop::sleepNs, this::abort))
             {
@@ -191,8 +199,6 @@ final class Conductor implements ConductorLoop.Work
         }
         else if (engine.awaitMembers(1, ENGINE_GRACE_NS))
         {
-            errors.onEvent("Started node " + Amounts.nodeId(engine.nodeId()) + " at " + engine.localAddress() +
-                " with directory " + engine.directory() + ".");
             client.awaitMembers(1, ENGINE_GRACE_NS);
         }
         if (options.warmUp() != null)
@@ -311,6 +317,12 @@ final class Conductor implements ConductorLoop.Work
         await(isDone, 2 * closeTimeoutNs);
     }
 
+    private boolean isReceiving()
+    {
+        hasSynced = hasSynced || operations.isAccepting() && directory.isSynced();
+        return hasSynced && monitor.isReceiving() && operations.isAccepting();
+    }
+
     private boolean isCallbackThread()
     {
         return callbacks.isCurrentThread() || completions.isCurrentThread();
@@ -333,13 +345,15 @@ final class Conductor implements ConductorLoop.Work
 
     private void onGap(final MessageGap gap)
     {
+        invalidations.onMissed(ClearCause.GAP);
         subscriptions.onGap(gap);
     }
 
     private void onMember(final Member.Event event, final Member member)
     {
+        invalidations.onMember(event, member);
         members.onMember(event, member);
-        if (event != Member.Event.UPDATED)
+        if (event != Member.Event.UPDATED && member.nodeId() != client.nodeId())
         {
             errors.onEvent("Member " + member + " " + event.name().toLowerCase(Locale.ROOT) + ". Live members: " +
                 members.present().size() + ".");
@@ -468,7 +482,7 @@ final class Conductor implements ConductorLoop.Work
             // Calls beyond the budget close the receive window. Reading continues for a while, because a listener that
             // publishes needs space in the log. A poll without messages still detects requests that have timed out.
             final int limit = fatalError == null && mailboxes.excess() < mailboxes.budget() / 2 ? POLL_LIMIT : 0;
-            work += client.poll(subscriptions, limit);
+            work += client.poll(messageHandler, limit);
             isCaughtUp = work < limit;
             isQueueFull = limit == 0;
             client.readAheadLength((int)Math.max(0, Math.min(Integer.MAX_VALUE, mailboxes.excess())));
@@ -483,6 +497,7 @@ final class Conductor implements ConductorLoop.Work
         {
             work += operations.doWork(nowNs);
             work += responders.doWork();
+            invalidations.doWork();
             callbacks.doWork(nowNs);
             completions.doWork(nowNs);
         }
@@ -523,7 +538,8 @@ final class Conductor implements ConductorLoop.Work
             if (!isClosing())
             {
                 monitor.update(nowNs, gaps.count(), hasFailedSinceTimer);
-                timerTasks.removeIf(task -> task.test(nowNs));
+                invalidations.doWork();
+                invalidations.onTimer(nowNs);
                 durableTopics.onTimer(nowNs, isSynced && isCaughtUp);
                 responders.followEngine(nowNs);
                 directory.ready(state() == Hearsay.State.RUNNING && !responders.isEngineClosing());
@@ -584,6 +600,7 @@ final class Conductor implements ConductorLoop.Work
             drain(timer);
         }
         operations.stopAccepting();
+        invalidations.doWork();
         operations.flush();
         if (engine == null)
         {
@@ -593,7 +610,9 @@ final class Conductor implements ConductorLoop.Work
         else
         {
             pollUntil(() -> !operations.hasBacklog() || !client.isConnected(), timer);
-            engine.counterReader().set(CounterDescriptor.CLOSE_ABANDONED, operations.queuedBroadcastCount());
+            // The other members then get a gap, which clears their caches.
+            engine.counterReader().set(
+                CounterDescriptor.CLOSE_ABANDONED, operations.queuedBroadcastCount() + (invalidations.flush() ? 0 : 1));
             engine.requestClose();
             pollUntil(engine::isClosed, closeTimeoutNs);
             pollUntil(client::isDrained, CALLBACK_GRACE_NS);
@@ -632,7 +651,8 @@ final class Conductor implements ConductorLoop.Work
             durableTopics.store();
         }
         final ShutdownTimer grace = new ShutdownTimer(host, CALLBACK_GRACE_NS);
-        pollUntil(() -> requester.isDrained() || !client.isConnected() || timer.hasExpired(), grace);
+        pollUntil(
+            () -> requester.isDrained() && invalidations.flush() || !client.isConnected() || timer.hasExpired(), grace);
         operations.stopAccepting();
         pollUntil(() -> !client.hasPendingRequests() || !client.isConnected() || timer.hasExpired(), grace);
     }
@@ -644,7 +664,6 @@ final class Conductor implements ConductorLoop.Work
         responders.clear();
         members.clear();
         states.clear();
-        timerTasks.clear();
         gaps.close();
         mailboxes.close();
         completions.close();

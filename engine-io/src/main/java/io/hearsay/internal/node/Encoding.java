@@ -1,11 +1,14 @@
 package io.hearsay.internal.node;
 
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 
 import io.hearsay.Codec;
 import io.hearsay.CodecException;
 import io.hearsay.engine.TopicName;
+import io.hearsay.internal.core.wire.HeaderBlock;
+import io.hearsay.internal.core.wire.TopicPrefix;
 import io.hearsay.internal.host.ErrorLogger;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -43,11 +46,21 @@ record Encoding<T>(Codec<T> codec, Supplier<String> subject)
     }
 
     /** Encodes the payload of a message on a named topic or endpoint. */
-    DirectBuffer encode(final TopicName name, final T value)
+    DirectBuffer encode(final TopicName name, final T value, final Map<String, String> headers)
     {
         final byte[] bytes = encode(value);
-        final UnsafeBuffer payload = new UnsafeBuffer(new byte[name.prefixLength() + bytes.length]);
-        payload.putBytes(name.putPrefix(payload, 0), bytes);
+        if (headers.isEmpty())
+        {
+            final UnsafeBuffer payload = new UnsafeBuffer(new byte[name.prefixLength() + bytes.length]);
+            payload.putBytes(name.putPrefix(payload, 0), bytes);
+            return payload;
+        }
+
+        final byte[] block = HeaderBlock.encode(headers);
+        final UnsafeBuffer payload = new UnsafeBuffer(new byte[1 + name.prefixLength() + block.length + bytes.length]);
+        payload.putByte(0, TopicPrefix.HEADERS_MARKER);
+        payload.putBytes(name.putPrefix(payload, 1), block);
+        payload.putBytes(payload.capacity() - bytes.length, bytes);
         return payload;
     }
 

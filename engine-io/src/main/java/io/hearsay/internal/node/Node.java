@@ -5,13 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
-import io.hearsay.BackPressureException;
 import io.hearsay.Codec;
 import io.hearsay.Endpoint;
 import io.hearsay.Gap;
@@ -19,7 +16,6 @@ import io.hearsay.Health;
 import io.hearsay.Hearsay;
 import io.hearsay.Member;
 import io.hearsay.MemberHandler;
-import io.hearsay.Receipt;
 import io.hearsay.Subscription;
 import io.hearsay.Table;
 import io.hearsay.Topic;
@@ -36,6 +32,7 @@ public final class Node implements Hearsay
     private final Host host;
     private final Conductor conductor;
     private final EngineClient client;
+    private volatile Interceptor interceptor;
 
     Node(final NodeOptions options)
     {
@@ -73,7 +70,8 @@ public final class Node implements Hearsay
     public <T> Topic<T> topic(final String name, final Codec<T> codec)
     {
         return new NodeTopic<>(
-            TopicName.of(name), codec, client, conductor.operations, conductor.subscriptions, conductor.gaps);
+            TopicName.of(name), codec, conductor.operations, conductor.subscriptions, conductor.gaps,
+            () -> interceptor);
     }
 
     @Override
@@ -87,7 +85,8 @@ public final class Node implements Hearsay
     public <Q, R> Endpoint<Q, R> endpoint(final String name, final Codec<Q> requestCodec, final Codec<R> responseCodec)
     {
         return new NodeEndpoint<>(
-            TopicName.of(name), requestCodec, responseCodec, conductor.requester, conductor.responders);
+            TopicName.of(name), requestCodec, responseCodec, conductor.requester, conductor.responders,
+            () -> interceptor);
     }
 
     @Override
@@ -181,31 +180,27 @@ public final class Node implements Hearsay
         return host;
     }
 
-    /** Returns true if the node is running and reads its messages without delay. Does not block. */
-    public boolean isReceiving()
+    /** Returns the component through which caches use this node. Throws an exception if the node is closed. */
+    public Invalidations invalidations()
     {
-        return client.isStarted() && conductor.monitor.isReceiving() && conductor.operations.isAccepting();
+        client.requireNotClosed();
+        return conductor.invalidations;
     }
 
-    /**
-     * Publishes on a topic of this node, in the flow of the table writes. Never blocks. The future fails if the node is
-     * not running or applies back pressure.
-     *
-     * @param onFailure is called before the future fails, and must not block.
-     */
-    public <T> CompletableFuture<Void> publishInvalidation(
-        final Topic<T> topic, final T value, final Consumer<Throwable> onFailure)
+    /** Wraps the messages that are sent and processed from now on, on all topics and endpoints. */
+    public void intercept(final Interceptor newInterceptor)
     {
-        final CompletableFuture<Receipt> receipt = client.isStarted() ?
-            ((NodeTopic<T>)topic).publishInvalidation(value) :
-            conductor.operations.failed(new BackPressureException("The node has not been started."));
-        return conductor.operations.onFailure(receipt, onFailure);
+        interceptor = newInterceptor;
     }
 
-    /** Runs a task with the current time every 50 ms to 1 s, until it returns true. It must not block. */
-    public void addTimerTask(final LongPredicate task)
+    /** Returns the implementation of a node, or throws an {@link IllegalArgumentException}. */
+    public static Node of(final Hearsay hearsay)
     {
-        conductor.timerTasks.add(task);
+        if (hearsay instanceof Node node)
+        {
+            return node;
+        }
+        throw new IllegalArgumentException("This needs a node from Hearsay.builder(), not a proxy or a mock.");
     }
 
     /**

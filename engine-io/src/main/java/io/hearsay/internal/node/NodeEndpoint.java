@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 import io.hearsay.Codec;
 import io.hearsay.Endpoint;
@@ -24,17 +25,20 @@ final class NodeEndpoint<Q, R> implements Endpoint<Q, R>
     private final Encoding<R> responses;
     private final Requester requester;
     private final Responders responders;
+    private final Supplier<Interceptor> interceptors;
 
     NodeEndpoint(
         final TopicName name,
         final Codec<Q> requestCodec,
         final Codec<R> responseCodec,
         final Requester requester,
-        final Responders responders)
+        final Responders responders,
+        final Supplier<Interceptor> interceptors)
     {
         this.name = name;
         this.requester = requester;
         this.responders = responders;
+        this.interceptors = interceptors;
         requests = new Encoding<>(requestCodec, () -> "a request to endpoint \"" + name + "\"");
         responses = new Encoding<>(responseCodec, () -> "a response of endpoint \"" + name + "\"");
     }
@@ -48,7 +52,7 @@ final class NodeEndpoint<Q, R> implements Endpoint<Q, R>
     @Override
     public Subscription serve(final Function<? super Message<Q>, ? extends CompletionStage<? extends R>> handler)
     {
-        return responders.add(name(), requests, responses, Objects.requireNonNull(handler, "handler"), null);
+        return responders.add(name(), requests, responses, intercepted(handler), null);
     }
 
     @Override
@@ -56,7 +60,7 @@ final class NodeEndpoint<Q, R> implements Endpoint<Q, R>
         final Function<? super Message<Q>, ? extends CompletionStage<? extends R>> handler, final Executor executor)
     {
         Objects.requireNonNull(executor, "executor");
-        return responders.add(name(), requests, responses, Objects.requireNonNull(handler, "handler"), executor);
+        return responders.add(name(), requests, responses, intercepted(handler), executor);
     }
 
     @Override
@@ -68,24 +72,64 @@ final class NodeEndpoint<Q, R> implements Endpoint<Q, R>
     @Override
     public CompletableFuture<R> request(final Member member, final Q request, final Duration timeout)
     {
-        return requester.send(Objects.requireNonNull(member, "member"), prepare(request, timeout));
+        return request(member, request, Map.of(), timeout);
+    }
+
+    @Override
+    public CompletableFuture<R> request(
+        final Member member, final Q request, final Map<String, String> headers, final Duration timeout)
+    {
+        Objects.requireNonNull(member, "member");
+        return send(request, headers, timeout, prepared -> requester.send(member, prepared));
     }
 
     @Override
     public CompletableFuture<R> requestAny(final Q request, final Duration timeout)
     {
-        return requester.sendToAny(prepare(request, timeout));
+        return requestAny(request, Map.of(), timeout);
+    }
+
+    @Override
+    public CompletableFuture<R> requestAny(final Q request, final Map<String, String> headers, final Duration timeout)
+    {
+        return send(request, headers, timeout, requester::sendToAny);
     }
 
     @Override
     public Map<Member, CompletableFuture<R>> requestAll(final Q request, final Duration timeout)
     {
-        return requester.sendToAll(prepare(request, timeout));
+        return requestAll(request, Map.of(), timeout);
     }
 
-    private Requester.Request<R> prepare(final Q request, final Duration timeout)
+    @Override
+    public Map<Member, CompletableFuture<R>> requestAll(
+        final Q request, final Map<String, String> headers, final Duration timeout)
     {
-        return requester.prepare(name, requests.encode(name, request), responses, timeout);
+        return send(request, headers, timeout, requester::sendToAll);
+    }
+
+    private <T> T send(
+        final Q request,
+        final Map<String, String> headers,
+        final Duration timeout,
+        final Function<Requester.Request<R>, T> sender)
+    {
+        final Function<Map<String, String>, T> action =
+            all -> sender.apply(requester.prepare(name, requests.encode(name, request, all), responses, timeout));
+        final Interceptor interceptor = interceptors.get();
+        return interceptor == null ? action.apply(headers) : interceptor.send(true, name(), headers, action);
+    }
+
+    private Function<Message<Q>, CompletionStage<? extends R>> intercepted(
+        final Function<? super Message<Q>, ? extends CompletionStage<? extends R>> handler)
+    {
+        Objects.requireNonNull(handler, "handler");
+        return request ->
+        {
+            final Interceptor interceptor = interceptors.get();
+            return interceptor == null ?
+                handler.apply(request) : interceptor.receive(true, request, () -> handler.apply(request));
+        };
     }
 
     @Override

@@ -1,12 +1,14 @@
 package io.hearsay.internal.node;
 
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 import io.hearsay.Codec;
-import io.hearsay.HearsayException;
 import io.hearsay.Member;
 import io.hearsay.Message;
 import io.hearsay.Receipt;
@@ -14,7 +16,6 @@ import io.hearsay.Subscription;
 import io.hearsay.SubscriptionOptions;
 import io.hearsay.Topic;
 import io.hearsay.engine.TopicName;
-import io.hearsay.internal.client.EngineClient;
 import org.agrona.DirectBuffer;
 
 /** Implements {@link Topic}. */
@@ -22,24 +23,24 @@ final class NodeTopic<T> implements Topic<T>
 {
     private final TopicName name;
     private final Encoding<T> encoding;
-    private final EngineClient client;
     private final Operations operations;
     private final Subscriptions subscriptions;
     private final GapListeners gaps;
+    private final Supplier<Interceptor> interceptors;
 
     NodeTopic(
         final TopicName name,
         final Codec<T> codec,
-        final EngineClient client,
         final Operations operations,
         final Subscriptions subscriptions,
-        final GapListeners gaps)
+        final GapListeners gaps,
+        final Supplier<Interceptor> interceptors)
     {
         this.name = name;
-        this.client = client;
         this.operations = operations;
         this.subscriptions = subscriptions;
         this.gaps = gaps;
+        this.interceptors = interceptors;
         encoding = new Encoding<>(codec, () -> "a message on topic \"" + name + "\"");
     }
 
@@ -52,38 +53,36 @@ final class NodeTopic<T> implements Topic<T>
     @Override
     public CompletableFuture<Receipt> publish(final T value)
     {
-        final DirectBuffer payload = encoding.encode(name, value);
-        return operations.reporting(() -> operations.publish(name, payload));
+        return publish(value, Map.of());
     }
 
-    /** Publishes in the flow of the table writes. Neither waits nor reports a rejection to the error handler. */
-    CompletableFuture<Receipt> publishInvalidation(final T value)
+    @Override
+    public CompletableFuture<Receipt> publish(final T value, final Map<String, String> headers)
     {
-        final DirectBuffer payload = encoding.encode(name, value);
-        try
-        {
-            return operations.write(
-                () -> client.offer(payload, 0, payload.capacity(), name.number()), 0,
-                () -> operations.explainTooLong(name, payload, 0));
-        }
-        catch (final HearsayException ex)
-        {
-            return operations.failed(ex);
-        }
+        return intercept(value, headers, payload -> operations.reporting(() -> operations.publish(name, payload)));
     }
 
     @Override
     public boolean tryPublish(final T value)
     {
-        return operations.tryPublish(name, encoding.encode(name, value));
+        return intercept(value, Map.of(), payload -> operations.tryPublish(name, payload));
     }
 
     @Override
     public void send(final Member member, final T value)
     {
-        final DirectBuffer payload = encoding.encode(name, value);
-        gaps.onSending(member);
-        operations.send(member.nodeId(), name, payload);
+        send(member, value, Map.of());
+    }
+
+    @Override
+    public void send(final Member member, final T value, final Map<String, String> headers)
+    {
+        intercept(value, headers, payload ->
+        {
+            gaps.onSending(member);
+            operations.send(member.nodeId(), name, payload);
+            return null;
+        });
     }
 
     @Override
@@ -104,7 +103,30 @@ final class NodeTopic<T> implements Topic<T>
         Objects.requireNonNull(listener, "listener");
         return subscriptions.subscribe(
             name, Objects.requireNonNull(options, "options"),
-            message -> listener.accept(ReceivedMessage.decode(message, encoding)));
+            message -> deliver(listener, ReceivedMessage.decode(message, encoding)));
+    }
+
+    private void deliver(final Consumer<? super Message<T>> listener, final Message<T> message)
+    {
+        final Interceptor interceptor = interceptors.get();
+        if (interceptor == null)
+        {
+            listener.accept(message);
+            return;
+        }
+
+        interceptor.receive(false, message, () ->
+        {
+            listener.accept(message);
+            return null;
+        });
+    }
+
+    private <R> R intercept(final T value, final Map<String, String> headers, final Function<DirectBuffer, R> action)
+    {
+        final Interceptor interceptor = interceptors.get();
+        return interceptor == null ? action.apply(encoding.encode(name, value, headers)) :
+            interceptor.send(false, name(), headers, all -> action.apply(encoding.encode(name, value, all)));
     }
 
     @Override

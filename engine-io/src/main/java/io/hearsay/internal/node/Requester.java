@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -23,10 +24,13 @@ import io.hearsay.NoResponderException;
 import io.hearsay.NodeClosedException;
 import io.hearsay.NotAuthorizedException;
 import io.hearsay.RemoteFailureException;
+import io.hearsay.Response;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.ResponseHandler;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.client.HeaderReceiver;
+import io.hearsay.internal.core.wire.HeaderBlock;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.member.MemberSnapshot;
 import org.agrona.DirectBuffer;
@@ -37,6 +41,9 @@ final class Requester
     /** The bytes of a message that the header of a request occupies. */
     private static final int HEADER_LENGTH = 16;
     private static final int MAX_REPORTED = 4_096;
+
+    /** No member serves this endpoint, so each declines its requests without involving a callback. */
+    private static final TopicName PING = TopicName.of("hearsay.ping");
 
     private final Host host;
     private final EngineClient client;
@@ -60,13 +67,14 @@ final class Requester
     }
 
     /** One attempt to send a request to a member. */
-    private final class Call<R> implements FairQueue.Outgoing, ResponseHandler
+    private final class Call<R> implements FairQueue.Outgoing, ResponseHandler, HeaderReceiver
     {
         private final CompletableFuture<R> future = host.newFuture();
         private final Member member;
         private final Request<R> request;
         private FutureLimit.Permit permit;
         private long queuedNs;
+        private byte[] headerBlock;
 
         /** Is true if the member has certainly not executed the request, so that another member may. */
         private boolean isDeclined;
@@ -124,7 +132,7 @@ final class Requester
             {
                 try
                 {
-                    future.complete(request.responses.decode(bytes, member));
+                    future.complete(withHeaders(request.responses.decode(bytes, member)));
                 }
                 catch (final Throwable ex)
                 {
@@ -140,6 +148,19 @@ final class Requester
             {
                 completions.submit(completion);
             }
+        }
+
+        @Override
+        public void onHeaders(final DirectBuffer buffer, final int offset, final int length)
+        {
+            headerBlock = Encoding.copy(buffer, offset, length);
+        }
+
+        @SuppressWarnings("unchecked")
+        private R withHeaders(final R decoded)
+        {
+            return headerBlock != null && decoded instanceof Response<?> response ?
+                (R)new Response<>(response.value(), HeaderBlock.decode(headerBlock)) : decoded;
         }
 
         /** Many requests can fail together, and capturing their stack traces here would stall the conductor. */
@@ -253,7 +274,8 @@ final class Requester
     private <R> Call<R> start(final Member member, final Request<R> request)
     {
         final Call<R> call = new Call<>(member, request);
-        final NotAuthorizedException violation = client.checkServer(member.identity(), request.name.toString());
+        final NotAuthorizedException violation =
+            request.name == PING ? null : client.checkServer(member.identity(), request.name.toString());
         if (violation != null)
         {
             call.future.completeExceptionally(violation);
@@ -283,6 +305,24 @@ final class Requester
         final Map<Member, CompletableFuture<R>> results = new LinkedHashMap<>();
         servers.forEach(server -> results.put(server, send(server, request)));
         return Collections.unmodifiableMap(results);
+    }
+
+    /** Returns a future for each member, which succeeds when the member has read its messages so far, or has left. */
+    Map<Member, CompletableFuture<?>> pingAll(final Duration timeout)
+    {
+        final Encoding<byte[]> encoding = new Encoding<>(Codec.bytes(), PING::toString);
+        final Request<byte[]> request = prepare(PING, encoding.encode(PING, new byte[0], Map.of()), encoding, timeout);
+        final Map<Member, CompletableFuture<?>> results = new LinkedHashMap<>();
+        members.present().forEach(member -> results.put(member, send(member, request).handle((response, failure) ->
+        {
+            if (failure == null || failure instanceof NoResponderException ||
+                failure instanceof MemberUnreachableException)
+            {
+                return response;
+            }
+            throw new CompletionException(failure);
+        })));
+        return results;
     }
 
     <R> CompletableFuture<R> sendToAny(final Request<R> request)

@@ -1,5 +1,6 @@
 package io.hearsay.internal.node;
 
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.function.Function;
 import io.hearsay.Member;
 import io.hearsay.Message;
 import io.hearsay.NotAuthorizedException;
+import io.hearsay.Response;
 import io.hearsay.Subscription;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.MessageHandler;
@@ -25,10 +27,12 @@ import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.config.ProtocolParameters;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.wire.HeaderBlock;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.node.Registrations.Registration;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -393,7 +397,12 @@ final class Responders implements MessageHandler
             else
             {
                 // The response may be queued, and a codec may return an array that the application reuses.
-                respond(request, new UnsafeBuffer(encoding.encode(response).clone()));
+                final byte[] value = encoding.encode(response);
+                final byte[] block = response instanceof Response<?> full && !full.headers().isEmpty() ?
+                    HeaderBlock.encode(full.headers()) : ArrayUtil.EMPTY_BYTE_ARRAY;
+                final UnsafeBuffer body = new UnsafeBuffer(Arrays.copyOf(block, block.length + value.length));
+                body.putBytes(block.length, value);
+                respond(request, body, block.length > 0);
             }
         }
         catch (final Throwable ex) // The stage would swallow the exception.
@@ -406,14 +415,15 @@ final class Responders implements MessageHandler
         }
     }
 
-    private void respond(final Request request, final DirectBuffer bytes)
+    private void respond(final Request request, final DirectBuffer bytes, final boolean hasHeaders)
     {
         final FairQueue.Outgoing response = new FairQueue.Outgoing()
         {
             @Override
             public long offer()
             {
-                return client.respond(request.header, bytes, 0, bytes.capacity());
+                return hasHeaders ? client.respondWithHeaders(request.header, bytes) :
+                    client.respond(request.header, bytes, 0, bytes.capacity());
             }
 
             @Override

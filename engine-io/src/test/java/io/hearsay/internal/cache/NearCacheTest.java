@@ -1,12 +1,16 @@
 package io.hearsay.internal.cache;
 
 import java.net.URI;
+import java.time.Duration;
 import java.util.Date;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -14,15 +18,17 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hearsay.BackPressureException;
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayFixture;
+import io.hearsay.cache.ClearCause;
 import io.hearsay.cache.NearCache;
+import io.hearsay.cache.NearCacheStats;
 import io.hearsay.internal.core.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests races and keys on real threads. The test kit checks the cache under network faults. */
@@ -33,19 +39,71 @@ class NearCacheTest extends HearsayFixture
         EUROPE
     }
 
-    record Key(Region region, Set<Integer> ids, int[] path)
+    record Key(Region region, Set<Integer> ids)
     {
+    }
+
+    /** An entity whose text includes a field that its equality ignores. */
+    static final class Customer
+    {
+        private final long id;
+        private final String name;
+
+        Customer(final long id, final String name)
+        {
+            this.id = id;
+            this.name = name;
+        }
+
+        @Override
+        public boolean equals(final Object other)
+        {
+            return other instanceof Customer that && id == that.id;
+        }
+
+        @Override
+        public int hashCode()
+        {
+            return Long.hashCode(id);
+        }
+
+        @Override
+        public String toString()
+        {
+            return id + name;
+        }
+    }
+
+    record Order(long id, String note)
+    {
+        @Override
+        public boolean equals(final Object other)
+        {
+            return other instanceof Order that && id == that.id;
+        }
+
+        @Override
+        public int hashCode()
+        {
+            return Long.hashCode(id);
+        }
+    }
+
+    private static Hearsay synced(final Hearsay node)
+    {
+        assertTrue(node.state() == Hearsay.State.CREATED || node.awaitInitialSync(Duration.ofSeconds(30)));
+        return node;
     }
 
     private static <K> NearCache<K, String> cache(final Hearsay node)
     {
-        return NearCache.create(node, "c", Caffeine.newBuilder());
+        return NearCache.create(synced(node), "c", Caffeine.newBuilder());
     }
 
     @Test
     void shouldInvalidateOnlyTheGivenKeyOnOtherMembers()
     {
-        List.of("a", "b").forEach(this::join); // A later join would clear the first cache.
+        List.of("a", "b").forEach(this::join);
         final NearCache<List<?>, String> a = cache(nodes.get(0));
         final NearCache<List<?>, String> b = cache(nodes.get(1));
         b.get(List.of(Region.EUROPE, 1), key -> "old");
@@ -115,12 +173,11 @@ class NearCacheTest extends HearsayFixture
     }
 
     @Test
-    void shouldBypassTheCacheUnlessTheNodeIsRunning()
+    void shouldBypassTheCacheOnceTheNodeHasClosed()
     {
         final Hearsay node = build("a", context -> context);
         final NearCache<String, String> cache = cache(node);
-        cache.get("k", key -> "before");
-        node.start();
+        synced(node.start());
         assertEquals("running", cache.get("k", key -> "running"));
 
         node.close();
@@ -137,9 +194,7 @@ class NearCacheTest extends HearsayFixture
         final NearCache<String, String> reader = cache(join("b"));
         freeze();
         reader.get("k", key -> "old");
-        Stream.of("x".repeat(1_000), "y").forEach(key ->
-            assertTrue(IntStream.range(0, 100_000).anyMatch(i -> writer.invalidate(key).isDone())));
-
+        assertTrue(IntStream.range(0, 1_000_000).anyMatch(i -> writer.invalidate("y").isDone()));
         assertFails(BackPressureException.class, writer.invalidate("k"));
         if (isWriterClosed)
         {
@@ -151,25 +206,84 @@ class NearCacheTest extends HearsayFixture
     }
 
     @Test
-    void shouldDeriveTheSameTextForEqualKeysInEveryJvm()
+    void shouldDeriveTheSameFingerprintForEqualKeysInEveryJvm()
     {
-        assertEquals("Key[EUROPE,[1,2,3],[4,5]]", KeyText.of(new Key(Region.EUROPE, Set.of(3, 1, 2), new int[]{4, 5})));
-        assertEquals("[a=[7],b=[]]", KeyText.of(Map.of("b", Optional.empty(), "a", Optional.of(new Date(7)))));
-        assertEquals("[1,2]=http://host", KeyText.of(Map.entry(Set.of(2, 1), URI.create("http://HOST"))));
-        assertThrows(IllegalArgumentException.class, () -> KeyText.of(List.of(new Object())));
+        final Fingerprints fingerprints = new Fingerprints(key -> key);
+
+        assertEquals(
+            -9_006_216_712_480_414_694L,
+            fingerprints.of(List.of("id", 17L, Region.EUROPE, Set.of(1, 2), new Date(7), 0.5)));
+        assertEquals(
+            fingerprints.of(new Key(Region.EUROPE, new TreeSet<>(Set.of(1, 2, 3)))),
+            fingerprints.of(new Key(Region.EUROPE, new LinkedHashSet<>(List.of(3, 1, 2)))));
+        assertEquals(fingerprints.of(URI.create("http://host")), fingerprints.of(URI.create("http://HOST")));
+        assertNotEquals(
+            fingerprints.of(new Key(Region.EUROPE, Set.of(1))), fingerprints.of(new Key(Region.EUROPE, Set.of(2))));
+    }
+
+    @Test
+    void shouldInvalidateEveryEqualKeyWhateverItsText()
+    {
+        final NearCache<Object, String> a = cache(join("a"));
+        final NearCache<Object, String> b = cache(join("b"));
+        a.invalidate("Starts the stream, which may clear the other cache.");
+        assertTrue(a.awaitInvalidations(Duration.ofSeconds(30)));
+        for (final Function<String, Object> keys : List.<Function<String, Object>>of(
+            name -> new Customer(7, name), name -> List.of(1, new Customer(7, name)), name -> new Order(7, name)))
+        {
+            Stream.of(a, b).forEach(cache -> cache.get(keys.apply("old name"), key -> "old"));
+            b.get("other", key -> "kept");
+
+            a.invalidate(keys.apply("new name"));
+
+            assertTrue(a.awaitInvalidations(Duration.ofSeconds(30)));
+            Stream.of(a, b).forEach(cache -> assertNull(cache.getIfPresent(keys.apply("old name"))));
+            assertEquals("kept", b.getIfPresent("other"), b.stats()::toString);
+        }
+    }
+
+    @Test
+    void shouldNeverReadAnOldValueAfterAwaitingTheInvalidation()
+    {
+        final NearCache<Integer, String> a = cache(join("a"));
+        final NearCache<Integer, String> b = cache(join("b"));
+        join("without-caches");
+        for (int i = 0; i < 200; i++)
+        {
+            b.get(1, key -> "old");
+            a.invalidate(1);
+            assertTrue(a.awaitInvalidations(Duration.ofSeconds(30)));
+            assertNull(b.getIfPresent(1));
+        }
+    }
+
+    @Test
+    void shouldCountReadsPutsAndClears()
+    {
+        final NearCache<Integer, String> cache =
+            NearCache.create(synced(join("a")), "c", Caffeine.newBuilder().recordStats());
+        cache.get(1, key -> "one");
+        cache.get(1, key -> "one");
+        cache.invalidateAll();
+
+        assertEquals(
+            new NearCacheStats(1, 1, 0, 1, 0, 0, Map.of(
+                ClearCause.INVALIDATION, 1L, ClearCause.GAP, 0L, ClearCause.MEMBER_FAILURE, 0L,
+                ClearCause.LATE_CONTACT, 0L)),
+            cache.stats());
     }
 
     @Test
     void shouldPassKeysAndValuesToAWeigher()
     {
-        final NearCache<Integer, String> cache = NearCache.create(join("a"), "c", Caffeine.newBuilder()
-            .maximumWeight(10).weigher((text, entry) ->
+        final NearCache<Integer, String> cache = NearCache.create(synced(join("a")), "c", Caffeine.newBuilder()
+            .maximumWeight(10).weigher((key, value) ->
             {
-                events.add(((Map.Entry<?, ?>)entry).getKey().equals(1) + " " + ((Map.Entry<?, ?>)entry).getValue());
+                events.add(key.equals(1) + " " + value);
                 return 1;
             }));
 
-        cache.get(1, key -> "one");
+        cache.get(1, ignore -> "one");
 
         assertEquals("true one", events.peek());
     }

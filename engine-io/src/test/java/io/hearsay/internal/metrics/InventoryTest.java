@@ -39,7 +39,8 @@ class InventoryTest
             engine.counters.topics().putName(engine.counters.topics().add(7, 3, 99), new byte[]{'x', '\n', 'y'}, 3);
 
             final Inventory inventory = new Inventory(directory);
-            assertEquals(List.of("0000000000000002\t4\t0\tb??\teast\tb:1\tc, d"), lines(inventory, 0, "member"));
+            assertEquals(
+                List.of("0000000000000002\t4\t0\tb??\teast\tb:1\tc, d\t\t\t\t"), lines(inventory, 0, "member"));
             assertEquals(List.of("7\t3\t99\tx?y"), lines(inventory, 0, "topic"));
             assertEquals(1, lines(inventory, 0, "table-error").size());
         }

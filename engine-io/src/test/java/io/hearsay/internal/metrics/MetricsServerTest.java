@@ -19,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
 
+import io.hearsay.Hearsay;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -77,6 +78,26 @@ class MetricsServerTest
             assertEquals("No engine is running in " + directory + "\n", get(server, "/status").body());
             assertEquals(404, get(server, "/favicon.ico").statusCode());
         }
+    }
+
+    @Test
+    void shouldServeFromAnEmbeddedNodeUntilItCloses() throws IOException, InterruptedException
+    {
+        final int port;
+        try (MetricsServer unused = start(0))
+        {
+            port = unused.port();
+        }
+        final HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/metrics")).build();
+
+        try (Hearsay node = Hearsay.builder().bind("127.0.0.1:0").insecure(true)
+            .metrics("127.0.0.1:" + port).build())
+        {
+            node.start();
+            assertEquals(200, client.send(request, HttpResponse.BodyHandlers.ofString()).statusCode());
+        }
+
+        assertThrows(IOException.class, () -> client.send(request, HttpResponse.BodyHandlers.ofString()));
     }
 
     @Test

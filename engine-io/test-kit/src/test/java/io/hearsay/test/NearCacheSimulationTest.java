@@ -4,10 +4,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -69,6 +71,26 @@ class NearCacheSimulationTest
     }
 
     @Test
+    void shouldDiscardValuesFromBeforeTheStartIfThereAreOtherMembers()
+    {
+        TestCluster.test(1, newCluster ->
+        {
+            cluster = newCluster;
+            start("a");
+            final Hearsay node = cluster.start("b", () -> Hearsay.builder().build());
+            final NearCache<Integer, Integer> cache = NearCache.create(node, "c", Caffeine.newBuilder());
+            cache.get(0, key -> 1);
+            assertEquals(1, cache.getIfPresent(0));
+            cluster.run(Duration.ofSeconds(5));
+
+            node.start();
+            cluster.run(Duration.ofSeconds(5));
+
+            assertNull(cache.getIfPresent(0));
+        });
+    }
+
+    @Test
     void shouldKeepClearingACacheThatWasCreatedDuringAPartition()
     {
         TestCluster.test(1, newCluster ->
@@ -84,9 +106,60 @@ class NearCacheSimulationTest
             late.get(0, key -> 1);
             assertEquals(1, late.getIfPresent(0));
 
-            cluster.run(Duration.ofSeconds(6));
+            cluster.run(Duration.ofSeconds(11));
 
             assertNull(late.getIfPresent(0));
+        });
+    }
+
+    @Test
+    void shouldLoadEachKeyOncePerProcessDuringARollingRestart()
+    {
+        TestCluster.test(1, newCluster ->
+        {
+            cluster = newCluster;
+            final AtomicInteger loadCount = new AtomicInteger();
+            final List<String> names = IntStream.range(0, 8).mapToObj(i -> "n" + i).toList();
+            final Runnable readAll = () ->
+            {
+                cluster.run(Duration.ofSeconds(1));
+                services.values().forEach(service -> service.cache.get(0, key -> loadCount.incrementAndGet()));
+            };
+            names.forEach(this::start);
+            cluster.run(Duration.ofSeconds(5));
+            readAll.run();
+            loadCount.set(0);
+
+            for (final String name : names)
+            {
+                services.get(name).node.close();
+                start(name);
+                IntStream.range(0, 12).forEach(i -> readAll.run());
+            }
+
+            assertEquals(names.size(), loadCount.get());
+            services.values().forEach(
+                service -> assertEquals(Set.of(0L), Set.copyOf(service.cache.stats().clears().values())));
+        });
+    }
+
+    @Test
+    void shouldStopClearingOnceAFailedMemberHasBeenReplaced()
+    {
+        TestCluster.test(1, newCluster ->
+        {
+            cluster = newCluster;
+            List.of("a", "b").forEach(this::start);
+            cluster.run(Duration.ofSeconds(3));
+            cluster.kill("b");
+            cluster.run(Duration.ofSeconds(8));
+            start("b");
+            cluster.run(Duration.ofSeconds(1));
+
+            services.get("a").cache.get(0, key -> 1);
+            cluster.run(Duration.ofMinutes(2));
+
+            assertEquals(1, services.get("a").cache.getIfPresent(0));
         });
     }
 
@@ -141,7 +214,15 @@ class NearCacheSimulationTest
             case 4 -> cluster.pause(name, Duration.ofMillis(random.nextInt(15_000)));
             case 5 ->
             {
-                cluster.kill(name);
+                if (random.nextBoolean())
+                {
+                    cluster.kill(name);
+                }
+                else
+                {
+                    cluster.run(Duration.ofMillis(50)); // A graceful stop first finishes the writes in progress.
+                    services.get(name).node.close();
+                }
                 start(name);
             }
             default ->

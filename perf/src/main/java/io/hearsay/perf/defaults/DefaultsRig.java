@@ -119,7 +119,7 @@ public final class DefaultsRig implements Rig
             final double[] cold = cluster.latenciesUs("publish", COLD_COUNT, COLD_COUNT);
             return new Row().of("system", system).metric("start ms", cluster.startMs())
                 .metric("idle CPU %", after.cpuPercentSince(before)).metric("idle RSS MB", after.residentMegabytes())
-                .metric("first message µs", cold[0]).metric("first 1,000: p50 µs", percentile(cold, 50));
+                .metric("first 1,000: p50 µs", percentile(cold, 50));
         }
     }
 

@@ -105,8 +105,7 @@ final class FaultRun
 
         final Map<String, Integer> summary = new Replay(history, deployment.processes()).summary();
         summary.forEach((description, count) -> deployment.log(count + " " + description));
-        final Verdict verdict = Verdict.of(history, history.check(finishedNs));
-        verdict.expected().forEach((failure, count) -> deployment.log(count + " expected failures: " + failure));
+        final Verdict verdict = new Verdict(history.check(finishedNs));
         assertTrue(verdict.violations().isEmpty(), () -> "The run violates " + verdict);
         checkUsage();
         return summary;

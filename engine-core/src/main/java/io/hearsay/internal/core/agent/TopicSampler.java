@@ -105,10 +105,11 @@ final class TopicSampler
             TopicPrefix.nameLength(topic, buffer, payload, BatchFlyweight.entryLength(buffer, entry) - headerLength);
         if (length > 0)
         {
+            final int nameStart = payload + TopicPrefix.nameOffset(buffer, payload, length);
             // The checksum keeps the payloads of numbered topics and of later fragments out of the status file.
-            if (TopicPrefix.number(buffer, payload + TopicPrefix.NAME_OFFSET, length) == topic)
+            if (TopicPrefix.number(buffer, nameStart, length) == topic)
             {
-                buffer.getBytes(payload + TopicPrefix.NAME_OFFSET, name, 0, length);
+                buffer.getBytes(nameStart, name, 0, length);
                 topics.putName(slot, name, length);
             }
         }

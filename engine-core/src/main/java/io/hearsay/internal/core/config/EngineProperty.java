@@ -82,6 +82,9 @@ public enum EngineProperty
 
     JOURNAL_SYNC("journalSync", "interval", "Policy for flushing the journal to disk: none, interval or batch."),
 
+    METRICS("metrics", "",
+        "Address and TCP port at which the node serves its status page, health probes and Prometheus metrics, such " +
+        "as 127.0.0.1:9100. Needs io.prometheus:prometheus-metrics-exporter-common."),
     WARM_UP("warmUp", "true",
         "Lets the first Hearsay node in a JVM run a private two-node cluster on the loopback interface for about a " +
         "second, so that the JIT compiler has compiled the message path before the application uses it."),
@@ -92,7 +95,7 @@ public enum EngineProperty
     private static final Set<EngineProperty> SUPPORTED = EnumSet.of(
         BIND, ADVERTISE, MULTICAST, DISCOVERY, DIRECTORY, NODE_NAME, ZONE, TAGS, CLUSTER, ALGORITHM,
         KEY_FILE, PASSPHRASE_FILE, INSECURE, CERTIFICATES, ALLOWED_IDENTITIES, AUTHORIZATION_FILE, JOURNAL,
-        JOURNAL_SYNC);
+        JOURNAL_SYNC, METRICS);
 
     private final String name;
     private final String defaultValue;

@@ -201,6 +201,9 @@ public enum CounterDescriptor
         "1 if the journal has been waiting for its disk for 3 s, otherwise 0."),
     CATCHING_UP(GAUGE, 165, "catching-up", "boolean",
         "1 while the node is fetching messages that it missed during a restart or an outage, otherwise 0."),
+    LATE_STARTS(
+        197, "late-starts", "streams",
+        "Streams that this node receives without the messages from before it joined. Each clears the caches."),
     CLOSING(GAUGE, 196, "closing", "boolean", "1 once the engine has begun a graceful shutdown, otherwise 0."),
     JOURNAL_DAMAGED(163, "journal-damaged", "records", "Corrupt or truncated journal records and files found."),
     JOURNAL_POSITION(GAUGE, 145, "journal-position", "bytes",

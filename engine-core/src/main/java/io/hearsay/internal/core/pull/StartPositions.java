@@ -158,6 +158,7 @@ public final class StartPositions implements OriginHandler
             return;
         }
         counters.add(CounterDescriptor.GAPS_DECLARED, isGap ? position - predating : 0);
+        counters.add(CounterDescriptor.LATE_STARTS, position > 1 && !isGap ? 1 : 0);
         origin.start(position, clock.nowNs());
         // A provisional position in the journal must be replaced. The journal cannot store 0.
         journal(origin, pendingByIndex.remove(origin.index()) != null ? Math.max(1, position) : position);

@@ -44,7 +44,7 @@ public final class Permissions
             return true;
         }
 
-        final int name = offset + TopicPrefix.NAME_OFFSET;
+        final int name = offset + TopicPrefix.nameOffset(buffer, offset, length);
         final int nameLength = nameLength(topic, buffer, offset, length);
         return nameLength == 0 ? topics.contains(topic) : isCache(buffer, name, nameLength) ?
             caches.contains(buffer, name + CACHE_PREFIX.length, name + nameLength) :
@@ -54,7 +54,7 @@ public final class Permissions
     /** Returns true if the identity may serve a request with the given topic and body. */
     public boolean mayServe(final int topic, final DirectBuffer buffer, final int offset, final int length)
     {
-        final int name = offset + TopicPrefix.NAME_OFFSET;
+        final int name = offset + TopicPrefix.nameOffset(buffer, offset, length);
         final int nameLength = nameLength(topic, buffer, offset, length);
         return nameLength == 0 ? endpoints.contains(topic) : endpoints.contains(buffer, name, name + nameLength);
     }
@@ -85,7 +85,8 @@ public final class Permissions
     {
         final int nameLength = nameLength(topic, buffer, offset, length);
         return nameLength == 0 ? Integer.toString(topic) :
-            printable(buffer.getStringWithoutLengthUtf8(offset + TopicPrefix.NAME_OFFSET, nameLength));
+            printable(buffer.getStringWithoutLengthUtf8(
+            offset + TopicPrefix.nameOffset(buffer, offset, length), nameLength));
     }
 
     private static String printable(final String name)
@@ -98,7 +99,7 @@ public final class Permissions
     {
         final int nameLength = TopicPrefix.nameLength(topic, buffer, offset, length);
         return nameLength > 0 &&
-            TopicPrefix.number(buffer, offset + TopicPrefix.NAME_OFFSET, nameLength) == topic ?
+            TopicPrefix.number(buffer, offset + TopicPrefix.nameOffset(buffer, offset, length), nameLength) == topic ?
             nameLength : 0;
     }
 

@@ -30,6 +30,9 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
     /** The name of the member attribute that contains the node's Hearsay version. */
     public static final String VERSION = "version";
 
+    /** The first 63 characters of the cluster's name, for display only. */
+    public static final String CLUSTER = "cluster";
+
     /** The name of the member attribute that contains the member's start time in epoch milliseconds. */
     public static final String STARTED = "started";
 

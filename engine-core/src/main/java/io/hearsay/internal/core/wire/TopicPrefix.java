@@ -4,11 +4,12 @@ import org.agrona.DirectBuffer;
 
 /**
  * Describes the start of a payload on a named topic: the length of the name in one byte, followed by the name in UTF-8.
- * The protocol treats the prefix as part of the payload.
+ * A payload with headers starts with the byte 255 instead, and has a {@link HeaderBlock} after the name. The protocol
+ * treats the prefix as part of the payload.
  */
 public final class TopicPrefix
 {
-    public static final int NAME_OFFSET = Byte.BYTES;
+    public static final byte HEADERS_MARKER = (byte)255;
     public static final int MAX_NAME_LENGTH = 200;
 
     /** The start of the names of the topics that carry the invalidations of caches. */
@@ -55,7 +56,20 @@ public final class TopicPrefix
      */
     public static int nameLength(final int topic, final DirectBuffer buffer, final int offset, final int length)
     {
-        final int nameLength = topic < FIRST_NUMBER || length <= 0 ? 0 : buffer.getByte(offset) & 0xFF;
-        return nameLength > MAX_NAME_LENGTH || nameLength >= length ? 0 : nameLength;
+        final int nameOffset = nameOffset(buffer, offset, length);
+        final int nameLength =
+            topic < FIRST_NUMBER || length < nameOffset ? 0 : buffer.getByte(offset + nameOffset - 1) & 0xFF;
+        return nameLength > MAX_NAME_LENGTH || nameLength > length - nameOffset ? 0 : nameLength;
+    }
+
+    /** Returns the offset of the name within a payload. */
+    public static int nameOffset(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return hasHeaders(buffer, offset, length) ? 2 * Byte.BYTES : Byte.BYTES;
+    }
+
+    public static boolean hasHeaders(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return length > 0 && buffer.getByte(offset) == HEADERS_MARKER;
     }
 }

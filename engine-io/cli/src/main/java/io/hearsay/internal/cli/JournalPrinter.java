@@ -96,7 +96,7 @@ final class JournalPrinter implements JournalHandler, MessageAssembler.GapConsum
     {
         final TopicName name = TopicName.read(number, payload, 0, payload.capacity());
         final Object topic = name == null ? (Object)number : name.toString();
-        final int valueOffset = name == null ? 0 : name.prefixLength();
+        final int valueOffset = name == null ? 0 : name.valueOffset(payload, 0, payload.capacity());
         final String text = payload.getStringWithoutLengthUtf8(valueOffset, payload.capacity() - valueOffset);
         final String node = Amounts.nodeId(origin);
         out.println(isJson ?

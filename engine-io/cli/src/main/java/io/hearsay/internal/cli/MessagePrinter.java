@@ -16,6 +16,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -61,13 +62,34 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
     public void onMessage(final DirectBuffer payload, final int offset, final int length, final MessageHeader header)
     {
         final TopicName name = TopicName.read(header.topic(), payload, offset, length);
-        final int prefixLength = name == null ? 0 : name.prefixLength();
+        final int value = name == null ? offset : name.valueOffset(payload, offset, length);
         final Object topic = name == null ? (Object)header.topic() : name.toString();
-        print(topic, payload, offset + prefixLength, length - prefixLength, header);
+        final Object headers = name == null || !isJson ? null : headersOf(name, payload, offset, length);
+        print(topic, headers, payload, value, offset + length - value, header);
+    }
+
+    /** Returns the headers of a message, a description of their defect, or null if there are none. */
+    private static Object headersOf(
+        final TopicName name, final DirectBuffer payload, final int offset, final int length)
+    {
+        try
+        {
+            final Map<String, String> headers = name.headers(payload, offset, length);
+            return headers.isEmpty() ? null : headers;
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            return ex.getMessage();
+        }
     }
 
     private void print(
-        final Object topic, final DirectBuffer payload, final int offset, final int length, final MessageHeader header)
+        final Object topic,
+        final Object headers,
+        final DirectBuffer payload,
+        final int offset,
+        final int length,
+        final MessageHeader header)
     {
         if (bytes.length < length)
         {
@@ -79,6 +101,7 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
         {
             final List<Object> fields = new ArrayList<>(List.of("origin", Amounts.nodeId(header.nodeId())));
             final Member sender = header.sender();
+            fields.addAll(sender == null ? List.of() : List.of("name", sender.name()));
             if (sender != null && !sender.identity().isEmpty())
             {
                 fields.addAll(List.of("identity", sender.identity()));
@@ -86,6 +109,7 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
             fields.addAll(List.of(
                 header.isPointToPoint() ? "pointToPointSequence" : "sequence", displaySequence(header.sequence()),
                 "topic", topic, "text", new String(bytes, 0, length, UTF_8)));
+            fields.addAll(headers == null ? List.of() : List.of("headers", headers));
             printJson(fields.toArray());
             return;
         }

@@ -3,6 +3,7 @@ package io.hearsay.internal.cli;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -101,7 +102,9 @@ final class RowCommand
     {
         return view.show((status, isJson) ->
         {
-            final List<String> lines = new ArrayList<>(lines(scope, status.rows(scope), isJson));
+            final Map<Long, String> names = new HashMap<>();
+            status.members().forEach(member -> names.put(member.nodeId(), member.entry().name()));
+            final List<String> lines = new ArrayList<>(lines(scope, status.rows(scope), names, isJson));
             final Limit limit = scope == CounterScope.PEER && !isJson ? Limit.of(status) : null;
             if (limit != null)
             {
@@ -111,7 +114,8 @@ final class RowCommand
         });
     }
 
-    static List<String> lines(final CounterScope scope, final List<StatusRow> rows, final boolean isJson)
+    static List<String> lines(
+        final CounterScope scope, final List<StatusRow> rows, final Map<Long, String> names, final boolean isJson)
     {
         if (isJson)
         {
@@ -120,7 +124,7 @@ final class RowCommand
 
         final ReportTable<StatusRow> table = switch (scope)
         {
-            case PEER -> peers();
+            case PEER -> peers(names);
             case ORIGIN -> origins();
             default -> clients();
         };
@@ -131,10 +135,11 @@ final class RowCommand
         return lines;
     }
 
-    private static ReportTable<StatusRow> peers()
+    private static ReportTable<StatusRow> peers(final Map<Long, String> names)
     {
         return new ReportTable<StatusRow>()
             .text("node", row -> row.key() == 0 ? "(unknown)" : Amounts.nodeId(row.key()))
+            .freeText("name", row -> SafeText.line(names.getOrDefault(row.key(), "")))
             .text("address", StatusRow::label)
             .text("live", row -> row.is(CounterDescriptor.PEER_LIVE) ? "yes" : "no")
             .number("rtt", row -> unlessZero(

@@ -40,7 +40,7 @@ enum StatGroup
                 CLOSING -> NODE;
             case DELIVERY_PROBLEMS, DELIVERY_GAPS, REQUEST_HANDLERS, MESSAGES_POINT_TO_POINT, MESSAGES_UNDELIVERABLE,
                 REJECTED_SIGNATURE, UNAUTHORIZED, LIMIT_CAUSE, LIMIT_MEMBER, LIMIT_TOPIC, RECEIPT_FAILURE_CAUSE,
-                RECEIPT_FAILURE_MEMBER -> MESSAGES;
+                RECEIPT_FAILURE_MEMBER, LATE_STARTS -> MESSAGES;
             case DISCOVERY_FAILURES, PEERS_CONTESTED -> PEERS;
             default -> Arrays.stream(values())
                 .filter(group -> descriptor.id() >= group.from && descriptor.id() <= group.to)

@@ -97,7 +97,8 @@ class NodeProcessTest
         assertTrue(a.errorReader(UTF_8).readLine().contains("Skipped line 1"));
         final String json = b.inputReader(UTF_8).readLine();
         assertTrue(json.matches(
-            "\\{\"origin\":\"[0-9a-f]{16}\",\"sequence\":[0-9]+,\"topic\":5,\"text\":\"back\"}"), json);
+            "\\{\"origin\":\"[0-9a-f]{16}\",\"name\":\"[^\"]*\",\"sequence\":[0-9]+,\"topic\":5," +
+            "\"text\":\"back\"}"), json);
 
         for (final Process process : List.of(a, b))
         {

@@ -66,8 +66,8 @@ class StatusFuzzer
         EngineHeadline.of(status, nowMs).text().lines().forEach(StatusFuzzer::checkText);
         for (final CounterScope scope : SCOPES)
         {
-            RowCommand.lines(scope, status.rows(scope), false).forEach(StatusFuzzer::checkText);
-            RowCommand.lines(scope, status.rows(scope), true).forEach(StatusFuzzer::checkObject);
+            RowCommand.lines(scope, status.rows(scope), Map.of(), false).forEach(StatusFuzzer::checkText);
+            RowCommand.lines(scope, status.rows(scope), Map.of(), true).forEach(StatusFuzzer::checkObject);
         }
 
         TopicsCommand.lines(status.topics(), nowMs, false).forEach(StatusFuzzer::checkText);

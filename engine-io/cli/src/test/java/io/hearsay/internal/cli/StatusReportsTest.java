@@ -239,14 +239,14 @@ class StatusReportsTest
         assertEquals(
             """
 
-            node              address                live     rtt   mtu  lag
-            (unknown)         10.0.0.2:7400          no         -     -    0
-            00000000000000ab  255.255.255.254:65535  yes   412 us  1372   17
+            node              name  address                live     rtt   mtu  lag
+            (unknown)               10.0.0.2:7400          no         -     -    0
+            00000000000000ab  west  255.255.255.254:65535  yes   412 us  1372   17
             """,
-            text(RowCommand.lines(CounterScope.PEER, rows, false)));
+            text(RowCommand.lines(CounterScope.PEER, rows, Map.of(0xABL, "west"), false)));
         assertEquals(
             "{\"peer\":\"0000000000000000\",\"label\":\"10.0.0.2:7400\",\"live\":false}",
-            RowCommand.lines(CounterScope.PEER, rows, true).get(1));
+            RowCommand.lines(CounterScope.PEER, rows, Map.of(), true).get(1));
     }
 
     @Test
@@ -264,7 +264,7 @@ class StatusReportsTest
             00000000000000cd  local              0        0       0
             ffffffffffffffff  remote  123456789012     9999  999999
             """,
-            text(RowCommand.lines(CounterScope.ORIGIN, rows, false)));
+            text(RowCommand.lines(CounterScope.ORIGIN, rows, Map.of(), false)));
     }
 
     @Test
@@ -281,8 +281,8 @@ class StatusReportsTest
             id  process       delivered       lag  stalled
             12  pid 4194304  1500000000  16000000    2.5 s
             """,
-            String.join("\n", RowCommand.lines(CounterScope.CLIENT, rows, false)) + "\n");
-        assertTrue(RowCommand.lines(CounterScope.CLIENT, rows, true).get(0)
+            String.join("\n", RowCommand.lines(CounterScope.CLIENT, rows, Map.of(), false)) + "\n");
+        assertTrue(RowCommand.lines(CounterScope.CLIENT, rows, Map.of(), true).get(0)
             .startsWith("{\"client\":12,\"label\":\"pid 4194304\",\"delivered\":1500000000,"));
     }
 

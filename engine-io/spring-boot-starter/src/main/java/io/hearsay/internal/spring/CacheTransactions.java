@@ -1,45 +1,271 @@
 package io.hearsay.internal.spring;
 
-import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 
-import io.hearsay.cache.NearCache;
+import io.hearsay.internal.cache.InvalidatedCache;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
-import org.springframework.util.ClassUtils;
+import org.springframework.core.Ordered;
+import org.springframework.transaction.ConfigurableTransactionManager;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Coordinates caches with the transaction of the current thread. This class is used if spring-tx is absent, in which
- * case there are no transactions. Thread-safe.
+ * Keeps the data that only one transaction can see out of the shared caches. A transaction can read its own uncommitted
+ * writes, so it keeps its values to itself until it commits. It can also read from a snapshot, so these values carry
+ * the stamp from when it began. A transaction whose beginning was not observed shares nothing. Thread-safe.
  */
-public class CacheTransactions
+public final class CacheTransactions implements TransactionExecutionListener
 {
-    /** Creates the implementation that suits the class path. */
-    public static CacheTransactions create(final Supplier<Stream<NearCache<Object, Object>>> caches)
+    /** Bounds the memory that a long transaction retains for each cache. */
+    private static final int MAX_ENTRIES = 10_000;
+
+    private final LongSupplier stamps;
+    private final Duration await;
+    private final ThreadLocal<Long> beginning = new ThreadLocal<>();
+
+    /** The number of transactions that have changed a cache. While it is 0, a hit need not look for a transaction. */
+    private final AtomicInteger writerCount = new AtomicInteger();
+
+    /**
+     * A value that a transaction has loaded or written.
+     *
+     * @param value the value, or null if the key was evicted.
+     * @param stamp a stamp from before the value was obtained.
+     */
+    record Entry(Object value, long stamp, boolean isWritten)
     {
-        return ClassUtils.isPresent(
-            "org.springframework.transaction.TransactionExecutionListener", CacheTransactions.class.getClassLoader()) ?
-            SpringCacheTransactions.of(caches) : new CacheTransactions();
+    }
+
+    /** What a transaction has done to one cache. */
+    static final class Changes
+    {
+        private final Map<Object, Entry> entries = new HashMap<>();
+        private boolean isCleared;
+    }
+
+    /** The state of a transaction. Only its thread uses it. */
+    final class Transaction implements TransactionSynchronization
+    {
+        final long stamp;
+        private final Map<InvalidatedCache<Object, Object>, Changes> changes = new HashMap<>();
+        private boolean isWriter;
+
+        private Transaction(final long stamp)
+        {
+            this.stamp = stamp;
+        }
+
+        /** Returns the value that this transaction sees, given the shared value or null. */
+        Object get(final InvalidatedCache<Object, Object> cache, final Object key, final Object shared)
+        {
+            final Changes own = changes.get(cache);
+            final Entry entry = own == null ? null : own.entries.get(key);
+            if (entry == null)
+            {
+                return own != null && own.isCleared ? null : shared;
+            }
+            return entry.isWritten || own.isCleared || shared == null ?
+                cache.isCurrent(key, entry.stamp) ? entry.value : null : shared;
+        }
+
+        void put(final InvalidatedCache<Object, Object> cache, final Object key, final Entry entry)
+        {
+            final Changes own = changes.computeIfAbsent(cache, ignore -> new Changes());
+            if (own.entries.size() < MAX_ENTRIES)
+            {
+                own.entries.merge(key, entry, (old, added) ->
+                    new Entry(added.value, added.stamp, old.isWritten || added.isWritten));
+            }
+            else if (entry.isWritten)
+            {
+                clear(cache);
+            }
+            if (entry.isWritten)
+            {
+                onWrite();
+            }
+        }
+
+        void clear(final InvalidatedCache<Object, Object> cache)
+        {
+            final Changes own = changes.computeIfAbsent(cache, ignore -> new Changes());
+            own.entries.clear();
+            own.isCleared = true;
+            onWrite();
+        }
+
+        private void onWrite()
+        {
+            writerCount.addAndGet(isWriter ? 0 : 1);
+            isWriter = true;
+        }
+
+        /** The caches are updated before the application's own callbacks can tell anyone about the commit. */
+        @Override
+        public int getOrder()
+        {
+            return Ordered.HIGHEST_PRECEDENCE;
+        }
+
+        @Override
+        public void suspend()
+        {
+            TransactionSynchronizationManager.unbindResourceIfPossible(CacheTransactions.this);
+        }
+
+        @Override
+        public void resume()
+        {
+            TransactionSynchronizationManager.bindResource(CacheTransactions.this, this);
+        }
+
+        @Override
+        public void savepointRollback(final Object savepoint)
+        {
+            changes.values().forEach(own ->
+            {
+                own.entries.values().removeIf(entry -> !entry.isWritten);
+                own.entries.replaceAll((key, entry) -> new Entry(null, entry.stamp, true));
+            });
+        }
+
+        @Override
+        public void afterCommit()
+        {
+            apply(stamp);
+        }
+
+        @Override
+        public void afterCompletion(final int status)
+        {
+            suspend();
+            writerCount.addAndGet(isWriter ? -1 : 0);
+            apply(status == STATUS_COMMITTED ? stamp : InvalidatedCache.NO_STAMP);
+        }
+
+        /** Other members may have loaded an old value since an eviction, so every change is sent now. */
+        private void apply(final long beginStamp)
+        {
+            InvalidatedCache<Object, Object> changed = null;
+            for (final Map.Entry<InvalidatedCache<Object, Object>, Changes> each : changes.entrySet())
+            {
+                changed = apply(each.getKey(), each.getValue(), beginStamp) ? each.getKey() : changed;
+            }
+            changes.clear();
+            if (changed != null)
+            {
+                await(changed);
+            }
+        }
+
+        private boolean apply(final InvalidatedCache<Object, Object> cache, final Changes own, final long beginStamp)
+        {
+            // All entries are checked before the first write, which would look like a race to the others.
+            final Map<Object, Object> written = new HashMap<>();
+            own.entries.forEach((key, entry) ->
+            {
+                if (entry.isWritten)
+                {
+                    written.put(key, cache.isCurrent(key, entry.stamp) ? entry.value : null);
+                }
+                else
+                {
+                    cache.putLoaded(key, entry.value, beginStamp);
+                }
+            });
+            if (own.isCleared)
+            {
+                cache.invalidateAll();
+            }
+            written.forEach((key, value) -> cache.write(key, value, beginStamp, InvalidatedCache.Races.OTHER_THREADS));
+            return own.isCleared || !written.isEmpty();
+        }
+    }
+
+    /**
+     * Creates an instance that does not observe any transaction manager yet.
+     *
+     * @param stamps returns a stamp that is valid for all caches.
+     * @param await the longest time for which a change waits for the other members.
+     */
+    public CacheTransactions(final LongSupplier stamps, final Duration await)
+    {
+        this.stamps = stamps;
+        this.await = await;
     }
 
     /** Starts observing the transaction managers of an application. */
     public void observe(final ListableBeanFactory beans)
     {
+        beans.getBeanProvider(PlatformTransactionManager.class).forEach(manager ->
+        {
+            if (manager instanceof ConfigurableTransactionManager configurable)
+            {
+                configurable.addListener(this);
+            }
+        });
     }
 
-    /** Returns true if the current thread may see data that other threads cannot. */
-    boolean isActive()
+    @Override
+    public void beforeBegin(final TransactionExecution transaction)
     {
-        return false;
+        beginning.set(stamps.getAsLong());
     }
 
-    /** Caches a loaded value as soon as that is safe. */
-    void putLoaded(final NearCache<Object, Object> cache, final Object key, final Object value, final long stamp)
+    @Override
+    public void afterBegin(final TransactionExecution transaction, final @Nullable Throwable failure)
     {
-        cache.putLoaded(key, value, stamp);
+        final Long stamp = beginning.get();
+        beginning.remove();
+        if (failure == null && stamp != null && transaction.isNewTransaction())
+        {
+            current(stamp);
+        }
     }
 
-    /** Runs an action when the current thread's transaction completes. Does nothing if there is no transaction. */
-    void afterCompletion(final Runnable action)
+    boolean hasWriters()
     {
+        return writerCount.get() > 0;
+    }
+
+    /** Returns the transaction of this thread, or null. */
+    Transaction current()
+    {
+        return current(InvalidatedCache.NO_STAMP);
+    }
+
+    private Transaction current(final long stamp)
+    {
+        if (!TransactionSynchronizationManager.isActualTransactionActive() ||
+            !TransactionSynchronizationManager.isSynchronizationActive())
+        {
+            return null;
+        }
+        if (TransactionSynchronizationManager.getResource(this) instanceof Transaction existing)
+        {
+            return existing;
+        }
+
+        final Transaction transaction = new Transaction(stamp);
+        TransactionSynchronizationManager.registerSynchronization(transaction);
+        transaction.resume();
+        return transaction;
+    }
+
+    /** Waits for the invalidations so far, if that is configured. */
+    void await(final InvalidatedCache<Object, Object> cache)
+    {
+        if (!await.isZero())
+        {
+            cache.awaitInvalidations(await);
+        }
     }
 }

@@ -1,93 +1,98 @@
 package io.hearsay.internal.spring;
 
 import java.lang.reflect.Field;
-import java.util.Arrays;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-import io.hearsay.cache.NearCache;
-import org.springframework.cache.Cache;
+import com.github.benmanes.caffeine.cache.CacheLoader;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import io.hearsay.Hearsay;
+import io.hearsay.internal.cache.InvalidatedCache;
+import io.hearsay.internal.cache.InvalidatedCache.Races;
+import io.hearsay.internal.spring.CacheTransactions.Entry;
+import io.hearsay.internal.spring.CacheTransactions.Transaction;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.cache.support.AbstractValueAdaptingCache;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Adapts a {@link NearCache} to Spring. Spring calls <code>put</code> both for <code>@Cacheable</code> and for
- * <code>@CachePut</code>, and only after the annotated method has run. Each invocation therefore gets its own adapter,
- * which knows the kind of the operation and has a stamp from before the method.
- * <p>
- * Within a transaction, other members could load the old value again between an invalidation and the commit. The
- * invalidation is therefore repeated when the transaction completes.
+ * Adapts an {@link InvalidatedCache} to Spring. Spring calls <code>put</code> both for <code>@Cacheable</code> and for
+ * <code>@CachePut</code>, and only after the annotated method has run. The {@link HearsayCacheInterceptor} therefore
+ * gives each invocation its own adapter, which knows the kind of the operation and has a stamp from before the method.
+ * Any other put may be a write, so it invalidates the key on the other members.
  */
 public final class HearsayCache extends AbstractValueAdaptingCache
 {
-    private final String name;
-    private final NearCache<Object, Object> cache;
-    private final CacheTransactions transactions;
-    private final Invocation invocation;
+    private static final Field KEY_PARAMETERS = ReflectionUtils.findField(SimpleKey.class, "params");
 
-    /** The latest miss of each thread that uses this cache without the cache manager's resolver. */
+    static
+    {
+        ReflectionUtils.makeAccessible(KEY_PARAMETERS);
+    }
+
+    private final String name;
+    private final InvalidatedCache<Object, Object> cache;
+    private final CacheLoader<Object, Object> loader;
+    private final CacheTransactions transactions;
+    private final Use use;
+
+    /** The latest miss of each thread that uses this cache directly, which its next put probably answers. */
     private final ThreadLocal<Miss> misses;
 
-    /** The stamp of the earliest miss, which is safe to assume for a put that cannot be matched with its miss. */
-    private final AtomicLong firstMissStamp = new AtomicLong(Long.MAX_VALUE);
+    /** The stamp from before the annotated method. */
+    private long stamp = InvalidatedCache.NO_STAMP;
 
-    private record Invocation(boolean isLoad, long stamp)
+    enum Use
     {
+        DIRECT, CACHEABLE, CACHE_PUT, ASYNC_CACHE_PUT
     }
 
     private record Miss(Object key, long stamp)
     {
     }
 
-    /** The arguments of a method. Unlike {@link SimpleKey}, a record exposes them to {@link NearCache}. */
-    private record Arguments(Object[] values)
-    {
-        private static final Field FIELD = ReflectionUtils.findField(SimpleKey.class, "params");
-
-        static
-        {
-            ReflectionUtils.makeAccessible(FIELD);
-        }
-
-        @Override
-        public boolean equals(final Object other)
-        {
-            return other instanceof Arguments arguments && Arrays.deepEquals(values, arguments.values);
-        }
-
-        @Override
-        public int hashCode()
-        {
-            return Arrays.deepHashCode(values);
-        }
-    }
-
-    public HearsayCache(final String name, final NearCache<Object, Object> cache, final CacheTransactions transactions)
-    {
-        this(name, cache, transactions, null);
-    }
-
-    private HearsayCache(
+    /**
+     * Creates a cache.
+     *
+     * @param loader loads the values that are missing, or is null.
+     */
+    public HearsayCache(
+        final Hearsay node,
         final String name,
-        final NearCache<Object, Object> cache,
-        final CacheTransactions transactions,
-        final Invocation invocation)
+        final Caffeine<Object, Object> builder,
+        final CacheLoader<Object, Object> loader,
+        final CacheTransactions transactions)
     {
         super(true);
         this.name = name;
-        this.cache = cache;
+        this.loader = loader;
         this.transactions = transactions;
-        this.invocation = invocation;
-        misses = invocation == null ? new ThreadLocal<>() : null;
+        cache = new InvalidatedCache<>(
+            node, name, loader == null ? builder.build() : builder.build(loader),
+            key -> key instanceof SimpleKey ? ReflectionUtils.getField(KEY_PARAMETERS, key) : key);
+        use = Use.DIRECT;
+        misses = new ThreadLocal<>();
     }
 
-    public Cache forInvocation(final boolean isLoad)
+    /** Creates the adapter of one invocation. */
+    HearsayCache(final HearsayCache shared, final Use use)
     {
-        return new HearsayCache(name, cache, transactions, new Invocation(isLoad, cache.stamp()));
+        super(true);
+        this.use = use;
+        name = shared.name;
+        cache = shared.cache;
+        loader = shared.loader;
+        transactions = shared.transactions;
+        misses = shared.misses;
+        stamp = use == Use.CACHEABLE ? stamp : cache.stamp();
+    }
+
+    public InvalidatedCache<Object, Object> nearCache()
+    {
+        return cache;
     }
 
     @Override
@@ -97,53 +102,88 @@ public final class HearsayCache extends AbstractValueAdaptingCache
     }
 
     @Override
-    public NearCache<Object, Object> getNativeCache()
+    public com.github.benmanes.caffeine.cache.Cache<Object, Object> getNativeCache()
     {
-        return cache;
+        return cache.entries();
     }
 
     @Override
     protected Object lookup(final Object key)
     {
-        final Object value = cache.getIfPresent(unwrap(key));
-        if (value == null && misses != null)
+        if (loader != null)
         {
-            final long stamp = cache.stamp();
-            misses.set(new Miss(key, stamp));
-            firstMissStamp.accumulateAndGet(stamp, Math::min);
+            return load(key, this::callLoader);
+        }
+
+        final Object value = find(key);
+        if (value == null && use == Use.DIRECT)
+        {
+            misses.set(new Miss(key, cache.stamp()));
+        }
+        else if (value == null)
+        {
+            stamp = cache.stamp();
         }
         return value;
     }
 
+    private Object find(final Object key)
+    {
+        final Object shared = cache.getIfPresent(key);
+        final Transaction transaction = shared == null || transactions.hasWriters() ? transactions.current() : null;
+        return transaction == null ? shared : transaction.get(cache, key, shared);
+    }
+
+    private Object callLoader(final Object key)
+    {
+        try
+        {
+            return loader.load(key);
+        }
+        catch (final RuntimeException ex)
+        {
+            throw ex;
+        }
+        catch (final Exception ex)
+        {
+            throw new CompletionException(ex);
+        }
+    }
+
     @Override
     @SuppressWarnings("unchecked")
-    public <T> T get(final Object key, final Callable<T> loader)
+    public <T> T get(final Object key, final Callable<T> valueLoader)
     {
-        final Function<Object, Object> load = ignore ->
+        return (T)fromStoreValue(load(key, ignore ->
         {
             try
             {
-                return toStoreValue(loader.call());
+                return toStoreValue(valueLoader.call());
             }
             catch (final Exception ex)
             {
-                throw new ValueRetrievalException(key, loader, ex);
+                throw new ValueRetrievalException(key, valueLoader, ex);
             }
-        };
-        if (!transactions.isActive())
+        }));
+    }
+
+    private Object load(final Object key, final Function<Object, Object> source)
+    {
+        final Transaction transaction = transactions.current();
+        if (transaction == null)
         {
-            return (T)fromStoreValue(cache.get(unwrap(key), load));
+            return cache.get(key, source);
         }
 
         // A transaction must not share its load with other threads.
-        final long stamp = cache.stamp();
-        Object value = cache.getIfPresent(unwrap(key));
-        if (value == null)
+        final Object cached = find(key);
+        final long loadStamp = cache.stamp();
+        final Object value = cached == null ? source.apply(key) : cached;
+        if (cached == null && value != null)
         {
-            value = load.apply(key);
-            transactions.putLoaded(cache, unwrap(key), value, stamp);
+            transaction.put(cache, key, new Entry(value, loadStamp, false));
         }
-        return (T)fromStoreValue(value);
+        return value;
     }
 
     @Override
@@ -155,76 +195,110 @@ public final class HearsayCache extends AbstractValueAdaptingCache
 
     @Override
     @SuppressWarnings("unchecked")
-    public <T> CompletableFuture<T> retrieve(final Object key, final Supplier<CompletableFuture<T>> loader)
+    public <T> CompletableFuture<T> retrieve(final Object key, final Supplier<CompletableFuture<T>> valueLoader)
     {
-        final long stamp = cache.stamp();
-        final Object cached = cache.getIfPresent(unwrap(key));
-        if (cached != null)
+        if (transactions.current() != null) // The loader may see uncommitted data, and may finish after the commit.
         {
-            return CompletableFuture.completedFuture((T)fromStoreValue(cached));
+            final Object cached = find(key);
+            return cached == null ? valueLoader.get() : CompletableFuture.completedFuture((T)fromStoreValue(cached));
         }
-        return loader.get().thenApply(value ->
-        {
-            transactions.putLoaded(cache, unwrap(key), toStoreValue(value), stamp);
-            return value;
-        });
+        return cache.getAsync(key, () -> valueLoader.get().thenApply(this::toStoreValue))
+            .thenApply(value -> (T)fromStoreValue(value));
     }
 
     @Override
     public void put(final Object key, final Object value)
     {
-        if (invocation != null && invocation.isLoad)
+        final Object stored = toStoreValue(value);
+        final long valueStamp = use == Use.DIRECT ? stampOfMiss(key) : stamp;
+        final Transaction transaction = transactions.current();
+        if (transaction != null)
         {
-            transactions.putLoaded(cache, unwrap(key), toStoreValue(value), invocation.stamp);
-            return;
+            final boolean isWritten = use != Use.CACHEABLE;
+            transaction.put(cache, key, new Entry(stored, isWritten ? cache.stamp() : valueStamp, isWritten));
         }
-
-        final long stamp = invocation == null ? stampOfMiss(key) : invocation.stamp;
-        if (transactions.isActive())
+        else if (use == Use.CACHEABLE)
         {
-            evict(key);
+            cache.putLoaded(key, stored, valueStamp);
         }
         else
         {
-            cache.putWritten(unwrap(key), toStoreValue(value), stamp);
+            cache.write(key, stored, valueStamp,
+                use == Use.DIRECT ? Races.OTHER_MEMBERS : use == Use.CACHE_PUT ? Races.OTHER_THREADS : Races.ALL);
+            transactions.await(cache);
         }
     }
 
+    /** Takes effect at once even within a transaction, so that it is atomic. */
     @Override
     public ValueWrapper putIfAbsent(final Object key, final Object value)
     {
-        // The inherited method would record a new miss, whose stamp is later than the caller's load.
-        final Object existing = cache.getIfPresent(unwrap(key));
-        if (existing == null)
+        final long valueStamp = stampOfMiss(key);
+        final Transaction transaction = transactions.current();
+        final Object own = transaction == null ? null : transaction.get(cache, key, null);
+        final Object previous = own != null ? own :
+            cache.putIfAbsent(key, toStoreValue(value), transaction == null ? valueStamp : transaction.stamp);
+        if (previous == null && transaction != null)
         {
-            put(key, value);
+            transaction.put(cache, key, new Entry(toStoreValue(value), cache.stamp(), true));
         }
-        return toValueWrapper(existing);
+        else if (previous == null)
+        {
+            transactions.await(cache);
+        }
+        return toValueWrapper(previous);
     }
 
     @Override
     public void evict(final Object key)
     {
-        cache.invalidate(unwrap(key));
-        transactions.afterCompletion(() -> cache.invalidate(unwrap(key)));
+        evictIfPresent(key);
+    }
+
+    @Override
+    public boolean evictIfPresent(final Object key)
+    {
+        final boolean wasPresent = cache.peek(key) != null;
+        cache.invalidate(key);
+        final Transaction transaction = transactions.current();
+        if (transaction == null)
+        {
+            transactions.await(cache);
+        }
+        else
+        {
+            transaction.put(cache, key, new Entry(null, InvalidatedCache.NO_STAMP, true));
+        }
+        return wasPresent;
     }
 
     @Override
     public void clear()
     {
+        invalidate();
+    }
+
+    @Override
+    public boolean invalidate()
+    {
+        final boolean hadEntries = !cache.entries().asMap().isEmpty();
         cache.invalidateAll();
-        transactions.afterCompletion(cache::invalidateAll);
+        final Transaction transaction = transactions.current();
+        if (transaction == null)
+        {
+            transactions.await(cache);
+        }
+        else
+        {
+            transaction.clear(cache);
+        }
+        return hadEntries;
     }
 
     private long stampOfMiss(final Object key)
     {
         final Miss miss = misses.get();
         misses.remove();
-        return miss != null && miss.key.equals(key) ? miss.stamp : Math.min(firstMissStamp.get(), cache.stamp());
-    }
-
-    private static Object unwrap(final Object key)
-    {
-        return key instanceof SimpleKey ? new Arguments((Object[])ReflectionUtils.getField(Arguments.FIELD, key)) : key;
+        return miss != null && miss.key.equals(key) ? miss.stamp : cache.stamp();
     }
 }

@@ -4,26 +4,27 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 import io.hearsay.Codec;
 import io.hearsay.Gap;
-import io.hearsay.GapCause;
 import io.hearsay.Hearsay;
 import io.hearsay.Message;
 import io.hearsay.Subscription;
+import io.hearsay.SubscriptionOptions;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.core.MethodIntrospector;
+import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
@@ -46,14 +47,7 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
     private final List<Subscription> subscriptions = new ArrayList<>();
     private final AtomicInteger activeCalls = new AtomicInteger();
     private final AtomicReference<Runnable> onStopped = new AtomicReference<>();
-    private final List<Consumer<Gap>> gapListeners = new CopyOnWriteArrayList<>();
-    private final AtomicBoolean wasStopped = new AtomicBoolean();
     private volatile boolean isRunning;
-
-    /** Reports the messages that may have arrived while the application context was stopped. */
-    private record RestartGap(long nodeId, long count, GapCause cause, Set<String> topics) implements Gap
-    {
-    }
 
     public HearsayListeners(
         final ObjectProvider<Hearsay> node,
@@ -78,7 +72,8 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
                     AnnotatedElementUtils.findMergedAnnotation(method, annotations.message()))
                 .forEach((method, listener) -> add(
                     bean, AopUtils.selectInvocableMethod(method, bean.getClass()),
-                    environment.resolveRequiredPlaceholders((String)AnnotationUtils.getValue(listener))));
+                    environment.resolveRequiredPlaceholders((String)AnnotationUtils.getValue(listener)),
+                    environment.resolveRequiredPlaceholders((String)AnnotationUtils.getValue(listener, "executor"))));
             MethodIntrospector.selectMethods(type, (ReflectionUtils.MethodFilter)method ->
                     AnnotatedElementUtils.findMergedAnnotation(method, annotations.gap()) != null)
                 .forEach(method -> addGapListener(bean, AopUtils.selectInvocableMethod(method, bean.getClass())));
@@ -90,7 +85,7 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
         return bean;
     }
 
-    private void add(final Object bean, final Method method, final String topic)
+    private void add(final Object bean, final Method method, final String topic, final String executor)
     {
         final ResolvableType parameter = method.getParameterCount() == 1 ?
             ResolvableType.forMethodParameter(method, 0, bean.getClass()) : ResolvableType.NONE;
@@ -102,9 +97,23 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
                 "T or Message<T>, where T is String, byte[] or a class without type parameters, such as a record.");
         }
 
+        requireEager(method);
         ReflectionUtils.makeAccessible(method);
-        subscribers.add(() -> node.getObject().topic(topic, codec(payload.toClass())).subscribe(message ->
-            call(bean, method, isMessage ? message : message.value())));
+        subscribers.add(() -> node.getObject().topic(topic, codec(payload.toClass())).subscribe(
+            message -> call(bean, method, isMessage ? message : message.value()),
+            executor.isEmpty() ? SubscriptionOptions.defaults() :
+            SubscriptionOptions.defaults().executor(beans.getBean(executor, Executor.class))));
+    }
+
+    private static void requireEager(final Method method)
+    {
+        final Class<?> type = method.getReturnType();
+        if (!CompletionStage.class.isAssignableFrom(type) && (Flow.Publisher.class.isAssignableFrom(type) ||
+            ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null))
+        {
+            throw new IllegalStateException("The listener " + method + " returns a reactive type, to which nothing " +
+                "would subscribe. Return void, and block on the result so that messages are processed in order.");
+        }
     }
 
     /**
@@ -128,8 +137,8 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
                 ".");
         }
 
+        requireEager(method);
         ReflectionUtils.makeAccessible(method);
-        gapListeners.add(gap -> call(bean, method, gap));
         subscribers.add(() -> node.getObject().onGap(gap -> call(bean, method, gap)));
     }
 
@@ -168,12 +177,20 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
     @Override
     public void start()
     {
+        if (node.getObject().state() == Hearsay.State.CLOSED)
+        {
+            throw new IllegalStateException("Cannot start the application context again, because stopping it has " +
+                "closed its Hearsay node. Create a new context.");
+        }
+
         isRunning = true;
         subscribe();
-        if (wasStopped.getAndSet(false))
-        {
-            gapListeners.forEach(listener -> listener.accept(new RestartGap(0, 0, GapCause.DISCONNECTED, Set.of())));
-        }
+    }
+
+    /** Keeps the listeners subscribed while Spring 7 pauses a cached test context, whose node keeps running. */
+    public boolean isPauseable()
+    {
+        return false;
     }
 
     /** Closes the subscriptions, so that a node with a journal keeps their remaining messages for its next start. */
@@ -181,7 +198,6 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
     public synchronized void stop()
     {
         isRunning = false;
-        wasStopped.set(true);
         subscriptions.forEach(Subscription::close);
         subscriptions.clear();
     }

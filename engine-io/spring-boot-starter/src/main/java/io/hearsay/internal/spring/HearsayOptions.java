@@ -1,15 +1,18 @@
 package io.hearsay.internal.spring;
 
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 import io.hearsay.HearsayBuilder;
+import io.hearsay.internal.cache.CacheSettings;
 import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.config.EngineProperty;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -21,8 +24,10 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.util.StringUtils;
 
 /**
  * Maps Spring application properties to engine options, with Spring Boot's relaxed binding.
@@ -31,7 +36,6 @@ public final class HearsayOptions
 {
     public static final String ENABLED = "hearsay.enabled";
     static final String PASSPHRASE = "hearsay.passphrase";
-    public static final String CACHE_SPEC = "hearsay.cache.spec";
 
     private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("hearsay");
 
@@ -74,6 +78,23 @@ public final class HearsayOptions
                 builder.option(key, text);
             }
         });
+    }
+
+    /** Reads the settings of the caches. */
+    public static CacheSettings cacheSettings(final Environment environment)
+    {
+        final Binder binder = Binder.get(environment);
+        return new CacheSettings(
+            Objects.requireNonNullElse(cacheSpec(environment), CacheSettings.DEFAULT_SPEC),
+            binder.bind(CacheSettings.SPECS, Bindable.mapOf(String.class, String.class)).orElse(Map.of()),
+            binder.bind(CacheSettings.AWAIT, Duration.class).orElse(Duration.ZERO));
+    }
+
+    /** Returns the specification that the properties give all caches, or null. */
+    public static String cacheSpec(final Environment environment)
+    {
+        return Stream.of(CacheSettings.SPEC, "spring.cache.caffeine.spec").map(environment::getProperty)
+            .filter(StringUtils::hasText).findFirst().orElse(null);
     }
 
     /**

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 import io.hearsay.GapCause;
 import io.hearsay.Member;
@@ -151,19 +150,6 @@ class CheckersTest
         second.listener().markAsRedelivered(message);
 
         assertEquals(Set.of(), brokenRules());
-    }
-
-    @Test
-    void shouldExcuseOnlyTheViolationThatMatchesATrigger()
-    {
-        final Interval period = Interval.at(nowNs);
-        a.listener().add(new Subscriber.MemberChange(nowNs, Member.Event.JOINED, 2));
-
-        final Verdict verdict = Verdict.of(history, Stream.of(a, b)
-            .map(node -> new Violation(Rule.NEEDLESS_CACHE_CLEAR, node, node, null, period, "cleared")).toList());
-
-        assertEquals(Map.of(ExpectedFailure.MEMBERSHIP_CLEARS_CACHES, 1), verdict.expected());
-        assertEquals(List.of(b), verdict.violations().stream().map(Violation::node).toList());
     }
 
     @Test

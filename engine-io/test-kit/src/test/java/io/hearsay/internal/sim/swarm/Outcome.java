@@ -51,9 +51,8 @@ record Outcome(String name, String steps, Verdict verdict, Totals totals, long t
         try (cluster)
         {
             script.accept(cluster);
-            final Verdict verdict = Verdict.of(cluster.history(), cluster.finish());
+            final Verdict verdict = new Verdict(cluster.finish());
             final Totals totals = Totals.of(cluster.history(), cluster.network().count(NetworkEvent.SENT));
-            verdict.expected().forEach((failure, count) -> totals.add("expected failures: " + failure, count));
             return new Outcome(name, cluster.toString(), verdict, totals, cluster.network().traceHash());
         }
         catch (final Throwable ex)

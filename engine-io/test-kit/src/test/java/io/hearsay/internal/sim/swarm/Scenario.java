@@ -5,11 +5,8 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
-import io.hearsay.internal.sim.check.ExpectedFailure;
-
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofSeconds;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The scripted scenarios. A script injects faults and traffic; the checkers provide the assertions. */
 enum Scenario
@@ -154,17 +151,9 @@ enum Scenario
         return LONG.contains(this);
     }
 
-    /** Runs the script, and fails if it violates a guarantee unexpectedly or no longer reproduces a known defect. */
+    /** Runs the script, and fails if it violates a guarantee. */
     void verify()
     {
-        final Outcome outcome = Outcome.of(name(), 1, script);
-        outcome.assertNoViolations();
-        for (final ExpectedFailure failure : ExpectedFailure.values())
-        {
-            assertTrue(
-                !failure.scenarios().contains(name()) || outcome.verdict().expected().containsKey(failure),
-                () -> "Scenario " + this + " no longer reproduces " + failure + ". If the defect is fixed, delete " +
-                "its entry in ExpectedFailure. The scenario reproduced " + outcome.verdict().expected() + ".");
-        }
+        Outcome.of(name(), 1, script).assertNoViolations();
     }
 }

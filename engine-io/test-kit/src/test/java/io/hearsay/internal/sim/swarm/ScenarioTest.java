@@ -1,16 +1,11 @@
 package io.hearsay.internal.sim.swarm;
 
-import java.util.List;
 import java.util.stream.Stream;
 
-import io.hearsay.internal.sim.check.ExpectedFailure;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /** Runs the scripted scenarios. */
 class ScenarioTest
@@ -46,15 +41,6 @@ class ScenarioTest
     void shouldReuseTheAddressesOfFormerMembers(final long seed)
     {
         Outcome.of("FULL_PEER_TABLE", seed, CapacityScripts::peerTable).assertNoViolations();
-    }
-
-    @ParameterizedTest
-    @EnumSource(ExpectedFailure.class)
-    void shouldReproduceEachExpectedFailureInEveryBuild(final ExpectedFailure failure)
-    {
-        final List<Scenario> scenarios = failure.scenarios().stream().map(Scenario::valueOf).toList();
-
-        assertFalse(scenarios.stream().allMatch(Scenario::isLong), failure + " needs a short scenario.");
     }
 
     private static Stream<Scenario> selected()

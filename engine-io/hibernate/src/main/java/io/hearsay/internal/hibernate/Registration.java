@@ -1,0 +1,22 @@
+package io.hearsay.internal.hibernate;
+
+import java.util.List;
+
+import org.hibernate.boot.registry.selector.SimpleStrategyRegistrationImpl;
+import org.hibernate.boot.registry.selector.StrategyRegistration;
+import org.hibernate.boot.registry.selector.StrategyRegistrationProvider;
+import org.hibernate.cache.internal.NoCachingRegionFactory;
+import org.hibernate.cache.spi.RegionFactory;
+
+/** Gives the region factory its short name. */
+public final class Registration implements StrategyRegistrationProvider
+{
+    @Override
+    public Iterable<StrategyRegistration<?>> getStrategyRegistrations()
+    {
+        // Hibernate enables a factory without being asked if it is the only one that is registered.
+        return List.of(
+            new SimpleStrategyRegistrationImpl<>(RegionFactory.class, HearsayRegionFactory.class, "hearsay"),
+            new SimpleStrategyRegistrationImpl<>(RegionFactory.class, NoCachingRegionFactory.class, "hearsay-none"));
+    }
+}

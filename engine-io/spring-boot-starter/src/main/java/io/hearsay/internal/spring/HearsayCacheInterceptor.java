@@ -1,0 +1,75 @@
+package io.hearsay.internal.spring;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+import io.hearsay.internal.spring.HearsayCache.Use;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.CacheInterceptor;
+import org.springframework.cache.interceptor.CacheOperation;
+import org.springframework.cache.interceptor.CacheOperationInvocationContext;
+import org.springframework.cache.interceptor.CacheResolver;
+import org.springframework.cache.interceptor.CacheableOperation;
+import org.springframework.core.Ordered;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.core.ReactiveAdapterRegistry;
+
+/**
+ * Tells each {@link HearsayCache} which annotation an invocation serves, whichever resolver or manager has supplied the
+ * cache. Without it, the caches stay correct, but every load invalidates its key on the other members.
+ */
+@SuppressWarnings("serial")
+public final class HearsayCacheInterceptor extends CacheInterceptor
+{
+    /** Replaces Spring's interceptor. It has priority, because other post-processors can create that bean early. */
+    public record Installer(BeanFactory beans) implements BeanPostProcessor, PriorityOrdered
+    {
+        @Override
+        public Object postProcessBeforeInitialization(final Object bean, final String beanName)
+        {
+            if (bean.getClass() != CacheInterceptor.class)
+            {
+                return bean;
+            }
+
+            final CacheInterceptor original = (CacheInterceptor)bean;
+            final CacheInterceptor replacement = new HearsayCacheInterceptor();
+            replacement.configure(
+                original::getErrorHandler, original::getKeyGenerator, original::getCacheResolver, null);
+            replacement.setCacheOperationSource(original.getCacheOperationSource());
+            replacement.setBeanFactory(beans);
+            return replacement;
+        }
+
+        @Override
+        public int getOrder()
+        {
+            return Ordered.HIGHEST_PRECEDENCE;
+        }
+    }
+
+    @Override
+    protected Collection<? extends Cache> getCaches(
+        final CacheOperationInvocationContext<CacheOperation> context, final CacheResolver resolver)
+    {
+        final Collection<? extends Cache> caches = super.getCaches(context, resolver);
+        final Use use = context.getOperation() instanceof CacheableOperation ? Use.CACHEABLE :
+            isAsync(context.getMethod().getReturnType()) ? Use.ASYNC_CACHE_PUT : Use.CACHE_PUT;
+        final List<Cache> adapted = new ArrayList<>(caches.size());
+        for (final Cache cache : caches)
+        {
+            adapted.add(cache instanceof HearsayCache shared ? new HearsayCache(shared, use) : cache);
+        }
+        return adapted;
+    }
+
+    private static boolean isAsync(final Class<?> type)
+    {
+        return CompletionStage.class.isAssignableFrom(type) ||
+            ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null;
+    }
+}

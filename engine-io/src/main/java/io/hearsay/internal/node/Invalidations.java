@@ -1,0 +1,305 @@
+package io.hearsay.internal.node;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+import io.hearsay.BackPressureException;
+import io.hearsay.HearsayException;
+import io.hearsay.Member;
+import io.hearsay.NodeClosedException;
+import io.hearsay.Receipt;
+import io.hearsay.cache.ClearCause;
+import io.hearsay.engine.TopicName;
+import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.host.Host;
+import org.agrona.DirectBuffer;
+
+/**
+ * Carries the invalidations of a node's caches, and decides when the caches may have missed one. That is the case after
+ * a gap, after a stream has started without its earlier messages, and while a member seems to have failed. A member
+ * that joins or leaves normally causes none of these. Thread-safe.
+ * <p>
+ * The conductor passes each invalidation to its cache directly, and never waits for a callback. Any response to a later
+ * request therefore proves that the member has the invalidation in its cache.
+ */
+public final class Invalidations
+{
+    private static final long FIRST_REPEAT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final int MAX_FAILED = 4_096;
+
+    /** Runs the work of the caches that involves application code. It may start only at the conductor's next cycle. */
+    public final Executor executor;
+
+    private final Host host;
+    private final EngineClient client;
+    private final Operations operations;
+    private final BooleanSupplier isReceiving;
+    private final Function<Duration, Map<Member, CompletableFuture<?>>> pinger;
+
+    /** The caches by topic number. The lists are immutable, and can contain caches of different names. */
+    private final Map<Integer, List<Receiver>> caches = new ConcurrentHashMap<>();
+
+    /** The addresses of the members that may still be writing on the other side of a partition, by node ID. */
+    private final Map<Long, String> failed = new HashMap<>();
+
+    /** Makes {@link #latestReceipt} that of the last invalidation in the ring. */
+    private final Object publishing = new Object();
+    private long repeatIntervalNs;
+    private long repeatNs;
+    private long lateStartCount;
+    private Member self;
+    private boolean hasMetMember;
+    private boolean hasBeenUsable;
+    private boolean wasUsedBeforeStart;
+    private volatile boolean isUsable;
+    private volatile CompletableFuture<Receipt> latestReceipt = CompletableFuture.completedFuture(null);
+
+    /** A cache. Its methods must neither block nor run application code. */
+    public interface Receiver
+    {
+        TopicName topic();
+
+        /** Handles the payload of a message, without the topic's name. */
+        void onInvalidation(DirectBuffer buffer, int offset, int length);
+
+        void onMissed(ClearCause cause);
+
+        /** Replaces the invalidations that the node has refused. Returns true if none remains. */
+        boolean flush();
+    }
+
+    /**
+     * Creates an instance without caches.
+     *
+     * @param isReceiving returns true if the node has synchronized, and reads its messages without delay.
+     * @param pinger sends every member a request with a timeout, and returns the futures of the responses.
+     */
+    Invalidations(
+        final Host host,
+        final EngineClient client,
+        final Operations operations,
+        final Executor executor,
+        final BooleanSupplier isReceiving,
+        final Function<Duration, Map<Member, CompletableFuture<?>>> pinger)
+    {
+        this.host = host;
+        this.client = client;
+        this.operations = operations;
+        this.executor = executor;
+        this.isReceiving = isReceiving;
+        this.pinger = pinger;
+    }
+
+    public synchronized void add(final Receiver cache)
+    {
+        update();
+        caches.merge(cache.topic().number(), List.of(cache),
+            (old, added) -> Stream.concat(old.stream(), added.stream()).toList());
+    }
+
+    public void remove(final Receiver cache)
+    {
+        caches.computeIfPresent(cache.topic().number(), (number, old) ->
+            old.equals(List.of(cache)) ? null : old.stream().filter(other -> other != cache).toList());
+    }
+
+    /**
+     * Returns true if the node will receive every invalidation that is sent from now on, or will notice its loss. That
+     * includes the time before its start, whose values are cleared if it then finds other members.
+     */
+    public boolean isUsable()
+    {
+        return isUsable || update() || isUsableBeforeStart();
+    }
+
+    private synchronized boolean isUsableBeforeStart()
+    {
+        final boolean isNew = client.isNew();
+        wasUsedBeforeStart |= isNew;
+        return isNew;
+    }
+
+    /**
+     * Publishes a payload in the flow of the table writes. Never blocks.
+     *
+     * @param onFailure is called before the future fails, and must not block.
+     */
+    public CompletableFuture<Void> publish(
+        final TopicName topic, final DirectBuffer payload, final Consumer<Throwable> onFailure)
+    {
+        final LongSupplier offer = () -> client.offer(payload, 0, payload.capacity(), topic.number());
+        CompletableFuture<Receipt> receipt;
+        synchronized (publishing)
+        {
+            try
+            {
+                receipt = client.isStarted() ? operations.write(offer, 0, () -> "The invalidation is too long.") :
+                    operations.failed(new BackPressureException("The node has not been started."));
+            }
+            catch (final NodeClosedException ex)
+            {
+                // The other members keep their caches after a departure, so the engine takes what it still can.
+                if (offer.getAsLong() > 0)
+                {
+                    return operations.failed(ex);
+                }
+                receipt = operations.failed(ex);
+            }
+            catch (final HearsayException ex)
+            {
+                receipt = operations.failed(ex);
+            }
+            latestReceipt = receipt;
+        }
+        return operations.onFailure(receipt, onFailure);
+    }
+
+    /** Waits until the members have applied the invalidations so far. Returns false and reports it if they have not. */
+    public boolean await(final Duration timeout)
+    {
+        final long deadlineNs = host.nanoTime() + Math.min(Long.MAX_VALUE / 4, TimeUnit.NANOSECONDS.convert(timeout));
+        flush();
+        String awaited = "all members had received it";
+        try
+        {
+            latestReceipt.get(deadlineNs - host.nanoTime(), TimeUnit.NANOSECONDS);
+            for (final Map.Entry<Member, CompletableFuture<?>> ping :
+                pinger.apply(Duration.ofNanos(deadlineNs - host.nanoTime())).entrySet())
+            {
+                awaited = ping.getKey() + " had applied it";
+                ping.getValue().get(deadlineNs - host.nanoTime(), TimeUnit.NANOSECONDS);
+            }
+            return true;
+        }
+        catch (final InterruptedException ignore)
+        {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+        catch (final ExecutionException | TimeoutException ex)
+        {
+            operations.report(new IllegalStateException("Stopped waiting for a cache invalidation before " + awaited +
+                ", so the old value may still be read. Check the members' health, or wait longer.", ex));
+            return false;
+        }
+    }
+
+    void onMessage(final int topic, final DirectBuffer buffer, final int offset, final int length)
+    {
+        final List<Receiver> candidates = caches.isEmpty() ? List.of() : caches.getOrDefault(topic, List.of());
+        for (int i = 0; i < candidates.size(); i++)
+        {
+            final TopicName name = candidates.get(i).topic();
+            if (name.matches(topic, buffer, offset, length))
+            {
+                final int value = name.valueOffset(buffer, offset, length);
+                candidates.get(i).onInvalidation(buffer, value, offset + length - value);
+            }
+        }
+    }
+
+    void onMissed(final ClearCause cause)
+    {
+        caches.values().forEach(list -> list.forEach(cache -> cache.onMissed(cause)));
+    }
+
+    synchronized void onMember(final Member.Event event, final Member member)
+    {
+        if (member.nodeId() == client.nodeId())
+        {
+            self = member;
+        }
+        else if (event == Member.Event.FAILED)
+        {
+            final boolean isFull = failed.size() >= MAX_FAILED; // One entry that is never removed stands for the rest.
+            failed.put(isFull ? 0 : member.nodeId(), isFull ? "" : member.address());
+            repeatIntervalNs = FIRST_REPEAT_NS;
+            repeatNs = host.nanoTime() + repeatIntervalNs;
+            onMissed(ClearCause.MEMBER_FAILURE);
+        }
+        else if (event != Member.Event.LEFT)
+        {
+            onPresent(member);
+        }
+    }
+
+    private void onPresent(final Member member)
+    {
+        // A member that returns delivers what it has sent meanwhile, or a gap. One that was replaced never will.
+        failed.remove(member.nodeId());
+        if (!member.address().isEmpty() && failed.values().removeIf(member.address()::equals))
+        {
+            onMissed(ClearCause.MEMBER_FAILURE);
+        }
+
+        // The members that have left an older cluster before this node reached it have no stream that could start late.
+        if (!hasMetMember && hasBeenUsable && (self == null || !member.startedAt().isAfter(self.startedAt())))
+        {
+            onMissed(ClearCause.LATE_CONTACT);
+        }
+        hasMetMember = true;
+    }
+
+    /** Follows the state of the node. The conductor calls this method in every cycle. */
+    void doWork()
+    {
+        if (isUsable || !caches.isEmpty())
+        {
+            update();
+        }
+    }
+
+    synchronized void onTimer(final long nowNs)
+    {
+        if (!failed.isEmpty() && nowNs - repeatNs >= 0)
+        {
+            repeatIntervalNs *= 2;
+            repeatNs = nowNs + repeatIntervalNs;
+            onMissed(ClearCause.MEMBER_FAILURE);
+        }
+        flush();
+    }
+
+    /** Returns true if no cache has an invalidation that it still has to send. */
+    boolean flush()
+    {
+        return caches.values().stream().flatMap(List::stream).filter(cache -> !cache.flush()).toList().isEmpty();
+    }
+
+    private synchronized boolean update()
+    {
+        final boolean isNowUsable = client.isStarted() && isReceiving.getAsBoolean();
+        final long count = isNowUsable ? client.counter(CounterDescriptor.LATE_STARTS) : lateStartCount;
+        if (count != lateStartCount && hasBeenUsable)
+        {
+            onMissed(ClearCause.LATE_CONTACT);
+        }
+        lateStartCount = count;
+        if (isNowUsable && !hasBeenUsable)
+        {
+            // The events of the members that have synchronized this node may not have been read yet.
+            hasMetMember |= client.counter(CounterDescriptor.PEERS_LIVE) > 0;
+            hasBeenUsable = true;
+            if (hasMetMember && wasUsedBeforeStart)
+            {
+                onMissed(ClearCause.LATE_CONTACT);
+            }
+        }
+        isUsable = isNowUsable;
+        return isNowUsable;
+    }
+}
