@@ -199,9 +199,19 @@ final class TableSubscription<V> implements ChangeHandler
         }
     }
 
+    /** Names a key in an error message, whose text is rarely needed. */
+    private record Source(String key)
+    {
+        @Override
+        public String toString()
+        {
+            return "key " + key;
+        }
+    }
+
     private V decode(final String key, final byte[] bytes)
     {
-        return encoding.decode(bytes.clone(), "key " + key);
+        return encoding.decode(bytes.clone(), new Source(key));
     }
 
     /** The values do not count toward the mailbox's length, because this subscription retains them anyway. */

@@ -56,9 +56,26 @@ public final class MemberEndpoints
     public static String serverOf(final MemberEntry entry, final int topic)
     {
         final String text = entry.get(MemberEntry.ENDPOINTS);
-        final int index = text.isEmpty() ? -1 : text.indexOf(format(topic));
+        int index = text.indexOf(' ');
+        while (index >= 0 && !hasDigits(text, index + 1, topic))
+        {
+            index = text.indexOf(' ', index + 1);
+        }
         final int colon = text.lastIndexOf(':', index);
         return colon < 0 ? NO_SERVER : text.substring(text.lastIndexOf(';', colon) + 1, colon);
+    }
+
+    /** Compares without formatting the topic, because every request looks up its server. */
+    private static boolean hasDigits(final String text, final int start, final int topic)
+    {
+        for (int i = start, shift = Integer.SIZE - 4; shift >= 0; i++, shift -= 4)
+        {
+            if (i == text.length() || text.charAt(i) != HexFormat.of().toLowHexDigit(topic >>> shift))
+            {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Applies a client's advertisement. Returns false, without any change, if it is malformed or does not fit. */
