@@ -103,25 +103,20 @@ final class EndpointDirectory
      */
     boolean isStandby(final TopicName name)
     {
-        return !serverOf(name).equals(MemberEndpoints.NO_SERVER) && !isServer(name);
+        return MemberEndpoints.lists(members.entryOf(client.nodeId()), name.number()) && !isServer(name);
     }
 
     /** Returns true if the member record lists this node for an endpoint, with the conditions of {@link #isStandby}. */
     boolean isServer(final TopicName name)
     {
-        return serverOf(name).equals(Long.toString(client.id()));
-    }
-
-    private String serverOf(final TopicName name)
-    {
-        return MemberEndpoints.serverOf(members.entryOf(client.nodeId()), name.number());
+        return MemberEndpoints.lists(members.entryOf(client.nodeId()), name.number(), client.id());
     }
 
     /** Returns true if a member advertises an endpoint. The local member does so as soon as it has a handler. */
     boolean isServedBy(final TopicName name, final Member member)
     {
         return member.nodeId() == client.nodeId() && isServedLocally(name) ||
-            !MemberEndpoints.serverOf(entryOf(member), name.number()).equals(MemberEndpoints.NO_SERVER);
+            MemberEndpoints.lists(entryOf(member), name.number());
     }
 
     /** Returns false if a member's latest record asks requesters to prefer other servers. */
