@@ -27,9 +27,6 @@ public final class MemberEndpoints
     /** The maximum number of endpoints of a member. */
     public static final int MAX_COUNT = 256;
 
-    /** The result of {@link #serverOf} if the member does not serve an endpoint. */
-    public static final String NO_SERVER = "";
-
     private static final int MAX_TEXT_LENGTH = 2_500;
 
     private final Map<Long, Advertisement> advertisements = new LinkedHashMap<>();
@@ -52,17 +49,35 @@ public final class MemberEndpoints
         return buffer;
     }
 
-    /** Returns the ID, in decimal, of the client that serves an endpoint according to a member's entry. */
-    public static String serverOf(final MemberEntry entry, final int topic)
+    /** Returns true if a member's entry lists an endpoint. */
+    public static boolean lists(final MemberEntry entry, final int topic)
+    {
+        return indexOf(entry.get(MemberEntry.ENDPOINTS), topic) >= 0;
+    }
+
+    /** Returns true if the local member's entry lists an endpoint for a client. */
+    public static boolean lists(final MemberEntry entry, final int topic, final long clientId)
     {
         final String text = entry.get(MemberEntry.ENDPOINTS);
+        final int colon = text.lastIndexOf(':', indexOf(text, topic));
+        try
+        {
+            return colon >= 0 && Long.parseLong(text, text.lastIndexOf(';', colon) + 1, colon, 10) == clientId;
+        }
+        catch (final NumberFormatException ignore) // The entry comes from shared memory.
+        {
+            return false;
+        }
+    }
+
+    private static int indexOf(final String text, final int topic)
+    {
         int index = text.indexOf(' ');
         while (index >= 0 && !hasDigits(text, index + 1, topic))
         {
             index = text.indexOf(' ', index + 1);
         }
-        final int colon = text.lastIndexOf(':', index);
-        return colon < 0 ? NO_SERVER : text.substring(text.lastIndexOf(';', colon) + 1, colon);
+        return index;
     }
 
     /** Compares without formatting the topic, because every request looks up its server. */
