@@ -109,6 +109,7 @@ class ExamplesTest
         FeatureFlags.run(output::add);
         ServiceRegistry.run(output::add);
         PriceFeed.run(output::add);
+        clearDirectory(); // This example runs two nodes with default directories.
         HibernateCache.run(output::add);
 
         assertEquals(

@@ -159,6 +159,15 @@ record SilenceChecker(History history, Consumer<Violation> report)
         final Interval period = history.before(node, clear.startNs(), 0).span(clear.extend(0, Timeouts.EVENT_DELAY_NS));
         return node.listener().gaps().stream().anyMatch(gap -> period.covers(gap.timeNs(), gap.timeNs())) ||
             history.faults.has(node, Fault.Kind.PAUSE, period) || history.faults.hasStalledReader(node, period) ||
-            history.nodes.stream().anyMatch(member -> history.maySeemFailed(node, member, period));
+            history.nodes.stream().anyMatch(member -> history.maySeemFailed(node, member, period) ||
+            hasLeftDuringJoin(node, member, clear));
+    }
+
+    /** A member that leaves before its first contact with a new node never sends that node its last invalidations. */
+    private static boolean hasLeftDuringJoin(final NodeHistory node, final NodeHistory member, final Interval clear)
+    {
+        final long joinedNs = node.startNs() + Timeouts.PEER_NS;
+        return member != node && member.endNs() >= node.startNs() && member.endNs() <= joinedNs &&
+            clear.startNs() <= joinedNs + Timeouts.PEER_NS + Timeouts.EVENT_DELAY_NS;
     }
 }
