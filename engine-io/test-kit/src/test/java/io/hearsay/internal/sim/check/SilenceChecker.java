@@ -167,7 +167,7 @@ record SilenceChecker(History history, Consumer<Violation> report)
     private static boolean hasLeftDuringJoin(final NodeHistory node, final NodeHistory member, final Interval clear)
     {
         final long joinedNs = node.startNs() + Timeouts.PEER_NS;
-        return member != node && member.endNs() >= node.startNs() && member.endNs() <= joinedNs &&
+        return member.startNs() < node.startNs() && member.endNs() >= node.startNs() && member.endNs() <= joinedNs &&
             clear.startNs() <= joinedNs + Timeouts.PEER_NS + Timeouts.EVENT_DELAY_NS;
     }
 }
