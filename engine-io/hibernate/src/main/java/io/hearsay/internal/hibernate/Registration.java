@@ -2,6 +2,7 @@ package io.hearsay.internal.hibernate;
 
 import java.util.List;
 
+import io.hearsay.hibernate.HearsayCacheSettings;
 import org.hibernate.boot.registry.selector.SimpleStrategyRegistrationImpl;
 import org.hibernate.boot.registry.selector.StrategyRegistration;
 import org.hibernate.boot.registry.selector.StrategyRegistrationProvider;
@@ -16,7 +17,8 @@ public final class Registration implements StrategyRegistrationProvider
     {
         // Hibernate enables a factory without being asked if it is the only one that is registered.
         return List.of(
-            new SimpleStrategyRegistrationImpl<>(RegionFactory.class, HearsayRegionFactory.class, "hearsay"),
+            new SimpleStrategyRegistrationImpl<>(
+                RegionFactory.class, HearsayRegionFactory.class, HearsayCacheSettings.REGION_FACTORY),
             new SimpleStrategyRegistrationImpl<>(RegionFactory.class, NoCachingRegionFactory.class, "hearsay-none"));
     }
 }
