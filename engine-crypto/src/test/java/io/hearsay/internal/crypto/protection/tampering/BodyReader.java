@@ -85,7 +85,12 @@ final class BodyReader
             AckFlyweight.contiguous(body, stream);
             AckFlyweight.highestSkipped(body, stream);
         }
-        return AckFlyweight.LENGTH;
+        int end = AckFlyweight.LENGTH;
+        for (; end < Math.min(body.capacity(), AckFlyweight.MAX_LENGTH); end += Long.BYTES)
+        {
+            body.getLong(end); // An optional field.
+        }
+        return end;
     }
 
     private static int readSync(final DirectBuffer body)
