@@ -48,11 +48,10 @@ public interface NearCache<K, V> extends AutoCloseable
      * @param <K>     the type of the keys.
      * @param <V>     the type of the values.
      * @param node    a node from {@link Hearsay#builder()}.
-     * @param name    the name that identifies the cache on all members, at most 186 bytes in UTF-8.
+     * @param name    the name that identifies the cache on all members.
      * @param builder the size limit and expiry. It must not use weak keys. Its weigher and listeners must not use
      *     this cache.
      * @return the cache.
-     * @throws IllegalArgumentException if the name is too long.
      * @throws NodeClosedException if the node is closed.
      */
     @SuppressWarnings("unchecked")
@@ -111,7 +110,7 @@ public interface NearCache<K, V> extends AutoCloseable
     /**
      * Removes a key from this cache immediately, and from the caches of all other members asynchronously. Call this
      * method after the change to the source has been committed. It never blocks. If the node cannot accept the
-     * invalidation, the cache clears all members as soon as it can.
+     * invalidation, the cache sends it as soon as it can.
      *
      * @param key the key.
      * @return a future that completes when every live member has received the invalidation, or fails as described for

@@ -1,6 +1,9 @@
 package io.hearsay.spring;
 
+import java.util.Map;
+
 import io.hearsay.internal.spring.HearsayOptions;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
@@ -10,6 +13,8 @@ import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.context.annotation.Bean;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
 
 /**
  * Lets an application that relies on Hearsay for its caches start with {@code hearsay.enabled=false}. Unless the
@@ -19,14 +24,25 @@ import org.springframework.context.annotation.Bean;
     "org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration",
     "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"})
 @ConditionalOnProperty(name = HearsayOptions.ENABLED, havingValue = "false")
-@ConditionalOnBean(CacheAspectSupport.class)
-@ConditionalOnMissingBean(value = CacheManager.class, name = "cacheResolver")
-@ConditionalOnExpression("'${spring.cache.type:}'.isEmpty()")
 final class HearsayDisabledAutoConfiguration
 {
+    private static final String HIBERNATE_CACHE = "spring.jpa.properties.hibernate.cache.";
+
     @Bean
+    @ConditionalOnBean(CacheAspectSupport.class)
+    @ConditionalOnMissingBean(value = CacheManager.class, name = "cacheResolver")
+    @ConditionalOnExpression("'${spring.cache.type:}'.isEmpty()")
     CacheManager cacheManager()
     {
         return new NoOpCacheManager();
+    }
+
+    /** Hibernate's cache would otherwise find no node among the beans, and start one. */
+    @Bean
+    @ConditionalOnProperty(name = HIBERNATE_CACHE + "region.factory_class", havingValue = "hearsay")
+    static BeanFactoryPostProcessor hearsayHibernateCacheDisabler(final ConfigurableEnvironment environment)
+    {
+        return beans -> environment.getPropertySources().addFirst(
+            new MapPropertySource("hearsayDisabled", Map.of(HIBERNATE_CACHE + "use_second_level_cache", "false")));
     }
 }

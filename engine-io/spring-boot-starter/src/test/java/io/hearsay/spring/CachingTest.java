@@ -85,6 +85,7 @@ class CachingTest
             .web(WebApplicationType.NONE).properties(
                 "spring.main.banner-mode=off", "logging.level.root=off", "hearsay.bind=127.0.0.1:0",
                 "hearsay.insecure=true", "hearsay.discovery=" + seed,
+            "hearsay.probeInterval=100ms", // The first node waits for two intervals before it founds a cluster.
                 "hearsay.directory=" + directory.resolve("node" + applications.size()))
             .properties(properties).run();
         applications.add(application);
@@ -267,6 +268,25 @@ class CachingTest
     }
 
     @Test
+    void shouldDiscardASharedLoadAtARollback()
+    {
+        final Prices prices = startPrices();
+        final Product product = new Product(1, Size.LARGE);
+        prices.clear();
+
+        transaction(status ->
+        {
+            DATABASE.put(product, "rolled back");
+            prices.name(product);
+            DATABASE.put(product, "committed");
+            assertEquals("rolled back", CompletableFuture.supplyAsync(() -> prices.name(product)).join());
+            status.setRollbackOnly();
+        });
+
+        assertEquals("committed", prices.name(product));
+    }
+
+    @Test
     void shouldNotCacheALoadFromASnapshotThatPrecedesAnInvalidation()
     {
         final Prices prices = startPrices();
@@ -335,9 +355,12 @@ class CachingTest
     @Test
     void shouldCreateNoBeansWhenDisabled()
     {
-        final ConfigurableApplicationContext shop = start("hearsay.enabled=false");
+        final String hibernate = "spring.jpa.properties.hibernate.cache.";
+        final ConfigurableApplicationContext shop =
+            start("hearsay.enabled=false", hibernate + "region.factory_class=hearsay");
 
         assertEquals(Map.of(), shop.getBeansOfType(Hearsay.class));
+        assertEquals("false", shop.getEnvironment().getProperty(hibernate + "use_second_level_cache"));
         assertEquals(NoOpCacheManager.class, shop.getBean(CacheManager.class).getClass());
     }
 

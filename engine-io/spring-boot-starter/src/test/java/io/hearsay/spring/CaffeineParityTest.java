@@ -188,6 +188,29 @@ class CaffeineParityTest
     }
 
     @Test
+    void shouldShareSynchronizedLoadsAmongConcurrentTransactions()
+    {
+        final TransactionTemplate template =
+            new TransactionTemplate(application.getBean(CachingTest.Transactions.class));
+        final List<CompletableFuture<String>> results = new ArrayList<>();
+        final Runnable load = () ->
+        {
+            assertEquals(1, service.loadSync("key"));
+            results.add(service.future("future"));
+        };
+
+        template.executeWithoutResult(status ->
+        {
+            load.run();
+            CompletableFuture.runAsync(() -> template.executeWithoutResult(other -> load.run())).join();
+        });
+        response.complete("value");
+
+        assertEquals(List.of("value", "value"), results.stream().map(CompletableFuture::join).toList());
+        assertEquals(2, LOADS.get());
+    }
+
+    @Test
     void shouldKeepThePutsOfATransactionThatReloadsTheCache()
     {
         final List<Object> keys = Stream.generate(Object::new).limit(100).toList();

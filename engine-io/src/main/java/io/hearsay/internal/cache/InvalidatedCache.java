@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,6 +21,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -51,7 +53,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * is not below that number. Both hold the stripe's lock, so a racing value is either not stored or removed.
  * <p>
  * Removing an entry runs application code, so the node only queues the invalidations that it receives. They take effect
- * at once nevertheless, because every operation first applies the queue.
+ * immediately nevertheless, because every operation first applies the queue.
  * <p>
  * A message has the sending cache's random ID (8 bytes), followed by a fingerprint (8 bytes) unless it clears the
  * cache.
@@ -63,6 +65,7 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
 
     private static final int STRIPES = 1_024;
     private static final int MAX_QUEUED = 64 * 1024;
+    private static final int KEPT_CODE_POINTS = 40;
 
     /** All caches share the sequence, so that one stamp covers a transaction that uses several. */
     private static final AtomicLong SEQUENCE = new AtomicLong();
@@ -81,6 +84,8 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
     private final Queue<Object> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger queuedCount = new AtomicInteger();
     private final AtomicBoolean hasOverflowed = new AtomicBoolean();
+    /** The fingerprints that the node has refused to send. A clear replaces them if there are too many. */
+    private final Set<Long> unsent = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isClearUnsent = new AtomicBoolean();
     private final LongAdder putCount = new LongAdder();
     private final LongAdder bypassedCount = new LongAdder();
@@ -209,13 +214,23 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
         {
             if (isClearUnsent.getAndSet(false))
             {
+                unsent.clear();
                 broadcast(null);
             }
-            if (isClosed && !isClearUnsent.get())
+            for (final Long fingerprint : unsent)
+            {
+                if (unsent.remove(fingerprint) && broadcast(fingerprint).isCompletedExceptionally())
+                {
+                    break;
+                }
+            }
+
+            final boolean isFlushed = unsent.isEmpty() && !isClearUnsent.get();
+            if (isClosed && isFlushed)
             {
                 node.remove(this);
             }
-            return !isClearUnsent.get();
+            return isFlushed;
         }
     }
 
@@ -228,20 +243,22 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
     public InvalidatedCache(
         final Hearsay hearsay, final String name, final Cache<K, V> entries, final UnaryOperator<Object> unwrapper)
     {
-        final int maxLength = TopicName.MAX_LENGTH - TopicPrefix.CACHE_PREFIX.length();
-        if (name.getBytes(UTF_8).length > maxLength)
-        {
-            throw new IllegalArgumentException(
-                "The cache name " + name + " is too long: the limit is " + maxLength + " bytes in UTF-8.");
-        }
-
         node = Node.of(hearsay).invalidations();
         host = Node.of(hearsay).host();
         id = host.random();
         this.entries = entries;
         fingerprints = new Fingerprints(unwrapper);
-        receiver = new Receiver(TopicName.of(TopicPrefix.CACHE_PREFIX + name));
+        receiver = new Receiver(topicOf(name));
         node.add(receiver);
+    }
+
+    /** Shortens a name that is too long for a topic. Caches that share a topic would only invalidate too much. */
+    private static TopicName topicOf(final String name)
+    {
+        final String topic = TopicPrefix.CACHE_PREFIX + name;
+        return TopicName.of(topic.getBytes(UTF_8).length <= TopicName.MAX_LENGTH ? topic :
+            TopicPrefix.CACHE_PREFIX + name.substring(0, name.offsetByCodePoints(0, KEPT_CODE_POINTS)) + '.' +
+            Integer.toHexString(name.hashCode()));
     }
 
     /** Returns a stamp that is valid for all caches of a node. */
@@ -271,14 +288,25 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
     @Override
     public V get(final K key, final Function<? super K, ? extends V> loader)
     {
-        V value = getIfPresent(key);
+        final V value = getIfPresent(key);
+        return value != null ? value : load(key, loader, this::stamp);
+    }
+
+    /**
+     * Loads a missing value, or waits for a concurrent load of the same key.
+     *
+     * @param stamps returns a stamp that precedes the state which the loader will read.
+     */
+    public V load(final K key, final Function<? super K, ? extends V> loader, final LongSupplier stamps)
+    {
+        V value = null;
         while (value == null)
         {
-            final Load<V> load = new Load<>(stamp(), Thread.currentThread(), host.newFuture());
+            final Load<V> load = new Load<>(stamps.getAsLong(), Thread.currentThread(), host.newFuture());
             final Load<V> running = share(key, load);
             if (running == load)
             {
-                return load(key, load, loader);
+                return run(key, load, loader);
             }
             try
             {
@@ -292,7 +320,7 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
         return value;
     }
 
-    private V load(final K key, final Load<V> load, final Function<? super K, ? extends V> loader)
+    private V run(final K key, final Load<V> load, final Function<? super K, ? extends V> loader)
     {
         try
         {
@@ -308,16 +336,10 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
         }
     }
 
-    /** Works like {@link #get} with an asynchronous loader. The callers that share a load also share its failure. */
-    public CompletableFuture<V> getAsync(final K key, final Supplier<CompletableFuture<V>> loader)
+    /** Works like {@link #load} with an asynchronous loader. The callers that share a load also share its failure. */
+    public CompletableFuture<V> loadAsync(final K key, final Supplier<CompletableFuture<V>> loader, final long stamp)
     {
-        final V cached = getIfPresent(key);
-        if (cached != null)
-        {
-            return CompletableFuture.completedFuture(cached);
-        }
-
-        final Load<V> load = new Load<>(stamp(), null, host.newFuture());
+        final Load<V> load = new Load<>(stamp, null, host.newFuture());
         final Load<V> running = share(key, load);
         try
         {
@@ -440,6 +462,17 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
             stripe.write(key, fingerprint, stripe.isCurrent(stamp, races) ? value : null);
         }
         return broadcast(fingerprint);
+    }
+
+    /** Removes a key on this member only, and keeps the loads in progress from storing it. */
+    public void discard(final K key)
+    {
+        final long fingerprint = fingerprints.of(key);
+        final Stripe stripe = stripe(fingerprint);
+        synchronized (stripe)
+        {
+            stripe.write(key, fingerprint, null);
+        }
     }
 
     /** Returns the value of a key if it has one, and otherwise writes a value as a local cache would. */
@@ -602,11 +635,18 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
         return node.publish(receiver.topic, payload, failure ->
         {
             // An accepted message is delivered or reported as a gap, even if its receipt fails.
-            // Without the permission, the clear would be refused too.
+            // Without the permission, a retry would be refused too.
             if (!(failure instanceof NotAuthorizedException) &&
                 (!(failure instanceof NotConfirmedException) || !node.isUsable()))
             {
-                isClearUnsent.set(true);
+                if (fingerprint == null || unsent.size() >= MAX_QUEUED)
+                {
+                    isClearUnsent.set(true);
+                }
+                else
+                {
+                    unsent.add(fingerprint);
+                }
             }
         });
     }

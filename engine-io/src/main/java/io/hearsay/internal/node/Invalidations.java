@@ -62,7 +62,7 @@ public final class Invalidations
     private long repeatNs;
     private long lateStartCount;
     private Member self;
-    private boolean hasMetMember;
+    private boolean hasContactedMember;
     private boolean hasBeenUsable;
     private boolean wasUsedBeforeStart;
     private volatile boolean isUsable;
@@ -78,7 +78,7 @@ public final class Invalidations
 
         void onMissed(ClearCause cause);
 
-        /** Replaces the invalidations that the node has refused. Returns true if none remains. */
+        /** Retries the invalidations that the node has refused. Returns true if none remains. */
         boolean flush();
     }
 
@@ -171,6 +171,11 @@ public final class Invalidations
     /** Waits until the members have applied the invalidations so far. Returns false and reports it if they have not. */
     public boolean await(final Duration timeout)
     {
+        if (client.isNew())
+        {
+            return false; // The invalidations are sent at the start, so there is no failure to report.
+        }
+
         final long deadlineNs = host.nanoTime() + Math.min(Long.MAX_VALUE / 4, TimeUnit.NANOSECONDS.convert(timeout));
         flush();
         String awaited = "all members had received it";
@@ -247,11 +252,11 @@ public final class Invalidations
         }
 
         // The members that have left an older cluster before this node reached it have no stream that could start late.
-        if (!hasMetMember && hasBeenUsable && (self == null || !member.startedAt().isAfter(self.startedAt())))
+        if (!hasContactedMember && hasBeenUsable && (self == null || !member.startedAt().isAfter(self.startedAt())))
         {
             onMissed(ClearCause.LATE_CONTACT);
         }
-        hasMetMember = true;
+        hasContactedMember = true;
     }
 
     /** Follows the state of the node. The conductor calls this method in every cycle. */
@@ -292,9 +297,9 @@ public final class Invalidations
         if (isNowUsable && !hasBeenUsable)
         {
             // The events of the members that have synchronized this node may not have been read yet.
-            hasMetMember |= client.counter(CounterDescriptor.PEERS_LIVE) > 0;
+            hasContactedMember |= client.counter(CounterDescriptor.PEERS_LIVE) > 0;
             hasBeenUsable = true;
-            if (hasMetMember && wasUsedBeforeStart)
+            if (hasContactedMember && wasUsedBeforeStart)
             {
                 onMissed(ClearCause.LATE_CONTACT);
             }

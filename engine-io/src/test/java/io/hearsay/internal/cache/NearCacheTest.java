@@ -187,7 +187,7 @@ class NearCacheTest extends HearsayFixture
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldClearAllMembersAfterARejectedInvalidation(final boolean isWriterClosed)
+    void shouldRetryARejectedInvalidation(final boolean isWriterClosed)
     {
         final Hearsay a = join("a", this::freezable);
         final NearCache<String, String> writer = cache(a);
@@ -202,7 +202,7 @@ class NearCacheTest extends HearsayFixture
         }
         release.countDown();
 
-        Await.until(() -> reader.getIfPresent("k") == null, "the clear");
+        Await.until(() -> reader.getIfPresent("k") == null, "the invalidation");
     }
 
     @Test

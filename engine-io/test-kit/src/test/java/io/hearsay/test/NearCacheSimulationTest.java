@@ -91,6 +91,27 @@ class NearCacheSimulationTest
     }
 
     @Test
+    void shouldInvalidateOnlyTheKeysThatANodeChangedBeforeItsStart()
+    {
+        TestCluster.test(1, newCluster ->
+        {
+            final String name = "a name that exceeds the length of a topic ".repeat(10);
+            final Hearsay first = newCluster.start("a", () -> Hearsay.builder().build().start());
+            final NearCache<Integer, Integer> cache = NearCache.create(first, name, Caffeine.newBuilder());
+            newCluster.run(Duration.ofSeconds(3));
+            List.of(0, 1).forEach(key -> cache.get(key, ignore -> 7));
+
+            final Hearsay second = newCluster.start("b", () -> Hearsay.builder().build());
+            NearCache.create(second, name, Caffeine.newBuilder()).invalidate(0);
+            second.start();
+            newCluster.run(Duration.ofSeconds(3));
+
+            assertNull(cache.getIfPresent(0));
+            assertEquals(7, cache.getIfPresent(1));
+        });
+    }
+
+    @Test
     void shouldKeepClearingACacheThatWasCreatedDuringAPartition()
     {
         TestCluster.test(1, newCluster ->

@@ -2,7 +2,9 @@ package io.hearsay.internal.spring;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
@@ -48,6 +50,7 @@ public final class CacheTransactions implements TransactionExecutionListener
     static final class Changes
     {
         private final Map<Object, Entry> entries = new HashMap<>();
+        private final Set<Object> sharedLoads = new HashSet<>();
         private boolean isCleared;
     }
 
@@ -94,6 +97,27 @@ public final class CacheTransactions implements TransactionExecutionListener
             }
         }
 
+        /**
+         * Returns true if this transaction may share the load of a key with other threads, as <code>sync = true</code>
+         * requests. The key must be unchanged since the transaction began. A rollback discards the value.
+         */
+        boolean tryShareLoad(final InvalidatedCache<Object, Object> cache, final Object key)
+        {
+            final Changes own = changes.computeIfAbsent(cache, ignore -> new Changes());
+            if (own.isCleared || own.entries.containsKey(key) || own.sharedLoads.size() >= MAX_ENTRIES ||
+                !cache.isCurrent(key, stamp))
+            {
+                return false;
+            }
+            own.sharedLoads.add(key);
+            return true;
+        }
+
+        private void discardSharedLoads()
+        {
+            changes.forEach((cache, own) -> own.sharedLoads.forEach(cache::discard));
+        }
+
         void clear(final InvalidatedCache<Object, Object> cache)
         {
             final Changes own = changes.computeIfAbsent(cache, ignore -> new Changes());
@@ -130,6 +154,7 @@ public final class CacheTransactions implements TransactionExecutionListener
         @Override
         public void savepointRollback(final Object savepoint)
         {
+            discardSharedLoads();
             changes.values().forEach(own ->
             {
                 own.entries.values().removeIf(entry -> !entry.isWritten);
@@ -148,6 +173,10 @@ public final class CacheTransactions implements TransactionExecutionListener
         {
             suspend();
             writerCount.addAndGet(isWriter ? -1 : 0);
+            if (status != STATUS_COMMITTED)
+            {
+                discardSharedLoads();
+            }
             apply(status == STATUS_COMMITTED ? stamp : InvalidatedCache.NO_STAMP);
         }
 

@@ -169,17 +169,21 @@ public final class HearsayCache extends AbstractValueAdaptingCache
 
     private Object load(final Object key, final Function<Object, Object> source)
     {
-        final Transaction transaction = transactions.current();
-        if (transaction == null)
+        final Object cached = find(key);
+        if (cached != null)
         {
-            return cache.get(key, source);
+            return cached;
         }
 
-        // A transaction must not share its load with other threads.
-        final Object cached = find(key);
+        final Transaction transaction = transactions.current();
+        if (transaction == null || transaction.tryShareLoad(cache, key))
+        {
+            return cache.load(key, source, transaction == null ? cache::stamp : () -> transaction.stamp);
+        }
+
         final long loadStamp = cache.stamp();
-        final Object value = cached == null ? source.apply(key) : cached;
-        if (cached == null && value != null)
+        final Object value = source.apply(key);
+        if (value != null)
         {
             transaction.put(cache, key, new Entry(value, loadStamp, false));
         }
@@ -197,12 +201,20 @@ public final class HearsayCache extends AbstractValueAdaptingCache
     @SuppressWarnings("unchecked")
     public <T> CompletableFuture<T> retrieve(final Object key, final Supplier<CompletableFuture<T>> valueLoader)
     {
-        if (transactions.current() != null) // The loader may see uncommitted data, and may finish after the commit.
+        final Object cached = find(key);
+        if (cached != null)
         {
-            final Object cached = find(key);
-            return cached == null ? valueLoader.get() : CompletableFuture.completedFuture((T)fromStoreValue(cached));
+            return CompletableFuture.completedFuture((T)fromStoreValue(cached));
         }
-        return cache.getAsync(key, () -> valueLoader.get().thenApply(this::toStoreValue))
+
+        final Transaction transaction = transactions.current();
+        if (transaction != null && !transaction.tryShareLoad(cache, key))
+        {
+            return valueLoader.get();
+        }
+
+        final long loadStamp = transaction == null ? cache.stamp() : transaction.stamp;
+        return cache.loadAsync(key, () -> valueLoader.get().thenApply(this::toStoreValue), loadStamp)
             .thenApply(value -> (T)fromStoreValue(value));
     }
 
@@ -229,7 +241,7 @@ public final class HearsayCache extends AbstractValueAdaptingCache
         }
     }
 
-    /** Takes effect at once even within a transaction, so that it is atomic. */
+    /** Takes effect immediately even within a transaction, so that it is atomic. */
     @Override
     public ValueWrapper putIfAbsent(final Object key, final Object value)
     {
