@@ -50,6 +50,10 @@
             <groupId>com.github.ben-manes.caffeine</groupId>
             <artifactId>caffeine</artifactId>
         </dependency>
+        <dependency>
+            <groupId>org.springframework</groupId>
+            <artifactId>spring-context-support</artifactId>
+        </dependency>
         <!-- For record payloads. Spring Boot 3.5 manages only Jackson 2, and Codec.json works with either version. -->
         <dependency>
             <groupId>com.fasterxml.jackson.core</groupId>
@@ -142,11 +146,6 @@
             <artifactId>archunit</artifactId>
         </dependency>
         <!-- Boot's Caffeine manager, Micrometer's compatibility kit and its tracers are compared with the starter. -->
-        <dependency>
-            <groupId>org.springframework</groupId>
-            <artifactId>spring-context-support</artifactId>
-            <scope>test</scope>
-        </dependency>
         <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-cache</artifactId>

@@ -18,6 +18,7 @@ import io.hearsay.internal.spring.HearsayLifecycle;
 import io.hearsay.internal.spring.HearsayListeners;
 import io.hearsay.internal.spring.HearsayOptions;
 import io.hearsay.internal.spring.ListenerAnnotations;
+import io.hearsay.internal.spring.NativeCaches;
 import io.hearsay.internal.spring.NearCacheMetrics;
 import io.hearsay.internal.spring.NodeHealth;
 import io.hearsay.internal.spring.ObservingInterceptor;
@@ -43,7 +44,7 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheAspectSupport;
-import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -94,7 +95,7 @@ public final class HearsayAutoConfiguration
 
     @Bean
     HearsayLifecycle hearsayLifecycle(
-        final ApplicationContext context, final Hearsay node, final HearsayListeners listeners)
+        final ConfigurableApplicationContext context, final Hearsay node, final HearsayListeners listeners)
     {
         return new HearsayLifecycle(context, node, listeners);
     }
@@ -124,6 +125,7 @@ public final class HearsayAutoConfiguration
         HearsayCacheManager cacheManager(
             final Hearsay node,
             final Environment environment,
+            final BeanFactory beans,
             final CacheSettings settings,
             final ObjectProvider<CaffeineSpec> specs,
             final ObjectProvider<Caffeine<Object, Object>> builders,
@@ -133,13 +135,14 @@ public final class HearsayAutoConfiguration
             final CaffeineSpec spec = hasProperty ? null : specs.getIfAvailable();
             final Caffeine<Object, Object> builder =
                 hasProperty ? null : spec == null ? builders.getIfAvailable() : Caffeine.from(spec);
-            return new HearsayCacheManager(
-                node,
-                name -> builder == null || settings.specs().containsKey(name) ? settings.builder(name) : builder,
+            final NativeCaches natives = new NativeCaches(
+                builder == null ? Caffeine.from(settings.spec()) : builder,
+                name -> settings.specs().containsKey(name) ? settings.builder(name) : null,
                 loaders.getIfAvailable(),
                 Binder.get(environment).bind("spring.cache.cache-names", Bindable.listOf(String.class))
-                    .orElse(List.of()),
-                settings.await());
+                .orElse(List.of()));
+            natives.customize(beans);
+            return new HearsayCacheManager(node, natives, settings.await());
         }
     }
 

@@ -10,7 +10,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-import com.github.benmanes.caffeine.cache.CacheLoader;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.CaffeineSpec;
 import io.hearsay.Hearsay;
@@ -21,6 +20,7 @@ import io.hearsay.internal.node.Invalidations;
 import io.hearsay.internal.node.Node;
 import io.hearsay.internal.spring.CacheTransactions;
 import io.hearsay.internal.spring.HearsayCache;
+import io.hearsay.internal.spring.NativeCaches;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
@@ -43,7 +43,6 @@ public final class HearsayCacheManager implements CacheManager, BeanFactoryAware
     private final CacheTransactions transactions;
     private final Map<String, HearsayCache> caches = new ConcurrentHashMap<>();
     private final List<BiConsumer<String, NearCache<?, ?>>> observers = new ArrayList<>();
-    private final boolean isDynamic;
     private BeanFactory beans;
 
     /**
@@ -55,22 +54,15 @@ public final class HearsayCacheManager implements CacheManager, BeanFactoryAware
      */
     public HearsayCacheManager(final Hearsay node, final String spec)
     {
-        this(node, new CacheSettings(spec, Map.of(), Duration.ZERO)::builder, null, List.of(), Duration.ZERO);
+        this(node, new NativeCaches(CacheSettings.parse(spec), name -> null, null, List.of()), Duration.ZERO);
     }
 
-    /** Creates a manager that has only the named caches, or that creates any cache if there are no names. */
-    HearsayCacheManager(
-        final Hearsay node,
-        final Function<String, Caffeine<Object, Object>> builders,
-        final CacheLoader<Object, Object> loader,
-        final Collection<String> names,
-        final Duration await)
+    HearsayCacheManager(final Hearsay node, final NativeCaches natives, final Duration await)
     {
         final Invalidations invalidations = Node.of(node).invalidations();
         transactions = new CacheTransactions(() -> InvalidatedCache.stamp(invalidations), await);
-        factory = name -> new HearsayCache(node, name, builders.apply(name), loader, transactions);
-        isDynamic = names.isEmpty();
-        names.forEach(this::create);
+        factory = name -> natives.connect(node, name, transactions);
+        natives.names().forEach(this::create);
     }
 
     @Override
@@ -93,7 +85,7 @@ public final class HearsayCacheManager implements CacheManager, BeanFactoryAware
     public @Nullable Cache getCache(final String name)
     {
         final HearsayCache cache = caches.get(name);
-        return cache == null && isDynamic ? create(name) : cache;
+        return cache == null ? create(name) : cache;
     }
 
     @Override
@@ -111,9 +103,9 @@ public final class HearsayCacheManager implements CacheManager, BeanFactoryAware
 
     private synchronized HearsayCache create(final String name)
     {
-        if (!caches.containsKey(name))
+        final HearsayCache cache = caches.containsKey(name) ? null : factory.apply(name);
+        if (cache != null)
         {
-            final HearsayCache cache = factory.apply(name);
             caches.put(name, cache);
             observers.forEach(observer -> observer.accept(name, cache.nearCache()));
         }

@@ -9,22 +9,24 @@ import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import io.hearsay.Codec;
 import io.hearsay.Hearsay;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.keys.KeyTable;
 import io.hearsay.internal.node.Node;
 import io.micrometer.core.instrument.MeterRegistry;
-import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -324,6 +326,7 @@ class CachingTest
         startPrices();
         final Cache cache = applications.get(1).getBean(CacheManager.class).getCache("manual");
         assertNull(cache.get("key"));
+        assertNull(cache.get("another key"));
 
         applications.get(0).getBean(CacheManager.class).getCache("manual").evict("key");
         drain();
@@ -332,6 +335,35 @@ class CachingTest
         assertNull(cache.get("key"));
         assertNull(cache.putIfAbsent("key", "new"));
         assertEquals("new", cache.putIfAbsent("key", "ignored").get());
+    }
+
+    @Test
+    void shouldKeepTheValuesOfOtherMembersOnPutIfAbsent()
+    {
+        startPrices();
+        startPrices();
+        final Cache cache = applications.get(1).getBean(CacheManager.class).getCache("manual");
+        cache.putIfAbsent("key", "value");
+
+        applications.get(0).getBean(CacheManager.class).getCache("manual").putIfAbsent("key", "value");
+        drain();
+
+        assertEquals("value", cache.get("key", String.class));
+    }
+
+    @Test
+    void shouldSendTheEvictionsOfBeansThatAreBeingDestroyed()
+    {
+        final Prices a = startPrices();
+        final Prices b = startPrices();
+        DATABASE.put(1L, "old");
+        b.price(1, Size.LARGE, () -> {});
+        DATABASE.put(1L, "new");
+        applications.get(0).getBean(Catalog.class).onDestroy = () -> a.evict(1, Size.LARGE);
+
+        applications.get(0).close();
+
+        Await.until(() -> b.price(1, Size.LARGE, () -> {}).equals("new"), "the eviction");
     }
 
     @Test
@@ -403,9 +435,16 @@ class CachingTest
         }
     }
 
-    static class Catalog
+    static class Catalog implements DisposableBean
     {
         private final BlockingQueue<Product> products = new LinkedBlockingQueue<>();
+        private Runnable onDestroy = () -> {};
+
+        @Override
+        public void destroy()
+        {
+            onDestroy.run();
+        }
 
         @HearsayListener(value = "${shop.topic:products}", executor = "worker")
         void onProduct(final Product product)

@@ -1,5 +1,6 @@
 package io.hearsay.spring;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,9 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.springframework.cache.annotation.CacheConfig;
-import org.springframework.cache.caffeine.CaffeineCacheManager;
 
+import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.Policy;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,10 +30,12 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.CacheConfig;
 import org.springframework.cache.annotation.CacheEvict;
 import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -99,10 +101,27 @@ class CaffeineParityTest
         final Policy<?, ?> policy = ((com.github.benmanes.caffeine.cache.Cache<?, ?>)cache.getNativeCache()).policy();
 
         assertEquals(type, manager.getClass());
-        assertEquals(Set.of("values", "others", "warmed"), Set.copyOf(manager.getCacheNames()));
+        assertEquals(Set.of("values", "others", "warmed", "custom"), Set.copyOf(manager.getCacheNames()));
         assertNull(manager.getCache("unknown"));
         assertEquals(2_000, policy.eviction().orElseThrow().getMaximum());
         assertEquals(Duration.ofHours(1), policy.expireAfterWrite().orElseThrow().getExpiresAfter());
+    }
+
+    @Test
+    void shouldApplyACustomizer()
+    {
+        assertEquals(3, ((com.github.benmanes.caffeine.cache.Cache<?, ?>)manager.getCache("custom").getNativeCache())
+            .policy().eviction().orElseThrow().getMaximum());
+    }
+
+    @Test
+    void shouldKeepALoadWhileAnotherKeyOfAnUnknownClassChanges()
+    {
+        final Path loaded = Path.of("a");
+
+        cache.get(loaded, () -> CompletableFuture.supplyAsync(() -> cache.evictIfPresent(Path.of("b"))).join());
+
+        assertEquals(false, cache.get(loaded, Boolean.class));
     }
 
     @Test
@@ -180,6 +199,8 @@ class CaffeineParityTest
         {
             assertEquals(List.of(1, 1, 2, 2), List.of(
                 service.load("a"), service.load("a"), service.loadSync("b"), service.loadSync("b")));
+            service.store("c", 1);
+            assertTrue(cache.evictIfPresent("c"));
             service.store("a", 7);
             assertEquals(7, service.load("a"));
         });
@@ -271,6 +292,7 @@ class CaffeineParityTest
             {
                 manager.setAsyncCacheMode(true);
                 manager.setCacheNames(List.of("values", "others", "warmed"));
+                manager.registerCustomCache("custom", Caffeine.newBuilder().maximumSize(3).build());
             };
         }
     }

@@ -24,8 +24,8 @@ public record CacheSettings(String spec, Map<String, String> specs, Duration awa
     public CacheSettings
     {
         specs = Map.copyOf(specs);
-        requireValid(spec);
-        specs.values().forEach(CacheSettings::requireValid);
+        parse(spec);
+        specs.values().forEach(CacheSettings::parse);
         if (await.isNegative())
         {
             throw new IllegalArgumentException("Invalid " + AWAIT + "=" + await + ": it must not be negative.");
@@ -37,13 +37,16 @@ public record CacheSettings(String spec, Map<String, String> specs, Duration awa
         return Caffeine.from(specs.getOrDefault(name, spec));
     }
 
-    private static void requireValid(final String spec)
+    /** Returns the builder for a specification, or throws an {@link IllegalArgumentException}. */
+    public static Caffeine<Object, Object> parse(final String spec)
     {
         if (spec.contains("weakKeys"))
         {
             throw new IllegalArgumentException("Invalid cache specification " + spec + ": remove weakKeys, because " +
                 "other members cannot identify a key by its identity.");
         }
-        Caffeine.from(CaffeineSpec.parse(spec)).build(key -> null);
+        final Caffeine<Object, Object> builder = Caffeine.from(CaffeineSpec.parse(spec));
+        builder.build(key -> null);
+        return builder;
     }
 }

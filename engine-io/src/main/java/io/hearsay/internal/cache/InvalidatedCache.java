@@ -39,6 +39,7 @@ import io.hearsay.internal.host.Host;
 import io.hearsay.internal.node.Invalidations;
 import io.hearsay.internal.node.Node;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Hashing;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
@@ -49,7 +50,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * application's keys and values, so a hit costs little more than it does in Caffeine.
  * <p>
  * Members identify a key by its {@linkplain Fingerprints fingerprint}, which also selects a <em>stripe</em>. Every
- * invalidation takes the next number of a sequence, and records it in the stripe. A value is stored only if its stamp
+ * invalidation takes the next number of a sequence, and records it for the key. A value is stored only if its stamp
  * is not below that number. Both hold the stripe's lock, so a racing value is either not stored or removed.
  * <p>
  * Removing an entry runs application code, so the node only queues the invalidations that it receives. They take effect
@@ -77,6 +78,9 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
     private final Cache<K, V> entries;
     private final Receiver receiver;
     private final AtomicReferenceArray<Stripe> stripes = new AtomicReferenceArray<>(STRIPES);
+    /** The local invalidations by hash code, which also distinguishes the keys that have no canonical encoding. */
+    private final AtomicReferenceArray<Mark> written =
+        new AtomicReferenceArray<>(Collections.nCopies(STRIPES, Mark.NONE).toArray(Mark[]::new));
     private final Map<K, Load<V>> loads = new ConcurrentHashMap<>();
     private final AtomicReference<Mark> cleared = new AtomicReference<>(Mark.NONE.next(true));
 
@@ -105,7 +109,7 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
     }
 
     /**
-     * The numbers of the latest invalidations of a stripe or of the whole cache.
+     * The numbers of the latest invalidations of some keys or of the whole cache.
      *
      * @param threadId the thread of the latest one, or 0 if it was remote.
      * @param ofOthers the latest one that is not from that thread.
@@ -139,11 +143,13 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
         /** The fingerprint of every cached key, and of some that Caffeine has evicted. */
         private final Map<K, Long> keys = new HashMap<>();
         private int pruningSize;
-        private Mark invalidated = Mark.NONE;
+        /** The number of the latest invalidation from another member. */
+        private long remote;
 
-        boolean isCurrent(final long stamp, final Races races)
+        boolean isCurrent(final K key, final long stamp, final Races races)
         {
-            return invalidated.precedes(stamp, races) && cleared.get().precedes(stamp, races) && !isClosed;
+            return stamp >= remote && written.get(slotOf(key)).precedes(stamp, races) &&
+                cleared.get().precedes(stamp, races) && !isClosed;
         }
 
         void put(final K key, final long fingerprint, final V value)
@@ -160,7 +166,7 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
 
         void write(final K key, final long fingerprint, final V value)
         {
-            invalidated = invalidated.next(false);
+            written.updateAndGet(slotOf(key), mark -> mark.next(false));
             if (value == null)
             {
                 remove(key);
@@ -421,7 +427,7 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
         }
         synchronized (stripe)
         {
-            return stripe.isCurrent(stamp, Races.ALL);
+            return stripe.isCurrent(key, stamp, Races.ALL);
         }
     }
 
@@ -433,7 +439,7 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
         final Stripe stripe = stripe(fingerprint);
         synchronized (stripe)
         {
-            if (stripe.isCurrent(stamp, Races.ALL))
+            if (stripe.isCurrent(key, stamp, Races.ALL))
             {
                 stripe.put(key, fingerprint, value);
             }
@@ -459,7 +465,7 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
         final Stripe stripe = stripe(fingerprint);
         synchronized (stripe)
         {
-            stripe.write(key, fingerprint, stripe.isCurrent(stamp, races) ? value : null);
+            stripe.write(key, fingerprint, stripe.isCurrent(key, stamp, races) ? value : null);
         }
         return broadcast(fingerprint);
     }
@@ -475,7 +481,7 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
         }
     }
 
-    /** Returns the value of a key if it has one, and otherwise writes a value as a local cache would. */
+    /** Returns the value of a key if it has one, and otherwise stores one. Other members keep their values. */
     public V putIfAbsent(final K key, final V value, final long stamp)
     {
         final long fingerprint = fingerprints.of(Objects.requireNonNull(key, "key"));
@@ -484,14 +490,12 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
         synchronized (stripe)
         {
             final V previous = isUsable ? entries.policy().getIfPresentQuietly(key) : null;
-            if (previous != null)
+            if (previous == null && stripe.isCurrent(key, stamp, Races.OTHER_MEMBERS))
             {
-                return previous;
+                stripe.put(key, fingerprint, value);
             }
-            stripe.write(key, fingerprint, stripe.isCurrent(stamp, Races.OTHER_MEMBERS) ? value : null);
+            return previous;
         }
-        broadcast(fingerprint);
-        return null;
     }
 
     @Override
@@ -540,6 +544,11 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
         return isUsable;
     }
 
+    private static int slotOf(final Object key)
+    {
+        return Hashing.hash(key.hashCode(), STRIPES - 1);
+    }
+
     private Stripe stripe(final long fingerprint)
     {
         final int index = (int)fingerprint & STRIPES - 1;
@@ -585,7 +594,7 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
             final Stripe stripe = stripe(fingerprint);
             synchronized (stripe)
             {
-                stripe.invalidated = stripe.invalidated.next(true);
+                stripe.remote = SEQUENCE.incrementAndGet();
                 stripe.keys.entrySet().stream().filter(entry -> fingerprint.equals(entry.getValue()))
                     .map(Map.Entry::getKey).toList().forEach(stripe::remove);
             }

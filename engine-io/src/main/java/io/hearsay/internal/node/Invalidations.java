@@ -25,6 +25,7 @@ import io.hearsay.cache.ClearCause;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import org.agrona.DirectBuffer;
 
@@ -64,6 +65,7 @@ public final class Invalidations
     private Member self;
     private boolean hasContactedMember;
     private boolean hasBeenUsable;
+    private boolean hasReportedClosed;
     private boolean wasUsedBeforeStart;
     private volatile boolean isUsable;
     private volatile CompletableFuture<Receipt> latestReceipt = CompletableFuture.completedFuture(null);
@@ -157,6 +159,7 @@ public final class Invalidations
                 {
                     return operations.failed(ex);
                 }
+                reportClosed(topic);
                 receipt = operations.failed(ex);
             }
             catch (final HearsayException ex)
@@ -166,6 +169,18 @@ public final class Invalidations
             latestReceipt = receipt;
         }
         return operations.onFailure(receipt, onFailure);
+    }
+
+    /** Spring and Hibernate ignore the future, and a closed node no longer calls its error handler. */
+    private void reportClosed(final TopicName topic)
+    {
+        if (!hasReportedClosed)
+        {
+            hasReportedClosed = true;
+            ErrorLogger.INSTANCE.onError(new NodeClosedException("Cannot send an invalidation of " + topic +
+                ", because the node is closed. Other members may keep the old value until it expires. Stop " +
+                "changing cached data before closing the node."));
+        }
     }
 
     /** Waits until the members have applied the invalidations so far. Returns false and reports it if they have not. */

@@ -1,6 +1,8 @@
 package io.hearsay.internal.spring;
 
 import java.lang.reflect.Field;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -8,7 +10,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import com.github.benmanes.caffeine.cache.CacheLoader;
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hearsay.Hearsay;
 import io.hearsay.internal.cache.InvalidatedCache;
 import io.hearsay.internal.cache.InvalidatedCache.Races;
@@ -26,6 +27,7 @@ import org.springframework.util.ReflectionUtils;
  */
 public final class HearsayCache extends AbstractValueAdaptingCache
 {
+    private static final int MAX_MISSES = 10_000;
     private static final Field KEY_PARAMETERS = ReflectionUtils.findField(SimpleKey.class, "params");
 
     static
@@ -39,9 +41,8 @@ public final class HearsayCache extends AbstractValueAdaptingCache
     private final CacheTransactions transactions;
     private final Use use;
 
-    /** The latest miss of each thread that uses this cache directly, which its next put probably answers. */
-    private final ThreadLocal<Miss> misses;
-
+    /** The stamps of the latest direct misses, which the same threads probably follow with a put. Guards itself. */
+    private final Map<Miss, Long> misses;
     /** The stamp from before the annotated method. */
     private long stamp = InvalidatedCache.NO_STAMP;
 
@@ -50,7 +51,7 @@ public final class HearsayCache extends AbstractValueAdaptingCache
         DIRECT, CACHEABLE, CACHE_PUT, ASYNC_CACHE_PUT
     }
 
-    private record Miss(Object key, long stamp)
+    private record Miss(Object key, long threadId)
     {
     }
 
@@ -62,25 +63,25 @@ public final class HearsayCache extends AbstractValueAdaptingCache
     public HearsayCache(
         final Hearsay node,
         final String name,
-        final Caffeine<Object, Object> builder,
+        final com.github.benmanes.caffeine.cache.Cache<Object, Object> entries,
         final CacheLoader<Object, Object> loader,
+        final boolean allowsNulls,
         final CacheTransactions transactions)
     {
-        super(true);
+        super(allowsNulls);
         this.name = name;
         this.loader = loader;
         this.transactions = transactions;
         cache = new InvalidatedCache<>(
-            node, name, loader == null ? builder.build() : builder.build(loader),
-            key -> key instanceof SimpleKey ? ReflectionUtils.getField(KEY_PARAMETERS, key) : key);
+            node, name, entries, key -> key instanceof SimpleKey ? ReflectionUtils.getField(KEY_PARAMETERS, key) : key);
         use = Use.DIRECT;
-        misses = new ThreadLocal<>();
+        misses = new LinkedHashMap<>();
     }
 
     /** Creates the adapter of one invocation. */
     HearsayCache(final HearsayCache shared, final Use use)
     {
-        super(true);
+        super(shared.isAllowNullValues());
         this.use = use;
         name = shared.name;
         cache = shared.cache;
@@ -118,7 +119,7 @@ public final class HearsayCache extends AbstractValueAdaptingCache
         final Object value = find(key);
         if (value == null && use == Use.DIRECT)
         {
-            misses.set(new Miss(key, cache.stamp()));
+            onMiss(key);
         }
         else if (value == null)
         {
@@ -247,16 +248,16 @@ public final class HearsayCache extends AbstractValueAdaptingCache
     {
         final long valueStamp = stampOfMiss(key);
         final Transaction transaction = transactions.current();
-        final Object own = transaction == null ? null : transaction.get(cache, key, null);
-        final Object previous = own != null ? own :
-            cache.putIfAbsent(key, toStoreValue(value), transaction == null ? valueStamp : transaction.stamp);
-        if (previous == null && transaction != null)
+        if (transaction == null || transaction.tryShareLoad(cache, key))
+        {
+            return toValueWrapper(
+                cache.putIfAbsent(key, toStoreValue(value), transaction == null ? valueStamp : transaction.stamp));
+        }
+
+        final Object previous = transaction.get(cache, key, cache.peek(key));
+        if (previous == null)
         {
             transaction.put(cache, key, new Entry(toStoreValue(value), cache.stamp(), true));
-        }
-        else if (previous == null)
-        {
-            transactions.await(cache);
         }
         return toValueWrapper(previous);
     }
@@ -270,9 +271,10 @@ public final class HearsayCache extends AbstractValueAdaptingCache
     @Override
     public boolean evictIfPresent(final Object key)
     {
-        final boolean wasPresent = cache.peek(key) != null;
-        cache.invalidate(key);
         final Transaction transaction = transactions.current();
+        final Object shared = cache.peek(key);
+        final boolean wasPresent = (transaction == null ? shared : transaction.get(cache, key, shared)) != null;
+        cache.invalidate(key);
         if (transaction == null)
         {
             transactions.await(cache);
@@ -307,10 +309,28 @@ public final class HearsayCache extends AbstractValueAdaptingCache
         return hadEntries;
     }
 
+    private void onMiss(final Object key)
+    {
+        final Miss miss = new Miss(key, Thread.currentThread().getId());
+        final long missStamp = cache.stamp();
+        synchronized (misses)
+        {
+            misses.remove(miss); // The miss becomes the newest.
+            misses.put(miss, missStamp);
+            if (misses.size() > MAX_MISSES)
+            {
+                misses.remove(misses.keySet().iterator().next());
+            }
+        }
+    }
+
     private long stampOfMiss(final Object key)
     {
-        final Miss miss = misses.get();
-        misses.remove();
-        return miss != null && miss.key.equals(key) ? miss.stamp : cache.stamp();
+        final long currentStamp = cache.stamp();
+        synchronized (misses)
+        {
+            final Long missStamp = misses.remove(new Miss(key, Thread.currentThread().getId()));
+            return missStamp == null ? currentStamp : missStamp;
+        }
     }
 }

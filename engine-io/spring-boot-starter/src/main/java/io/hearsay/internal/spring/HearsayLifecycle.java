@@ -1,10 +1,14 @@
 package io.hearsay.internal.spring;
 
 import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 
 import io.hearsay.Hearsay;
-import org.springframework.context.ApplicationContext;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextClosedEvent;
 
@@ -20,13 +24,14 @@ public final class HearsayLifecycle implements SmartLifecycle, ApplicationListen
     /** Caches are bypassed before the initial sync, which normally takes milliseconds. */
     private static final Duration SYNC_WAIT = Duration.ofSeconds(2);
 
-    private final ApplicationContext context;
+    private final ConfigurableApplicationContext context;
     private final Hearsay node;
     private final HearsayListeners listeners;
     private volatile boolean isRunning;
     private volatile boolean isContextClosing;
 
-    public HearsayLifecycle(final ApplicationContext context, final Hearsay node, final HearsayListeners listeners)
+    public HearsayLifecycle(
+        final ConfigurableApplicationContext context, final Hearsay node, final HearsayListeners listeners)
     {
         this.context = context;
         this.node = node;
@@ -47,7 +52,40 @@ public final class HearsayLifecycle implements SmartLifecycle, ApplicationListen
     @Override
     public void onApplicationEvent(final ContextClosedEvent event)
     {
-        isContextClosing |= event.getApplicationContext() == context;
+        if (event.getApplicationContext() == context)
+        {
+            isContextClosing = true;
+            List.of(context.getBeanNamesForType(Hearsay.class, false, false)).forEach(this::destroyLast);
+        }
+    }
+
+    /**
+     * Any bean can change a cache while it is destroyed, without depending on the node. Spring destroys the dependents
+     * of a bean in the order of their registration, so the other beans keep their order.
+     */
+    private void destroyLast(final String nodeName)
+    {
+        final ConfigurableListableBeanFactory beans = context.getBeanFactory();
+        final Set<String> required = new HashSet<>();
+        addWithDependencies(nodeName, required);
+
+        final String[] names = beans.getSingletonNames();
+        for (int i = names.length - 1; i >= 0; i--)
+        {
+            if (!required.contains(names[i]))
+            {
+                beans.registerDependentBean(nodeName, names[i]);
+            }
+        }
+    }
+
+    private void addWithDependencies(final String name, final Set<String> names)
+    {
+        if (names.add(name))
+        {
+            List.of(context.getBeanFactory().getDependenciesForBean(name))
+                .forEach(dependency -> addWithDependencies(dependency, names));
+        }
     }
 
     @Override
