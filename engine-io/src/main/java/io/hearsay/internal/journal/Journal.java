@@ -464,7 +464,11 @@ public final class Journal implements MessageJournal, AutoCloseable
         {
             if (thread == null)
             {
-                context.disk().awaitDevice(); // A simulated maintenance thread may be blocked in a cycle.
+                context.disk().awaitDevice();
+                while (maintenance.phase() % 2 != 0) // A simulated maintenance thread is still blocked in a cycle.
+                {
+                    context.host().pause(Signal.POLL_INTERVAL_NS);
+                }
                 maintenance.onClose();
             }
             maintenance.release();

@@ -2,24 +2,28 @@ package io.hearsay.perf.faults;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 import io.hearsay.internal.core.testing.TestCa;
 import io.hearsay.internal.crypto.keys.KeyFile;
 import io.hearsay.internal.sim.check.History;
 import io.hearsay.internal.sim.check.NodeHistory;
+import io.hearsay.internal.sim.check.Subscriber;
 import io.hearsay.perf.link.Namespace;
 import io.hearsay.perf.link.SwitchedNetwork;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofSeconds;
 
 /**
  * Five hosts in network namespaces, each of which runs one process at a time. All nodes have the first host as their
- * only seed. They use default options, apart from the key or the certificates and journals.
+ * only seed. They use default options, apart from the key or the certificates, authorization rules and journals.
  */
 final class Deployment implements AutoCloseable
 {
@@ -36,6 +40,7 @@ final class Deployment implements AutoCloseable
     static final Duration SCHEDULING_DELAY = ofSeconds(5);
     static final Duration REQUEST_TIMEOUT = History.REQUEST_TIMEOUT.plus(SCHEDULING_DELAY);
     private static final String IDENTITY_PREFIX = "spiffe://faults/host-";
+    private static final String RULES_FILE = "rules.txt";
 
     private final History history = new History(SCHEDULING_DELAY);
     private final TestCa ca = new TestCa("faults");
@@ -44,6 +49,7 @@ final class Deployment implements AutoCloseable
     private final Path directory;
     private final boolean hasCertificates;
     private final PrintStream out;
+    private final PrintStream logFile;
     private final SwitchedNetwork network;
 
     Deployment(final Path directory, final boolean hasCertificates, final PrintStream out) throws IOException
@@ -51,6 +57,7 @@ final class Deployment implements AutoCloseable
         this.directory = directory;
         this.hasCertificates = hasCertificates;
         this.out = out;
+        logFile = new PrintStream(directory.resolve("run.log").toFile(), UTF_8);
         network = new SwitchedNetwork(SIZE, LINK_MBPS);
     }
 
@@ -83,6 +90,8 @@ final class Deployment implements AutoCloseable
     void prepare() throws IOException
     {
         KeyFile.generate(directory.resolve("cluster.key"));
+        Files.write(directory.resolve(RULES_FILE), Stream.of("publish " + Subscriber.EVENTS, "serve *", "write-tables")
+            .map(permission -> IDENTITY_PREFIX + "* " + permission).toList());
         for (int host = 0; host < SIZE; host++)
         {
             network.host(host).run("mount -t tmpfs -o size=50% none /dev/shm");
@@ -97,6 +106,7 @@ final class Deployment implements AutoCloseable
         {
             properties.add("-Dhearsay.certificates=" + renewCertificate(host));
             properties.add("-Dhearsay.allowedIdentities=" + IDENTITY_PREFIX + '*');
+            properties.add("-Dhearsay.authorizationFile=" + directory.resolve(RULES_FILE));
             properties.add("-Dhearsay.journal=" +
                 (host == SMALL_DISK ? "/dev/shm/journal" : directory.resolve("journal-" + host)));
         }
@@ -159,7 +169,9 @@ final class Deployment implements AutoCloseable
 
     void log(final String text)
     {
-        out.println(History.format(RealTime.nowNs()) + "  " + text);
+        final String line = History.format(RealTime.nowNs()) + "  " + text;
+        out.println(line);
+        logFile.println(line);
     }
 
     @Override
@@ -167,6 +179,7 @@ final class Deployment implements AutoCloseable
     {
         processes.forEach(NodeProcess::destroy);
         network.close();
+        logFile.close();
     }
 
     private static void dropPackets(final Namespace router, final String name, final String match) throws IOException

@@ -14,7 +14,6 @@ import java.util.function.BooleanSupplier;
 
 import io.hearsay.internal.sim.check.History;
 import io.hearsay.internal.sim.check.Verdict;
-import org.agrona.IoUtil;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -68,12 +67,11 @@ final class FaultRun
         }
         final long seed = Long.parseLong(args[1]) == 0 ? RealTime.nowNs() : Long.parseLong(args[1]);
         final Path directory = Files.createTempDirectory(Path.of("").toAbsolutePath(), "faults-");
-        System.out.println("The event logs are in " + directory + ". They are deleted if the run succeeds.");
+        System.out.println("The event logs are in " + directory + ", and the faults and the summary in run.log.");
         try (Deployment deployment = new Deployment(directory, Boolean.parseBoolean(args[2]), System.out))
         {
             new FaultRun(deployment, seed).run(Duration.ofMinutes(Long.parseLong(args[0])));
         }
-        IoUtil.delete(directory.toFile(), false);
         System.out.println("FAULT TESTS OK");
     }
 
@@ -108,6 +106,8 @@ final class FaultRun
         final Verdict verdict = new Verdict(history.check(finishedNs));
         assertTrue(verdict.violations().isEmpty(), () -> "The run violates " + verdict);
         checkUsage();
+        deployment.log(usage.size() + " rounds with " + history.faults.count() + " faults and " +
+            history.operations.size() + " operations have violated no guarantee");
         return summary;
     }
 

@@ -21,9 +21,10 @@ import org.agrona.collections.Long2LongHashMap;
 import static io.hearsay.internal.core.config.ProtocolParameters.ACK_TIMEOUT_NS;
 
 /**
- * Ends a node's initial sync once it has the tables, has stored them, and has caught up on the streams that it resumed
- * from its journal. Later, a node catches up whenever a publisher may have confirmed messages without it. That only
- * raises the gauge <code>catching-up</code>, which makes caches bypass their entries.
+ * Ends a node's initial sync once it has reached all members, has the tables, has stored them, and has caught up on the
+ * streams that it resumed from its journal. A member that does not respond delays this by at most the peer timeout.
+ * Later, a node catches up whenever a publisher may have confirmed messages without it. That only raises the gauge
+ * <code>catching-up</code>, which makes caches bypass their entries.
  * <p>
  * The streams keep growing, so catching up proceeds in rounds. A round ends when the messages that were missing at its
  * start have arrived, or have been declared lost. The node has caught up after a short round.
@@ -107,13 +108,14 @@ final class Readiness
             return 0;
         }
 
-        isCatchingUp = isCatchingUp && (!isReady && awaitsStatus() || !hasCaughtUp());
+        final boolean isJoining = !isReady && awaitsStatus();
+        isCatchingUp = isCatchingUp && (isJoining || !hasCaughtUp());
         if (!isCatchingUp)
         {
             interrupted.clear();
         }
         counters.set(CounterDescriptor.CATCHING_UP, isCatchingUp ? 1 : 0);
-        if (isReady || checkpoints.isStoringInitialSync() || isCatchingUp)
+        if (isReady || checkpoints.isStoringInitialSync() || isJoining || isCatchingUp)
         {
             return 0;
         }
@@ -123,20 +125,27 @@ final class Readiness
         return 1;
     }
 
-    /** Returns true while a member that may be live has not said how far its stream extends. */
+    /** Returns true while a member that may be live has not reported how far its stream extends. */
     private boolean awaitsStatus()
     {
         statusDeadlineNs = Math.min(statusDeadlineNs, clock.nowNs() + peerTimeoutNs);
         for (int i = 0; i < peers.candidateCount() && clock.nowNs() < statusDeadlineNs; i++)
         {
             final Peer peer = peers.candidatePeer(i);
-            if (peer != null && !peer.hasStreamLease(clock.nowNs()))
+            if (peer != null && !hasStatusOf(peer))
             {
                 return true;
             }
         }
         return clock.nowNs() < statusDeadlineNs &&
             (peers.peerCount() == 0 ? hadPeers : members.mayHaveUnreachedMember());
+    }
+
+    /** A new node only needs its start position, whereas a resumed node needs the current end of the stream. */
+    private boolean hasStatusOf(final Peer peer)
+    {
+        final Origin origin = origins.find(peer.id());
+        return isCatchingUp ? peer.hasStreamLease(clock.nowNs()) : origin != null && origin.window.isStarted();
     }
 
     private boolean hasCaughtUp()

@@ -434,7 +434,7 @@ final class ClientSession
         // If the engine is shutting down, delay closing this client for as long as peers may still acknowledge the
         // client's messages.
         final boolean isWaiting =
-            detachReason == ClientPort.CLOSED_BY_ENGINE && hasPendingReceipts && !broadcast.members().isEmpty();
+            detachReason == ClientPort.CLOSED_BY_ENGINE && hasPendingReceipts && broadcast.canConfirm();
         isPublished = !isWaiting;
         closeReason = isWaiting || finalDelivery != null ? OPEN : detachReason;
     }

@@ -217,6 +217,12 @@ public final class MemberList implements MemberSource
             member.id, DeliveryDescriptor.MEMBER_JOINED, member.latest.entry(), lastSeenMs(member.id));
     }
 
+    /** Returns true while any member is listed only because of its messages. Its join may be delaying the clients. */
+    boolean hasPresumedMember()
+    {
+        return !presumed.isEmpty();
+    }
+
     /** Returns true while clients wait for a member's name, unless their waiting makes the log refuse messages. */
     private boolean awaitsEntry(final Listed member)
     {
@@ -253,6 +259,8 @@ public final class MemberList implements MemberSource
         if (member.latest.isPresent() && recordOf(id) != MemberEntry.UNKNOWN)
         {
             update(id, DeliveryDescriptor.MEMBER_UPDATED);
+            // No event ends the wait if the record equals the entry that the journal has remembered.
+            member.entryDeadlineNs = backlog.isEmpty() ? 0 : member.entryDeadlineNs;
         }
         if (awaitsEntry(member))
         {
@@ -272,7 +280,7 @@ public final class MemberList implements MemberSource
         {
             onTimeout(id);
         }
-        return member.latest.isPresent() && !members.isPresent(id);
+        return awaitsEntry(member) || member.latest.isPresent() && !members.isPresent(id);
     }
 
     /** Examines one absent member, and removes it if it has no stream left. */

@@ -131,7 +131,7 @@ public final class MemberSync
     /** Returns true if this node may be missing a member that its peers know, or has had no contact with one. */
     public boolean mayHaveUnreachedMember()
     {
-        return !hasMatched || members.hasUnreachedMember();
+        return !hasMatched || members.hasUnreachedMember() || members.list().hasPresumedMember();
     }
 
     /** Requests the records that a peer's sync has shown to be missing. */

@@ -112,7 +112,7 @@ public final class DiscoveredAddresses
         {
             addresses.ensureLimit(address + 1);
             listed.set(address);
-            addresses.remembered.set(address, !localAddresses.contains(address));
+            addresses.remembered.set(address);
             if (!addresses.isDiscovered(address))
             {
                 addresses.discovered.set(address);

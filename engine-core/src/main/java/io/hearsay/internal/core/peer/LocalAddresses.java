@@ -41,11 +41,6 @@ final class LocalAddresses
         return addresses.containsInt(address);
     }
 
-    int count()
-    {
-        return addresses.size();
-    }
-
     void add(final int address, final long nowNs)
     {
         if (!contains(address))

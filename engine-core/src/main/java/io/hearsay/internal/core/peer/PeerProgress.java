@@ -20,7 +20,8 @@ public final class PeerProgress
     private long highestRefused;
     private long waitingSinceNs;
     private boolean needsStart = true;
-    private boolean hasStartedAsAssigned;
+    /** The position after which the member has started, if that is no later than the assigned one. */
+    private long actualStart;
     private boolean isCatchingUp;
     private long lagMark;
     private long received;
@@ -40,7 +41,7 @@ public final class PeerProgress
         highestRefused = 0;
         received = 0;
         needsStart = true;
-        hasStartedAsAssigned = false;
+        actualStart = 0;
         isCatchingUp = false;
         syncTarget = UNKNOWN;
     }
@@ -159,9 +160,9 @@ public final class PeerProgress
         {
             return false;
         }
-        hasStartedAsAssigned |= acked == UNKNOWN && skipped == start;
-        highestSkipped = skipped > acked && !(hasStartedAsAssigned && skipped == start) ?
-            Math.min(skipped, contiguous) : highestSkipped;
+        // A member that has changed its ID keeps the earlier start position of its former ID.
+        actualStart = acked == UNKNOWN && skipped <= start ? skipped : actualStart;
+        highestSkipped = skipped > acked && skipped != actualStart ? Math.min(skipped, contiguous) : highestSkipped;
         acked = contiguous;
         waitingSinceNs = nowNs;
         return true;
@@ -170,7 +171,7 @@ public final class PeerProgress
     /** Returns true if the member has acknowledged a range of messages, and has certainly received all of them. */
     public boolean hasReceived(final long first, final long last)
     {
-        return acked >= last && highestSkipped < first && !(hasStartedAsAssigned && start >= first);
+        return acked >= last && highestSkipped < first && actualStart < first;
     }
 
     /** Returns the highest sequence number after its start that the member has acknowledged but not received. */

@@ -204,8 +204,18 @@ public final class PeerTable
             hasSeedLeft |= peer.hasDeparted();
         }
 
-        return !discovery.hasConclusiveResult() || !hasSeedLeft &&
-            addresses.discovered.cardinality() - addresses.remembered.cardinality() > localAddresses.count();
+        return !discovery.hasConclusiveResult() || !hasSeedLeft && hasRemoteAddress();
+    }
+
+    /** Returns true if another node is expected at any discovered address. */
+    private boolean hasRemoteAddress()
+    {
+        int address = addresses.discovered.nextSetBit(0);
+        while (address >= 0 && (addresses.remembered.get(address) || isLocal(address)))
+        {
+            address = addresses.discovered.nextSetBit(address + 1);
+        }
+        return address >= 0;
     }
 
     /** Returns true if other nodes may exist but this node does not know any peer yet. */
@@ -503,7 +513,6 @@ public final class PeerTable
         if (isDiscovered(address) && at(address) == null)
         {
             addresses.removeCandidate(address);
-            addresses.remembered.clear(address);
             localAddresses.add(address, nowNs);
         }
     }

@@ -91,6 +91,12 @@ public final class BroadcastStream extends OutboundStream
         return memberCounts.minAfter(number);
     }
 
+    /** Returns true if pending messages can be confirmed without a further member. */
+    public boolean canConfirm()
+    {
+        return !members().isEmpty() || vacancy() == Vacancy.ALONE;
+    }
+
     /** Stops retaining messages for a first peer that has not appeared. */
     public void stopWaiting()
     {

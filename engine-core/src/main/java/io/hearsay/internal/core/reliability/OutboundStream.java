@@ -54,6 +54,10 @@ public abstract class OutboundStream
     private long responsiveWatermark;
     private Peer slowest;
     private boolean countsAll;
+    /** An evicted message has no timestamp, so its age is bounded by periodic samples of the sent position. */
+    private long sample;
+    private long sampleNs;
+    private long sentBeforeTimeout;
 
     OutboundStream(final Env env, final MessageStore store)
     {
@@ -96,6 +100,8 @@ public abstract class OutboundStream
         settled = origin.window.highest();
         lastReliable = settled;
         sentAtUpdate = settled;
+        sample = settled;
+        sentBeforeTimeout = settled;
         responsiveWatermark = settled;
         slowest = null;
         window.reset(settled);
@@ -185,6 +191,12 @@ public abstract class OutboundStream
             }
         }
         sentAtUpdate = sent;
+        if (clock.nowNs() - sampleNs >= deliveryTimeoutNs || sample <= settled)
+        {
+            sentBeforeTimeout = sample;
+            sample = sent;
+            sampleNs = clock.nowNs();
+        }
         final Vacancy vacancy = members.isEmpty() && settled < sent ? vacancy() : null;
         final int work = expectsMember() ? 0 : settle(vacancy == null || vacancy == Vacancy.ALONE ?
             watermark : settled, skipped, progressing, vacancy == Vacancy.ABANDONED ? 0 : deliveryTimeoutNs);
@@ -226,9 +238,11 @@ public abstract class OutboundStream
         while (settled < progressing)
         {
             final int record = store.index().get(origin.index(), settled + 1);
+            final long overdue = record >= 0 || watermark > settled ?
+                settled : Math.min(progressing, overdueEvicted(timeoutNs));
             final long last = record >= 0 ? RecordDescriptor.last(buffer, record) :
-                endOfEvicted(settled, watermark > settled ? watermark : progressing);
-            final boolean isExpired = last <= progressing && (record < 0 || ageNs(record) >= timeoutNs);
+                endOfEvicted(settled, watermark > settled ? watermark : Math.max(overdue, settled + 1));
+            final boolean isExpired = record < 0 ? last <= overdue : last <= progressing && ageNs(record) >= timeoutNs;
             if (last > watermark && !isExpired ||
                 isReliable(record, settled) && !onSettled(last, last <= watermark && settled >= skipped))
             {
@@ -238,6 +252,14 @@ public abstract class OutboundStream
             work++;
         }
         return work;
+    }
+
+    /** Returns the position up to which evicted messages have timed out. They are older than any later record. */
+    private long overdueEvicted(final long timeoutNs)
+    {
+        final long end = endOfEvicted(settled, window.sent());
+        final int next = store.index().get(origin.index(), end + 1);
+        return timeoutNs == 0 || next >= 0 && ageNs(next) >= timeoutNs ? end : sentBeforeTimeout;
     }
 
     /** Returns true if every member that counts has received the unsettled messages up to {@code last}. */

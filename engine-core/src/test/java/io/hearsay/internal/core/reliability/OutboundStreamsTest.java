@@ -167,6 +167,24 @@ class OutboundStreamsTest
     }
 
     @Test
+    void shouldNotExpireRecentMessagesBecauseTheyWereEvicted()
+    {
+        final Peer silent = fixture.addPeer(3);
+        final Peer member = fixture.addPeer(4);
+        publish(1);
+        ack(member, 1, 0);
+        silent.path().onOutage(fixture.nowNs());
+        run(TIMEOUT_NS);
+        for (int sequence = 2; sequence <= 100; sequence++)
+        {
+            publish(1);
+            ack(member, sequence, 0);
+        }
+
+        assertOutcomes(0, 1);
+    }
+
+    @Test
     void shouldKeepMessagesWhileAllMembersAreSilent()
     {
         final Peer silent = fixture.addPeer(3);

@@ -69,7 +69,7 @@ public final class SimulatedHost implements Host
     private final Timer inputCheck = new InputCheck();
     private final String address;
     private SimulatedTransport transport;
-    /** The thread that most recently started a duty cycle. */
+    /** The thread that most recently started or resumed a duty cycle. */
     private DutyCycle currentThread;
     /** The thread that polls the socket, or null until it has received a datagram. */
     private DutyCycle receiver;
@@ -309,12 +309,14 @@ public final class SimulatedHost implements Host
             wakePollingThreads();
         }
 
+        final DutyCycle caller = currentThread;
         long remainingNs = Math.max(MIN_IDLE_NS, durationNs);
         while (remainingNs > 0 && !isDead)
         {
             simulation.sleep(remainingNs);
             remainingNs = runnableNs() - network.nowNs();
         }
+        currentThread = caller;
         if (isDead)
         {
             throw new IllegalStateException("Cannot wait on the node at " + address + ": it was killed.");

@@ -61,7 +61,7 @@ record Outcome(String name, String steps, Verdict verdict, Totals totals, long t
         }
     }
 
-    /** Fails if there is a violation that is not an expected failure. */
+    /** Fails if there is any violation. */
     void assertNoViolations()
     {
         if (!verdict.violations().isEmpty())

@@ -1,0 +1,108 @@
+package io.hearsay.internal.sim.swarm;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+
+import io.hearsay.internal.sim.check.History;
+import io.hearsay.internal.simnet.SimulatedLink;
+import org.junit.jupiter.api.Test;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Tests events that coincide with the start or the end of a node. The checkers add their assertions. */
+class StartAndStopTest
+{
+    @Test
+    void shouldReachAllMembersBeforeBecomingReady()
+    {
+        verify(cluster ->
+        {
+            final Application joining = cluster.start(3).scaleUp();
+            cluster.pause(2, ofSeconds(2));
+
+            cluster.awaitReady(joining);
+
+            assertTrue(joining.hearsay().awaitMembers(4, Duration.ZERO));
+        });
+    }
+
+    @Test
+    void shouldBecomeReadyWithoutAMemberThatDoesNotRespond()
+    {
+        verify(cluster ->
+        {
+            cluster.start(3).kill(2);
+            final Application joining = cluster.scaleUp();
+
+            cluster.run(ofSeconds(6));
+
+            assertNotEquals(History.NEVER, joining.node().readyNs());
+        });
+    }
+
+    @Test
+    void shouldHaveListedTheRememberedMembersWhenARestartedNodeIsReady()
+    {
+        verify(cluster ->
+        {
+            Traffic.small(cluster.useJournals(3).start(3), ofMillis(20));
+            cluster.network().link(SimulatedLink.LAN.withDelay(1_000_000, 3_000_000));
+            for (int i = 0; i < 6; i++)
+            {
+                cluster.run(ofSeconds(1));
+                cluster.redeploy(2, ofMillis(200));
+
+                assertEquals(1, cluster.node(2).node().presenceOf(cluster.node(1).node()).size());
+            }
+        });
+    }
+
+    @Test
+    void shouldConfirmForANewMemberThatChangesItsId()
+    {
+        verify(cluster ->
+        {
+            cluster.start(3).kill(2);
+            cluster.node(0).publish(5, 100);
+            cluster.run(ofSeconds(1));
+            cluster.scaleUp();
+            cluster.run(ofMillis(200));
+            cluster.node(0).publish(5, 100);
+            cluster.run(ofMillis(200));
+            cluster.skewClock(3, ofSeconds(10), ofSeconds(20));
+        });
+    }
+
+    @Test
+    void shouldConfirmWhileClosingAfterTheLastPeerHasLeft()
+    {
+        verify(cluster ->
+        {
+            cluster.start(2).network().link(SimulatedLink.LAN.withDelay(20_000_000, 21_000_000));
+            cluster.node(1).publish(100, 20_000);
+            cluster.run(ofMillis(10));
+            cluster.stop(1);
+            cluster.stop(0);
+        });
+    }
+
+    @Test
+    void shouldConfirmAloneWhenTheRememberedAddressStopsResponding()
+    {
+        verify(cluster ->
+        {
+            cluster.useJournals(1).start(1).redeploy(0, ofMillis(100));
+            cluster.move(0);
+            cluster.run(ofSeconds(40));
+        });
+    }
+
+    private static void verify(final Consumer<Cluster> script)
+    {
+        Outcome.of("start and stop", 1, script).assertNoViolations();
+    }
+}
