@@ -131,7 +131,7 @@ final class Mailboxes
     List<String> problems()
     {
         return active.isEmpty() ? List.of() :
-            active.stream().map(Mailbox::problem).filter(Objects::nonNull).distinct().limit(MAX_PROBLEMS).toList();
+            active.stream().map(Mailbox::problem).filter(Objects::nonNull).limit(MAX_PROBLEMS).toList();
     }
 
     /** Returns true if no call is queued, not even for a blocked listener. */

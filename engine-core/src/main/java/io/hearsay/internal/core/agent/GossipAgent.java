@@ -4,6 +4,7 @@ import java.util.List;
 
 import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.clients.JournalCursor;
+import io.hearsay.internal.core.config.EngineOption;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.membership.AddressBook;
 import io.hearsay.internal.core.membership.Departure;
@@ -174,7 +175,8 @@ public final class GossipAgent implements Agent
         }
 
         final List<String> addresses = node.store.journal().rememberedAddresses();
-        addressBook.remember(addresses);
+        // Former members must leave space in the peer table for the nodes that have replaced them.
+        addressBook.remember(addresses.stream().limit(node.settings.getInt(EngineOption.MAX_PEERS) / 2).toList());
         if (new JournalRestore(node.localNode, node.store, node.counters).restore(epochClock.microTime() / 1_000))
         {
             pull.startPositions.onRestored();

@@ -295,6 +295,8 @@ final class Cluster implements AutoCloseable
             history.faults.add(new Fault(Fault.Kind.CLOCK_STEP, Set.of(process.node()), renewal));
             onNewNodeId(process.node());
         }
+        // An ID can last for less than the interval at which the application samples it.
+        process.node().addNodeId(GossipEngine.of(process.hearsay()).nodeId());
         skews.put(process, skew);
         process.host().clock().skewUs(skew.toNanos() / 1_000);
     }

@@ -101,6 +101,28 @@ class StartAndStopTest
         });
     }
 
+    @Test
+    void shouldAcceptNewMembersDespiteManyRememberedAddresses()
+    {
+        verify(cluster ->
+        {
+            cluster.option("maxPeers", 10).useJournal(0).start(2);
+            for (int i = 0; i < 12; i++)
+            {
+                cluster.awaitReady(cluster.node(1));
+                cluster.run(ofSeconds(8));
+                cluster.kill(1);
+                cluster.replace(1);
+            }
+            cluster.kill(1);
+            cluster.redeploy(0, ofMillis(100));
+
+            final Application joining = cluster.replace(1);
+
+            assertTrue(cluster.runUntil(() -> joining.hearsay().awaitMembers(2, Duration.ZERO)));
+        });
+    }
+
     private static void verify(final Consumer<Cluster> script)
     {
         Outcome.of("start and stop", 1, script).assertNoViolations();
