@@ -48,6 +48,12 @@
             <artifactId>hearsay-spring-boot-starter</artifactId>
         </dependency>
         <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-core</artifactId>
+            <type>${hearsay.fixtures.type}</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-starter-actuator</artifactId>
             <scope>test</scope>
