@@ -108,6 +108,14 @@ public interface Member
     String version();
 
     /**
+     * Returns the name of the cluster that the member is configured to join, for display.
+     *
+     * @return the first 63 characters of the member's <code>hearsay.cluster</code>, or an empty string if that option
+     *     is not set.
+     */
+    String cluster();
+
+    /**
      * Returns the free text that the member advertises.
      *
      * @return the member's metadata, which is empty by default.

@@ -103,7 +103,8 @@ class NodeStateTest extends HearsayFixture
         final byte[] key = HexFormat.of().parseHex(Files.readString(file).strip());
         join("a", context -> context.insecure(false).cluster("shop").keyFile(file));
 
-        assertEquals(2, join("b", context -> context.insecure(false).cluster("shop").key(key)).members().size());
+        final Hearsay b = join("b", context -> context.insecure(false).cluster("shop").key(key));
+        assertEquals(List.of("shop", "shop"), b.members().stream().map(Member::cluster).toList());
         assertArrayEquals(KeyFile.read(file).bytes(), key);
         assertThrows(IllegalArgumentException.class, () -> Hearsay.builder().key(new byte[31]));
         assertThrows(IllegalArgumentException.class, () -> Hearsay.builder().key(key).keyFile(file).build());

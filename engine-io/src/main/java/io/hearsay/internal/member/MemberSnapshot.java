@@ -125,6 +125,12 @@ public record MemberSnapshot(
     }
 
     @Override
+    public String cluster()
+    {
+        return entry.get(MemberEntry.CLUSTER);
+    }
+
+    @Override
     public String metadata()
     {
         return entry.text();

@@ -35,12 +35,14 @@ class InventoryTest
         {
             engine.member(0, 2, MemberEntry.STATE_FAILED, MemberEntry.UNKNOWN
                 .with(MemberEntry.NAME, "b\t\u202e").with(MemberEntry.ZONE, "east").with(MemberEntry.ADDRESS, "b:1")
-                .with(MemberEntry.UNREACHABLE, "c,d"));
+                .with(MemberEntry.UNREACHABLE, "c,d").with(MemberEntry.VERSION, "1.2.3")
+                .with(MemberEntry.CLUSTER, "shop"));
             engine.counters.topics().putName(engine.counters.topics().add(7, 3, 99), new byte[]{'x', '\n', 'y'}, 3);
 
             final Inventory inventory = new Inventory(directory);
             assertEquals(
-                List.of("0000000000000002\t4\t0\tb??\teast\tb:1\tc, d\t\t\t\t"), lines(inventory, 0, "member"));
+                List.of("0000000000000002\t4\t0\tb??\teast\tb:1\tc, d\t1.2.3\t\t\tshop"),
+                lines(inventory, 0, "member"));
             assertEquals(List.of("7\t3\t99\tx?y"), lines(inventory, 0, "topic"));
             assertEquals(1, lines(inventory, 0, "table-error").size());
         }

@@ -65,6 +65,7 @@ final class MembersCommand implements Callable<Integer>
         lines.addAll(table
             .text("cannot reach", member -> SafeText.line(String.join(" ", member.entry().unreachable())))
             .text("version", member -> attribute(member, MemberEntry.VERSION))
+            .text("cluster", member -> attribute(member, MemberEntry.CLUSTER))
             .text("tags", member -> attribute(member, MemberEntry.TAGS))
             .freeText("metadata", member -> SafeText.line(member.entry().text()))
             .lines(sorted));
@@ -101,6 +102,7 @@ final class MembersCommand implements Callable<Integer>
             "address", member.entry().get(MemberEntry.ADDRESS),
             "zone", member.entry().get(MemberEntry.ZONE),
             "version", member.entry().get(MemberEntry.VERSION),
+            "cluster", member.entry().get(MemberEntry.CLUSTER),
             "metadata", member.entry().text(),
             "tags", member.entry().tags(),
             "unreachable", member.entry().unreachable(),

@@ -421,6 +421,18 @@ class StatusReportsTest
     }
 
     @Test
+    void shouldShowVersionAndClusterOfMembers()
+    {
+        final List<MemberStatus> members = List.of(new MemberStatus(
+            row(1, ""), MemberEntry.UNKNOWN.with(MemberEntry.VERSION, "1.2.3").with(MemberEntry.CLUSTER, "shop")));
+
+        final List<String> text = MembersCommand.lines(members, NOW_MS, false);
+        assertTrue(text.get(1).contains("version  cluster") && text.get(2).contains("1.2.3    shop"), text::toString);
+        final String json = MembersCommand.lines(members, NOW_MS, true).get(0);
+        assertTrue(json.contains("\"version\":\"1.2.3\",\"cluster\":\"shop\""), json);
+    }
+
+    @Test
     void shouldShowCompleteMemberNamesAndAddresses()
     {
         final String name = "n".repeat(70);
