@@ -1,21 +1,18 @@
 package io.hearsay.internal.scenario.security;
 
-import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
 import io.hearsay.internal.simnet.cluster.ClearProtection;
-import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
  * Turns a real node into a malicious relay by modifying every forwarded message batch before the datagram is sealed.
  */
-final class TamperingProtection implements PacketProtection
+final class TamperingProtection extends ClearProtection
 {
     static final int KEY_ID = 0x48454152;
 
-    private final ClearProtection protection = new ClearProtection(KEY_ID, Long.MAX_VALUE);
     private final int tamperOffset;
     int forgedCount;
 
@@ -28,6 +25,7 @@ final class TamperingProtection implements PacketProtection
      */
     TamperingProtection(final int tamperOffset)
     {
+        super(KEY_ID, Long.MAX_VALUE);
         this.tamperOffset = tamperOffset;
     }
 
@@ -57,7 +55,7 @@ final class TamperingProtection implements PacketProtection
             }
         }
 
-        return protection.seal(packet, offset, length);
+        return super.seal(packet, offset, length);
     }
 
     /** Truncates an authenticator to the MACs for the first two members, and returns the number of bytes removed. */
@@ -68,41 +66,5 @@ final class TamperingProtection implements PacketProtection
         final int length = BatchFlyweight.authenticatorLength(packet, authenticatorOffset);
         BatchFlyweight.authenticatorLength(packet, authenticatorOffset, 2 * Long.BYTES);
         return length - 2 * Long.BYTES;
-    }
-
-    @Override
-    public int open(final MutableDirectBuffer packet, final int offset, final int length, final boolean discovered)
-    {
-        return protection.open(packet, offset, length, discovered);
-    }
-
-    @Override
-    public int algorithm()
-    {
-        return protection.algorithm();
-    }
-
-    @Override
-    public int overheadLength()
-    {
-        return protection.overheadLength();
-    }
-
-    @Override
-    public void onCycle(final long nowNs, final long nowUs)
-    {
-        protection.onCycle(nowNs, nowUs);
-    }
-
-    @Override
-    public String explain(final int result, final DirectBuffer packet, final int offset)
-    {
-        return protection.explain(result, packet, offset);
-    }
-
-    @Override
-    public void close()
-    {
-        protection.close();
     }
 }

@@ -15,7 +15,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * authentication tag. The key ID, algorithm, timestamp and replay checks work as in production. This class provides no
  * security.
  */
-public final class ClearProtection implements PacketProtection
+public class ClearProtection implements PacketProtection
 {
     /** The algorithm ID in the packet header, which is the ID of NONE. */
     public static final byte ALGORITHM = SimulatedTrace.CLEARTEXT_ALGORITHM;
