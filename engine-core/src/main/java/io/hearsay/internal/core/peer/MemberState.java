@@ -1,8 +1,9 @@
 package io.hearsay.internal.core.peer;
 
+import java.util.concurrent.TimeUnit;
+
 import io.hearsay.internal.core.config.ProtocolParameters;
 import io.hearsay.internal.core.congestion.RelayWindow;
-import io.hearsay.internal.core.node.CycleClock;
 
 /**
  * Determines how a member affects pushes, relaying, retention and probing, like the state of {@code tracker.Progress}
@@ -33,10 +34,10 @@ public enum MemberState
     /** The member is not responding, and is sent no pushes. */
     SUSPENDED;
 
-    private static final long CATCH_UP_AFTER_NS = 100 * CycleClock.MS_NS;
+    private static final long CATCH_UP_AFTER_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** The time after which an overdue member is tried again, in case only one packet was lost. */
-    private static final long MAX_OVERDUE_NS = 1_000 * CycleClock.MS_NS;
+    private static final long MAX_OVERDUE_NS = TimeUnit.SECONDS.toNanos(1);
 
     public static MemberState of(final Peer member, final long nowNs)
     {
