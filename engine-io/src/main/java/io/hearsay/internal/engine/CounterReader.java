@@ -7,7 +7,6 @@ import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.MemberStatus;
-import io.hearsay.internal.status.StatusRow;
 
 /**
  * Provides thread-safe access to an engine's counters. Their final values remain readable after the engine closes.
@@ -28,12 +27,6 @@ public final class CounterReader implements AutoCloseable
     public synchronized long get(final CounterDescriptor descriptor)
     {
         return last == null ? counters.get(descriptor) : last[descriptor.ordinal()];
-    }
-
-    /** Returns one status row per peer, origin or client, or an empty list if the engine is closed. */
-    public synchronized List<StatusRow> rows(final CounterScope scope)
-    {
-        return last == null ? status.rows(scope) : List.of();
     }
 
     /** Returns the known cluster members, or an empty list if the engine is closed. */

@@ -200,11 +200,6 @@ final class RecordCursor
         return offset;
     }
 
-    int nextOffset()
-    {
-        return nextOffset;
-    }
-
     long position()
     {
         return firstPosition + offset;

@@ -54,11 +54,6 @@ record SegmentFile(Path path, long firstPosition, int length, long fileLength, i
         }
     }
 
-    boolean hasRecords()
-    {
-        return fileLength > SegmentDescriptor.HEADER_LENGTH;
-    }
-
     long nextPosition()
     {
         return firstPosition + length;

@@ -206,9 +206,4 @@ public final class EmbeddedEngine implements GossipEngine
     {
         return counters;
     }
-
-    public Host host()
-    {
-        return host;
-    }
 }

@@ -127,11 +127,6 @@ public final class KeyExchange
         return peers.isDiscovered(address) || responder.hasResponded(address, nodeId);
     }
 
-    public boolean hasSession(final long nodeId)
-    {
-        return credentials.hasSession(nodeId);
-    }
-
     /** Starts or continues a handshake with an address in the peer table, at most four times per second. */
     public void connect(final int address)
     {

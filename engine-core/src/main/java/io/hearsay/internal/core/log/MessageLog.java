@@ -118,20 +118,6 @@ public final class MessageLog
         cursors = ArrayUtil.remove(cursors, cursor);
     }
 
-    /** Returns true if any reader has advanced beyond the given log position. */
-    public boolean isPassed(final long position)
-    {
-        for (final LogCursor cursor : cursors)
-        {
-            if (cursor.position() > position)
-            {
-                return true;
-            }
-        }
-
-        return false;
-    }
-
     /**
      * Reserves space for a record at the head of the log. If necessary, evicts old records that the readers have
      * consumed. The record becomes part of the log only when {@link #append} is called.

@@ -165,11 +165,6 @@ public final class PacketSender
         return transport.describe(address);
     }
 
-    public int maxDatagramLength()
-    {
-        return maxDatagramLength;
-    }
-
     /** Returns the longest datagram that the local interface can send without IP fragmentation. */
     public int interfaceLength()
     {

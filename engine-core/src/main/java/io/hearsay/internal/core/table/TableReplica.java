@@ -78,19 +78,6 @@ public final class TableReplica
         }
     }
 
-    /** Visits all entries, including tombstones and hidden entries. The handler must not modify this replica. */
-    public void forEach(final EntryHandler handler)
-    {
-        for (long cursor = 0; cursor < TableIndex.END; cursor = store.index().advance(cursor))
-        {
-            for (int record = store.index().first(cursor); record != TableRecord.NONE;
-                record = TableRecord.next(memory, record))
-            {
-                handler.onEntry(memory, TableRecord.entry(record), TableRecord.entryLength(memory, record));
-            }
-        }
-    }
-
     /** Creates a reader, which other threads may use only if the memory does not move. */
     public TableReader newReader()
     {

@@ -185,11 +185,6 @@ public final class PacketFlyweight
         return Unchecked.getIntBigEndian(buffer, offset + SIZE_OFFSET);
     }
 
-    public static void size(final MutableDirectBuffer buffer, final int offset, final int size)
-    {
-        Unchecked.putIntBigEndian(buffer, offset + SIZE_OFFSET, size);
-    }
-
     public static byte version(final DirectBuffer buffer, final int offset)
     {
         return Unchecked.getByte(buffer, offset + VERSION_OFFSET);

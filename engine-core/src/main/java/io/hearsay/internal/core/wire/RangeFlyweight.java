@@ -72,11 +72,6 @@ public final class RangeFlyweight
         return buffer.getLong(offset + FIRST_OFFSET, BIG_ENDIAN);
     }
 
-    public static boolean isPointToPoint(final DirectBuffer buffer, final int offset)
-    {
-        return BatchFlyweight.isPointToPoint(first(buffer, offset));
-    }
-
     /** Returns true if the record contains the digest of the sender's tables. */
     public static boolean isTable(final DirectBuffer buffer, final int offset)
     {
