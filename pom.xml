@@ -723,6 +723,17 @@
                 <defaultGoal>verify</defaultGoal>
             </build>
         </profile>
+        <!-- Skips tests and checks. The perf module's profile of the same name runs a rolling upgrade. -->
+        <profile>
+            <id>upgrade</id>
+            <properties>
+                <skipTests>true</skipTests>
+                <hearsay.checks.skip>true</hearsay.checks.skip>
+            </properties>
+            <build>
+                <defaultGoal>verify</defaultGoal>
+            </build>
+        </profile>
         <!-- Skips tests and checks. The perf module's profile of the same name runs the stress tests. -->
         <profile>
             <id>stress</id>

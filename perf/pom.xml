@@ -465,5 +465,38 @@
                 </plugins>
             </build>
         </profile>
+        <profile>
+            <!-- mvn -q -Pupgrade -Dupgrade.baseline=COMMIT upgrades a cluster from that commit and rolls it back. -->
+            <id>upgrade</id>
+            <properties>
+                <upgrade.baseline>HEAD</upgrade.baseline>
+                <upgrade.main>-classpath %classpath io.hearsay.perf.faults.UpgradeRun</upgrade.main>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>exec-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>upgrade</id>
+                                <phase>verify</phase>
+                                <goals>
+                                    <goal>exec</goal>
+                                </goals>
+                                <configuration>
+                                    <executable>${java.home}/bin/java</executable>
+                                    <workingDirectory>${hearsay.root}</workingDirectory>
+                                    <classpathScope>test</classpathScope>
+                                    <commandlineArgs>
+                                        ${hearsay.jvm.flags} ${upgrade.main} ${upgrade.baseline}
+                                    </commandlineArgs>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
     </profiles>
 </project>

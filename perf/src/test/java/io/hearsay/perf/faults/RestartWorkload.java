@@ -5,11 +5,14 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.hearsay.Endpoint;
 import io.hearsay.Hearsay;
+import io.hearsay.HearsayBuilder;
 import io.hearsay.Table;
 import io.hearsay.Topic;
 
@@ -18,11 +21,15 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
 /**
- * The service of {@link RestartCheck}. Once it is running, it publishes, writes a table and sends requests until its
+ * The service of {@link RestartCluster}. Once it is running, it publishes, writes a table and sends requests until its
  * standard input closes. It logs each observation with one system call, so that the log survives a kill.
+ * {@link UpgradeRun} also runs it with earlier builds, so it may use only the API that those builds have.
  */
 final class RestartWorkload
 {
+    /** The system property that names the directory of an engine to attach to. */
+    static final String ATTACH_PROPERTY = "workload.attach";
+
     private static final int LARGE_LENGTH = 20_000;
 
     private final String name;
@@ -38,7 +45,10 @@ final class RestartWorkload
     {
         this.name = name;
         log = new FileOutputStream(logFile, true);
-        node = Hearsay.builder().onError(error -> log("ERROR", name, error)).build();
+        final HearsayBuilder builder = Hearsay.builder().onError(error -> log("ERROR", name, error));
+        final String engine = System.getProperty(ATTACH_PROPERTY);
+        node = (engine == null ? builder : builder.attach(Path.of(engine))).build();
+        log("BUILD", name, node.getClass().getProtectionDomain().getCodeSource().getLocation());
         topic = node.topic("events");
         table = node.table("values");
         echo = node.endpoint("echo");
@@ -54,7 +64,7 @@ final class RestartWorkload
         }));
     }
 
-    /** The arguments are the name of the process and its log file. */
+    /** The arguments are the name of the process, its log file, and the interval between its messages. */
     public static void main(final String[] args) throws IOException
     {
         final RestartWorkload workload = new RestartWorkload(args[0], args[1]);
@@ -69,10 +79,10 @@ final class RestartWorkload
         });
         input.setDaemon(true);
         input.start();
-        workload.run();
+        workload.run(Duration.parse(args[2]));
     }
 
-    private void run()
+    private void run(final Duration interval)
     {
         for (int i = 0; !isClosing; i++)
         {
@@ -86,7 +96,7 @@ final class RestartWorkload
             {
                 track("PUT", id, table.put(id, ""));
             }
-            RealTime.pass(ofMillis(10));
+            RealTime.pass(interval);
         }
         node.close();
         RealTime.await(() -> unfinished.get() == 0, ofSeconds(10));
