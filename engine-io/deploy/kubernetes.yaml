@@ -16,7 +16,7 @@ metadata:
 spec:
   serviceName: limits
   replicas: 3
-  podManagementPolicy: Parallel       # The first pod is not ready until a second pod has started.
+  podManagementPolicy: Parallel       # The pods of a new cluster start together.
   selector:
     matchLabels: {app: limits}
   template:
@@ -42,7 +42,7 @@ spec:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
-          readinessProbe:             # Succeeds while the node is healthy and reaches another node.
+          readinessProbe:             # Succeeds while the node has the tables and is healthy.
             httpGet: {path: /ready, port: metrics}
           livenessProbe:              # Succeeds while the engine is running.
             httpGet: {path: /live, port: metrics}

@@ -261,12 +261,12 @@ class StarterTest
     }
 
     @Test
-    void shouldBeDownWhenNoOtherMemberIsAlive()
+    void shouldStayUpWhenOtherMembersFail()
     {
         assertEquals(Status.UP, status(true, Map.of()));
         assertEquals(Status.DOWN, status(false, Map.of()));
         assertEquals(Status.UP, status(true, Map.of(2L, Member.State.FAILED, 3L, Member.State.ALIVE)));
-        assertEquals(Status.DOWN, status(true, Map.of(2L, Member.State.FAILED, 3L, Member.State.SUSPECT)));
+        assertEquals(Status.UP, status(true, Map.of(2L, Member.State.FAILED, 3L, Member.State.SUSPECT)));
         assertEquals(Status.UP, status(true, Map.of(2L, Member.State.LEFT)));
     }
 

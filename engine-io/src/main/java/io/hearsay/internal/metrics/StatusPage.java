@@ -1,7 +1,5 @@
 package io.hearsay.internal.metrics;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,13 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.shm.TableFile;
 import io.hearsay.internal.status.EngineHeadline;
 import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.ErrorEntry;
 import io.hearsay.internal.status.HealthLine;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import org.agrona.concurrent.EpochClock;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * Serves the HTML status page at <code>/</code> and a text summary at <code>/status</code>. The summary contains one
@@ -55,7 +55,7 @@ public final class StatusPage
      * The status summary and the results of the health probes.
      *
      * @param isLive whether the engine is running.
-     * @param isReady whether the engine is running, reaches another node and has no delivery or storage problem.
+     * @param isReady whether the engine has finished its initial sync, and has no delivery or storage problem.
      */
     public record Status(String text, boolean isLive, boolean isReady)
     {
@@ -109,8 +109,7 @@ public final class StatusPage
             if (isLive)
             {
                 lines.add(HealthLine.of(status, nowMs));
-                isReady = HealthLine.problems(status::get).isEmpty() && status.members().stream().anyMatch(member ->
-                    member.state() == MemberEntry.STATE_ALIVE && member.nodeId() != headline.info().nodeId());
+                isReady = HealthLine.problems(status::get).isEmpty() && hasSynced();
             }
             headline.text().lines().forEach(lines::add);
             status.errors().stream().map(ErrorEntry::summary).forEach(lines::add);
@@ -122,5 +121,13 @@ public final class StatusPage
         // The lines contain the names of remote members, and may be printed to a terminal.
         lines.replaceAll(line -> line.replaceAll("[\\p{Cc}\\p{Cf}]", "?"));
         return new Status(String.join("\n", lines) + "\n", isLive, isReady);
+    }
+
+    private boolean hasSynced() throws IOException
+    {
+        try (TableFile file = TableFile.openReadOnly(directory))
+        {
+            return file.newReader().isComplete();
+        }
     }
 }

@@ -132,14 +132,14 @@ class MetricsServerTest
             try (GossipEngine a = GossipEngine.launch(TestEngines.context(directory.resolve("a"))))
             {
                 assertEquals(200, get(server, "/live").statusCode());
-                assertEquals(503, get(server, "/ready").statusCode(), "A node without peers is not ready");
-                try (GossipEngine b = GossipEngine.launch(
-                    TestEngines.context(directory.resolve("b")).discovery(a.localAddress())))
-                {
-                    assertTrue(a.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
-                    Await.until(() -> isReady(server), "readiness after contact with " + b.localAddress());
-                }
-                Await.until(() -> !isReady(server), "loss of readiness after the peer has left");
+                assertTrue(a.awaitMembers(1, TimeUnit.SECONDS.toNanos(30)));
+                Await.until(() -> isReady(server), "the readiness of a node without peers");
+            }
+            try (GossipEngine a =
+                GossipEngine.launch(TestEngines.context(directory.resolve("a")).discovery("127.0.0.1:1")))
+            {
+                assertTrue(a.awaitMembers(1, TimeUnit.SECONDS.toNanos(30)));
+                assertEquals(503, get(server, "/ready").statusCode(), "A node without the tables is not ready");
             }
             assertEquals(503, get(server, "/live").statusCode());
         }

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
         "The metrics are at /metrics and the page is at /. The server runs until SIGINT or SIGTERM and then " +
             "exits with code 0.",
         "/live returns 200 while the engine is running, and /ready returns 200 while it is also healthy and " +
-            "has a live peer. Otherwise they return 503.",
+            "has finished its initial sync. Otherwise they return 503.",
         "After an engine crashes, hearsay_up is 0 and the other metrics keep their last values. A restarted " +
             "engine is detected automatically.",
         "The endpoints are read-only and do not require authentication.",

@@ -86,15 +86,15 @@ class HearsayJarCheck
         command.addAll(words("kubernetes.yaml", "args: "));
         command.replaceAll((word) -> word.equals("0.0.0.0:9100") ? "127.0.0.1:0" : word);
         command.addAll(List.of("--bind", "127.0.0.1:0"));
-        command.set(command.indexOf("dns:limits:7400"), "dns:localhost:1"); // The sandbox has no DNS server.
 
-        final BufferedReader err = processes.fork(command, (builder) -> {}).errorReader(UTF_8);
-        final String address = awaitMatch(err, "ready at ([^,]*),");
-        final URI ready = URI.create(awaitMatch(err, "at (http:.*)/metrics") + "/ready");
-        assertEquals(503, status(ready));
         try (GossipEngine other = GossipEngine.launch(new GossipEngine.Context()
-            .bind("127.0.0.1:0").directory(directory.resolve("other")).keyFile(key).discovery(address)))
+            .bind("127.0.0.1:0").directory(directory.resolve("other")).keyFile(key)))
         {
+            // The sandbox has no DNS server.
+            command.set(command.indexOf("dns:limits:7400"), other.localAddress().replace("127.0.0.1", "dns:localhost"));
+            final BufferedReader err = processes.fork(command, (builder) -> {}).errorReader(UTF_8);
+            final URI ready = URI.create(awaitMatch(err, "at (http:.*)/metrics") + "/ready");
+
             assertTrue(other.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
             Await.until(() -> status(ready) == 200, "readiness");
         }

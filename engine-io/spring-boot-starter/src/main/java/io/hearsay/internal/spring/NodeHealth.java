@@ -27,16 +27,15 @@ public record NodeHealth(boolean isUp, Map<String, Object> details)
         return of(state, others, node.health().problems());
     }
 
-    /** Reports UP if the node is running, and either another member is alive or there are no other members. */
+    /** Reports UP if the node is running. The failure of other members must not take a survivor out of service. */
     public static NodeHealth of(final Hearsay.State state, final List<Member> others, final List<String> problems)
     {
         // A node that has restarted can have several entries with the same name, of which the healthiest counts.
         final Map<String, Member.State> states = new TreeMap<>();
         others.stream().filter(member -> member.state() != Member.State.LEFT).forEach(
             member -> states.merge(member.name(), member.state(), BinaryOperator.minBy(Comparator.naturalOrder())));
-        final boolean isConnected = states.isEmpty() || states.containsValue(Member.State.ALIVE);
         return new NodeHealth(
-            isConnected && state == Hearsay.State.RUNNING,
+            state == Hearsay.State.RUNNING,
             new TreeMap<>(Map.of("state", state, "members", states, "problems", problems)));
     }
 }

@@ -63,7 +63,7 @@ public class Catalog
             final Prices prices = second.getBean(Prices.class);
             for (int i = 0; i < 1_000; i++)
             {
-                prices.price(7); // A member's arrival clears the cache, so there may be a few queries.
+                prices.price(7);
             }
             out.accept("Queries for 1,000 reads: " + QUERIES);
 

@@ -172,4 +172,14 @@ final class CallbackScripts
         node.request(other, Responder.ECHO, 100);
         cluster.run(ofSeconds(10));
     }
+
+    static void twoListenersOfATopicBlock(final Cluster cluster)
+    {
+        cluster.start(2).node(1).block(Application.Callback.LISTENER, ofSeconds(8));
+        cluster.node(0).publish(1, 100);
+        cluster.run(ofSeconds(3));
+        cluster.node(1).block(Application.Callback.SECOND_LISTENER, ofSeconds(20));
+        cluster.node(0).publish(1, 100);
+        cluster.run(ofSeconds(21));
+    }
 }

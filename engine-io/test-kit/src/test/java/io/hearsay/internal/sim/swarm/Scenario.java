@@ -63,6 +63,7 @@ enum Scenario
     SLOW_LISTENER_PUBLISHES_ONCE(cluster -> CallbackScripts.slowListenerOnPublishingNode(cluster, false)),
     SLOW_LISTENER_KEEPS_PUBLISHING(cluster -> CallbackScripts.slowListenerOnPublishingNode(cluster, true)),
     SLOW_LISTENER(CallbackScripts::slowListener),
+    TWO_LISTENERS_OF_A_TOPIC_BLOCK(CallbackScripts::twoListenersOfATopicBlock),
     LISTENER_FALLS_BEHIND(CallbackScripts::listenerFallsBehind),
     WATCHER_FALLS_BEHIND(CallbackScripts::watcherFallsBehind),
     REQUESTS_EXPIRE_IN_QUEUE(CallbackScripts::requestsExpireInQueue),
