@@ -5,7 +5,7 @@
     <parent>
         <groupId>io.hearsay</groupId>
         <artifactId>hearsay-parent</artifactId>
-        <version>1.0.0-rc1</version>
+        <version>1.0.0-rc2</version>
     </parent>
     <artifactId>hearsay</artifactId>
     <name>Hearsay</name>

@@ -5,7 +5,7 @@
     <parent>
         <groupId>io.hearsay</groupId>
         <artifactId>hearsay-parent</artifactId>
-        <version>1.0.0-rc1</version>
+        <version>1.0.0-rc2</version>
         <relativePath>../../../pom.xml</relativePath>
     </parent>
     <artifactId>hearsay-spring-example</artifactId>
@@ -56,11 +56,6 @@
         <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-starter-actuator</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.springframework</groupId>
-            <artifactId>spring-tx</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>
