@@ -123,11 +123,15 @@ public final class StatusPage
         return new Status(String.join("\n", lines) + "\n", isLive, isReady);
     }
 
-    private boolean hasSynced() throws IOException
+    private boolean hasSynced()
     {
         try (TableFile file = TableFile.openReadOnly(directory))
         {
             return file.newReader().isComplete();
+        }
+        catch (final IOException ignore)
+        {
+            return false; // A starting engine creates this file last.
         }
     }
 }
