@@ -100,7 +100,7 @@ final class HealthMonitor
             problems.add("the client is not attached to the engine");
         }
 
-        return new HealthReport(problems.stream().distinct().toList());
+        return new HealthReport(problems.isEmpty() ? problems : problems.stream().distinct().toList());
     }
 
     /** Reads an owned engine directly, so that its counters are available while the client is disconnected. */

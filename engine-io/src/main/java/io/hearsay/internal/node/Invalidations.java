@@ -297,7 +297,15 @@ public final class Invalidations
     /** Returns true if no cache has an invalidation that it still has to send. */
     boolean flush()
     {
-        return caches.values().stream().flatMap(List::stream).filter(cache -> !cache.flush()).toList().isEmpty();
+        boolean isFlushed = true;
+        for (final List<Receiver> list : caches.values())
+        {
+            for (final Receiver cache : list)
+            {
+                isFlushed &= cache.flush();
+            }
+        }
+        return isFlushed;
     }
 
     private synchronized boolean update()

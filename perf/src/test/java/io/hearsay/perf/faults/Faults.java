@@ -191,8 +191,8 @@ final class Faults
         deployment.log("the disk of " + node + " is full, and " + publisher + " publishes at full speed");
         final long startNs = RealTime.nowNs();
         // A file system cannot shrink below its use, which the node may increase between the two commands.
-        host.run("for i in 1 2 3 4 5; do mount -o remount,size=$(df --output=used -k /dev/shm | tail -1 | " +
-            "tr -d ' ')k /dev/shm && exit; done; exit 1");
+        host.run("for slack in 0 16 64 256 1024 4096; do used=$(df --output=used -k /dev/shm | tail -1); " +
+            "mount -o remount,size=$((used + slack))k /dev/shm && exit; done; exit 1");
         publisher.call("publish " + BULK_COUNT + ' ' + BULK_LENGTH);
         if (deployment.hasCertificates())
         {
