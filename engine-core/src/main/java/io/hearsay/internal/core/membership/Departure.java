@@ -45,6 +45,7 @@ public final class Departure
     private final CycleClock clock;
     private final Timer timer;
     private final Timer repairTimer;
+    private final Timer memberSyncTimer;
     private final PeerTable peers;
     private final PacketSender sender;
     private final ClientSessions clients;
@@ -74,6 +75,7 @@ public final class Departure
         clock = env.clock();
         timer = env.timer(TimerId.DEPARTURE).handler(this::onCycle);
         repairTimer = env.timer(TimerId.REPAIR);
+        memberSyncTimer = env.timer(TimerId.MEMBER_SYNC);
         this.peers = peers;
         this.sender = sender;
         this.clients = clients;
@@ -155,11 +157,13 @@ public final class Departure
             // messages.
             streams.broadcast().stopWaiting();
         }
-        if (isPublished && (!streams.hasUnsettled() || hasNoRecipient) || isExpired())
+        // Even a lost internal message would be a gap, because its destination cannot know what it contained.
+        if (isPublished && (!streams.hasUnsettled() && !streams.awaitsDestination() || hasNoRecipient) || isExpired())
         {
             hasAbandoned = clients.hasUnpublished() || counters.get(CounterDescriptor.CLOSE_ABANDONED) > 0;
             sender.leave();
             repairTimer.stop(); // Until now, the receipts of the other members have needed this node's ACKs.
+            memberSyncTimer.stop();
             phase = NOTIFYING;
             roundCount = 0;
             nextAddress = peers.addressLimit();

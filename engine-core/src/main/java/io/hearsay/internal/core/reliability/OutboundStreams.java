@@ -12,6 +12,7 @@ import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.Timer;
 import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerHandler;
 import io.hearsay.internal.core.peer.PeerProgress;
@@ -306,6 +307,21 @@ public final class OutboundStreams implements PeerHandler
                 return true;
             }
         }
+        return false;
+    }
+
+    /** Returns true if a responsive destination is missing a point-to-point message, which no other node can supply. */
+    public boolean awaitsDestination()
+    {
+        for (int i = 1; i < streams.size(); i++)
+        {
+            final Peer destination = streams.get(i).slowest();
+            if (destination != null && MemberState.of(destination, clock.nowNs()).isReachable())
+            {
+                return true;
+            }
+        }
+
         return false;
     }
 

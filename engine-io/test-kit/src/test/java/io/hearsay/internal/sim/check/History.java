@@ -248,7 +248,9 @@ public final class History
         }
 
         final Interval departure = new Interval(member.stopNs(), member.endNs());
-        return faults.hasOutage(node, member, departure, 0) || node.journalPredecessor() != null &&
+        final boolean hasReachedNoPeer = member.joinedNs() == NEVER && faults
+            .during(EnumSet.of(Fault.Kind.POOR_NETWORK), departure).anyMatch(fault -> fault.amountNs() > 0);
+        return hasReachedNoPeer || faults.hasOutage(node, member, departure, 0) || node.journalPredecessor() != null &&
             faults.has(node.journalPredecessor(), Fault.FAILURES, departure.extend(0, 2 * Timeouts.SECOND_NS));
     }
 

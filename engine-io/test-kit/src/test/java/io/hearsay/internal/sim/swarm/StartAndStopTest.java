@@ -2,10 +2,14 @@ package io.hearsay.internal.sim.swarm;
 
 import java.time.Duration;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import io.hearsay.internal.sim.check.History;
+import io.hearsay.internal.sim.check.Operation;
 import io.hearsay.internal.simnet.SimulatedLink;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -120,6 +124,49 @@ class StartAndStopTest
             final Application joining = cluster.replace(1);
 
             assertTrue(cluster.runUntil(() -> joining.hearsay().awaitMembers(2, Duration.ZERO)));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldDistributeTheJournaledMessagesOfAProcessThatReachedNoPeer(final boolean restartsReceiver)
+    {
+        verify(cluster ->
+        {
+            cluster.useJournals(2).start(2).kill(0);
+            cluster.run(ofSeconds(8));
+            cluster.network().partition(ofSeconds(3), 1);
+            cluster.restart(0).publish(1, 100);
+            cluster.run(ofSeconds(2));
+            final Operation message = cluster.history().operations.get(cluster.history().operations.size() - 1);
+            final Application receiver = cluster.node(1);
+
+            cluster.redeploy(0, ofSeconds(2));
+            cluster.run(ofSeconds(1));
+            if (restartsReceiver)
+            {
+                cluster.redeploy(1, ofMillis(100));
+            }
+
+            assertTrue(cluster.runUntil(() -> Stream.of(receiver, cluster.node(1))
+                .anyMatch(process -> process.node().listener().hasReceived(message))));
+        });
+    }
+
+    @Test
+    void shouldCauseNoGapByLeavingDuringASyncOnALossyNetwork()
+    {
+        verify(cluster ->
+        {
+            cluster.start(2).network().link(SimulatedLink.LAN.withDelay(5_000_000, 6_000_000).withLoss(0.2));
+            cluster.node(0).put("key-0", 100);
+            for (int i = 0; i < 30; i++)
+            {
+                cluster.stop(1);
+                cluster.runUntil(cluster.node(1)::hasEnded);
+                final Application joining = cluster.replace(1);
+                cluster.runUntil(() -> joining.hearsay().awaitMembers(2, Duration.ZERO));
+            }
         });
     }
 
