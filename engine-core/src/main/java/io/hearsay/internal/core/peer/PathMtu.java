@@ -75,6 +75,15 @@ public final class PathMtu
         return length < max;
     }
 
+    /**
+     * Returns true if the path does not carry the protocol's minimum. The estimate alone does not show that, because
+     * congestion can also lower it until the search has ended.
+     */
+    boolean isBelowMinimum()
+    {
+        return isBelowMinimum && length < PacketFlyweight.BASE_PACKET_LENGTH;
+    }
+
     public boolean isSearching()
     {
         return isSearching;

@@ -4,7 +4,6 @@ import io.hearsay.internal.core.congestion.NetworkPath;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterTable;
 import io.hearsay.internal.core.failuredetection.Liveness;
-import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RouteFlyweight;
 
 /**
@@ -183,7 +182,7 @@ public final class Peer extends Liveness<Peer>
     /** Returns true if the path MTU is too low for some messages. */
     public boolean isBelowMinimumMtu()
     {
-        return pathMtu != null && pathMtu.length() < PacketFlyweight.BASE_PACKET_LENGTH;
+        return pathMtu != null && pathMtu.isBelowMinimum();
     }
 
     /** Adds to the time for which publishing has waited for this peer. */

@@ -38,6 +38,21 @@ class PathMtuTest
     }
 
     @Test
+    void shouldNotBeBelowTheMinimumBecauseCongestionDropsAFewProbes()
+    {
+        while (!path.isReduced())
+        {
+            path.onProbed(path.next(), packetNumber++, 0);
+            path.onControl(packetNumber);
+            path.onAck(packetNumber++);
+        }
+        assertFalse(path.isBelowMinimum());
+
+        search(600);
+        assertTrue(path.isBelowMinimum());
+    }
+
+    @Test
     void shouldGrowAndShrinkWithThePath()
     {
         for (final int mtu : new int[]{1_372, 1_400, 1_200, INTERFACE_LENGTH, 600, 601, INTERFACE_LENGTH - 1, 508})

@@ -152,7 +152,9 @@ record CompletionChecker(History history, Consumer<Violation> report)
     /** A pause can end the future of the older operation while the engine still waits for its receipt. */
     private boolean endsWith(final Operation older, final Operation operation)
     {
-        return older.endNs() == operation.endNs() || older.period().overlaps(operation.period()) &&
+        // Futures that fail together still complete one after the other.
+        return Math.abs(older.endNs() - operation.endNs()) <= Timeouts.SECOND_NS / 100 ||
+            older.period().overlaps(operation.period()) &&
             history.faults.has(older.node(), Fault.Kind.PAUSE, older.period());
     }
 
