@@ -21,7 +21,7 @@ import static io.hearsay.internal.core.config.ProtocolParameters.ACK_TIMEOUT_NS;
 /**
  * Performs a graceful shutdown over several duty cycles. It waits for the clients to withdraw their endpoints, stops
  * them from offering messages, publishes their remaining messages, waits for ACKs, and then notifies the peers of its
- * final sequence number. The shutdown takes at most <code>closeTimeout</code>.
+ * final sequence number. The shutdown takes at most <code>closeTimeout</code>, plus 5% for that notification.
  */
 public final class Departure
 {
@@ -200,17 +200,19 @@ public final class Departure
 
     private int notifyPeers()
     {
+        // A peer that misses the departure reports a failure, so it is repeated even after the timeout.
+        final boolean isOverdue = clock.nowNs() - expiryNs >= Math.min(ACK_TIMEOUT_NS, closeTimeoutNs / 20);
         if (nextAddress < peers.addressLimit())
         {
             final int sent = probeNext();
-            phase = sent == 0 && isExpired() ? LEFT : phase;
+            phase = sent == 0 && isOverdue ? LEFT : phase;
             return sent;
         }
 
         final boolean isRoundOver = clock.nowNs() - roundNs >= roundTimeoutNs();
         final boolean areAllNotified =
             roundCount > 0 && peers.livePeerCount() == 0 && (isRoundOver || ackSender.isEmpty());
-        if (areAllNotified || roundCount > 0 && isExpired() || roundCount == MAX_NOTIFICATIONS && isRoundOver)
+        if (areAllNotified || roundCount > 0 && isOverdue || roundCount == MAX_NOTIFICATIONS && isRoundOver)
         {
             phase = LEFT;
         }

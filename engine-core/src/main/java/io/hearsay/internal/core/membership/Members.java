@@ -547,8 +547,12 @@ public final class Members
             peers.expected().add(member.id(), clock.nowNs()); // Expires the presumption that the member is live.
         }
 
-        final boolean isListed = member.absenceNs(clock.nowNs()) < LISTED_NS;
-        if (!member.isCurrent() && (isReplaced(member) || !isListed && hasLeft(member)))
+        final long absenceNs = member.absenceNs(clock.nowNs());
+        final boolean isReplaced = !member.isCurrent() && isReplaced(member);
+        final boolean isListed = absenceNs < LISTED_NS && !isReplaced;
+        // A joining node that receives a departed member's last messages would report a failure without the record.
+        final long keptNs = isReplaced ? TIMEOUTS_TO_DISPROVE_DEPARTURE * peerTimeoutNs : LISTED_NS;
+        if (!member.isCurrent() && (hasLeft(member) ? absenceNs >= keptNs : isReplaced))
         {
             remove(member);
         }

@@ -121,7 +121,8 @@ record GapChecker(History history, Consumer<Violation> report)
     {
         final Interval joining = Interval.at(node.startNs()).extend(0, Timeouts.SECOND_NS);
         // On a lossy network, the seed can leave before the introductions have been repeated.
-        return node.seed() != null && joining.extend(0, AFTERMATH_NS).covers(period.endNs(), period.endNs()) &&
+        return node.seed() != null && history.faults.outages(node, node.seed(), joining).stream()
+            .reduce(joining, Interval::span).extend(0, AFTERMATH_NS).covers(period.endNs(), period.endNs()) &&
             (history.isUnreachable(node, node.seed(), joining, Timeouts.GAP_NS) ||
             node.seed().endNs() <= joining.endNs() && history.faults.during(
             EnumSet.of(Fault.Kind.POOR_NETWORK), joining).anyMatch(fault -> fault.amountNs() > 0));

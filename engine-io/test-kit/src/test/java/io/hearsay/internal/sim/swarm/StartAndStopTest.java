@@ -1,9 +1,12 @@
 package io.hearsay.internal.sim.swarm;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import io.hearsay.Member;
 import io.hearsay.internal.sim.check.History;
 import io.hearsay.internal.sim.check.Operation;
 import io.hearsay.internal.simnet.SimulatedLink;
@@ -167,6 +170,49 @@ class StartAndStopTest
                 final Application joining = cluster.replace(1);
                 cluster.runUntil(() -> joining.hearsay().awaitMembers(2, Duration.ZERO));
             }
+        });
+    }
+
+    @Test
+    void shouldNotReportAFailureOfAMemberThatWasRestartedDuringTheJoin()
+    {
+        verify(cluster ->
+        {
+            final List<Member.Event> events = new ArrayList<>();
+            final Application joining = cluster.start(2).scaleUp();
+            joining.hearsay().onMember((event, member) -> events.add(event));
+            cluster.network().partition(ofSeconds(4), 2);
+            cluster.stop(1);
+            cluster.run(ofMillis(500));
+            cluster.restart(1);
+            cluster.run(ofMillis(50));
+            cluster.node(1).publish(1, 100);
+            cluster.run(ofMillis(50));
+            cluster.redeploy(1, Duration.ZERO);
+
+            cluster.run(ofSeconds(20));
+
+            assertTrue(events.contains(Member.Event.JOINED) && !events.contains(Member.Event.FAILED), events::toString);
+        });
+    }
+
+    @Test
+    void shouldRepeatTheDepartureAfterTheCloseTimeout()
+    {
+        verify(cluster ->
+        {
+            final List<Member.Event> events = new ArrayList<>();
+            cluster.start(2).node(0).hearsay().onMember((event, member) -> events.add(event));
+            cluster.network().limitMtu(0, 600, ofSeconds(10));
+            cluster.node(1).publish(1, 1_000);
+            cluster.run(ofMillis(10));
+            cluster.stop(1);
+            cluster.run(ofMillis(4_900));
+            cluster.network().partition(ofMillis(108), 0);
+
+            cluster.run(ofSeconds(10));
+
+            assertEquals(Member.Event.LEFT, events.get(events.size() - 1));
         });
     }
 
