@@ -30,7 +30,6 @@ import io.hearsay.engine.ResponseHandler;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.client.HeaderReceiver;
-import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.wire.HeaderBlock;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.member.MemberSnapshot;
@@ -169,10 +168,7 @@ final class Requester
         {
             operations.futureLimit.release(permit);
             isDeclined = outcome == Outcome.NO_RESPONDER || outcome == Outcome.UNDELIVERABLE && !reason.isEmpty();
-            // An engine that is leaving considers every member gone.
-            final Outcome cause = outcome == Outcome.UNDELIVERABLE && client.counter(CounterDescriptor.CLOSING) != 0 ?
-                Outcome.DISCONNECTED : outcome;
-            completions.submit(() -> future.completeExceptionally(failure(cause, reason)));
+            completions.submit(() -> future.completeExceptionally(failure(outcome, reason)));
         }
 
         private Exception failure(final Outcome outcome, final String reason)
