@@ -84,7 +84,8 @@ record SilenceChecker(History history, Consumer<Violation> report)
         reasons.put("Configure the same values", () ->
             history.nodes.stream().anyMatch(member -> !member.sizes().equals(node.sizes())));
         reasons.put("The table is full|tables are full", () -> history.load().mayFillTable(period.endNs()));
-        reasons.put("free disk space|No space left", () -> faults.has(node, Fault.Kind.FULL_DISK, period));
+        reasons.put("free disk space|No space left|The table cannot grow", () ->
+            faults.has(node, Fault.Kind.FULL_DISK, period));
         reasons.put("waiting for its disk", () -> faults.has(node, Fault.Kind.HUNG_DISK, period));
         return reasons;
     }
