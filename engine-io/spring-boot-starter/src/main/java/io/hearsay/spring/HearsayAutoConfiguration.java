@@ -1,5 +1,6 @@
 package io.hearsay.spring;
 
+import java.lang.reflect.Method;
 import java.util.List;
 
 import com.github.benmanes.caffeine.cache.CacheLoader;
@@ -18,7 +19,6 @@ import io.hearsay.internal.spring.HearsayLifecycle;
 import io.hearsay.internal.spring.HearsayListeners;
 import io.hearsay.internal.spring.HearsayOptions;
 import io.hearsay.internal.spring.ListenerAnnotations;
-import io.hearsay.internal.spring.NativeCaches;
 import io.hearsay.internal.spring.NearCacheMetrics;
 import io.hearsay.internal.spring.NodeHealth;
 import io.hearsay.internal.spring.ObservingInterceptor;
@@ -43,12 +43,16 @@ import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEn
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.ResolvableType;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -120,6 +124,11 @@ public final class HearsayAutoConfiguration
     @ConditionalOnExpression("'${spring.cache.type:}'.isEmpty()")
     static class CacheConfiguration
     {
+        /** The customizer interface of Spring Boot 3 and 4. */
+        private static final List<String> CUSTOMIZERS = List.of(
+            "org.springframework.boot.autoconfigure.cache.CacheManagerCustomizer",
+            "org.springframework.boot.cache.autoconfigure.CacheManagerCustomizer");
+
         /** Takes its settings from the same sources as Spring Boot's Caffeine manager, after Hearsay's own. */
         @Bean
         HearsayCacheManager cacheManager(
@@ -131,18 +140,25 @@ public final class HearsayAutoConfiguration
             final ObjectProvider<Caffeine<Object, Object>> builders,
             final ObjectProvider<CacheLoader<Object, Object>> loaders)
         {
-            final boolean hasProperty = HearsayOptions.cacheSpec(environment) != null;
-            final CaffeineSpec spec = hasProperty ? null : specs.getIfAvailable();
-            final Caffeine<Object, Object> builder =
-                hasProperty ? null : spec == null ? builders.getIfAvailable() : Caffeine.from(spec);
-            final NativeCaches natives = new NativeCaches(
-                builder == null ? Caffeine.from(settings.spec()) : builder,
-                name -> settings.specs().containsKey(name) ? settings.builder(name) : null,
-                loaders.getIfAvailable(),
-                Binder.get(environment).bind("spring.cache.cache-names", Bindable.listOf(String.class))
-                .orElse(List.of()));
-            natives.customize(beans);
-            return new HearsayCacheManager(node, natives, settings.await());
+            final HearsayCacheManager manager = new HearsayCacheManager(node, settings);
+            if (HearsayOptions.cacheSpec(environment) == null)
+            {
+                builders.ifAvailable(manager::setCaffeine);
+                specs.ifAvailable(manager::setCaffeineSpec);
+            }
+            loaders.ifAvailable(manager::setCacheLoader);
+            Binder.get(environment).bind("spring.cache.cache-names", Bindable.listOf(String.class))
+                .ifBound(names -> manager.setCacheNames(names.isEmpty() ? null : names));
+            CUSTOMIZERS.stream().filter(name -> ClassUtils.isPresent(name, null))
+                .forEach(name -> customize(manager, beans, ClassUtils.resolveClassName(name, null)));
+            return manager;
+        }
+
+        private static void customize(final CacheManager manager, final BeanFactory beans, final Class<?> type)
+        {
+            final Method customize = ClassUtils.getMethod(type, "customize", CacheManager.class);
+            beans.getBeanProvider(ResolvableType.forClassWithGenerics(type, CaffeineCacheManager.class)).orderedStream()
+                .forEach(customizer -> ReflectionUtils.invokeMethod(customize, customizer, manager));
         }
     }
 
@@ -214,7 +230,7 @@ public final class HearsayAutoConfiguration
             {
                 final Tags tags = Tags.of("cache.manager", beanName.replaceFirst("(?i)(?<=.)cacheManager$", ""));
                 manager.observe(
-                    (name, cache) -> new NearCacheMetrics(cache, name, tags.and("name", name)).bindTo(registry));
+                    (name, cache) -> new NearCacheMetrics(cache, name, tags.and("name", name)).rebind(registry));
             });
         }
     }

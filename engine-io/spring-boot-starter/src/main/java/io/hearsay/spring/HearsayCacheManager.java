@@ -2,15 +2,16 @@ package io.hearsay.spring;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 
+import com.github.benmanes.caffeine.cache.AsyncCache;
+import com.github.benmanes.caffeine.cache.CacheLoader;
 import com.github.benmanes.caffeine.cache.CaffeineSpec;
+import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.hearsay.Hearsay;
 import io.hearsay.cache.NearCache;
 import io.hearsay.internal.cache.CacheSettings;
@@ -19,30 +20,32 @@ import io.hearsay.internal.node.Invalidations;
 import io.hearsay.internal.node.Node;
 import io.hearsay.internal.spring.CacheTransactions;
 import io.hearsay.internal.spring.HearsayCache;
-import io.hearsay.internal.spring.NativeCaches;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.cache.Cache;
-import org.springframework.cache.CacheManager;
+import org.springframework.cache.caffeine.CaffeineCacheManager;
 
 /**
  * Provides local Caffeine caches whose evictions and updates invalidate the same key on every member. Each cache is a
  * {@link NearCache}, which describes the guarantees. Its native cache is Caffeine's, and must only be read. The starter
  * creates this manager if caching is enabled. Thread-safe.
  */
-public final class HearsayCacheManager implements CacheManager, BeanFactoryAware, SmartInitializingSingleton
+public final class HearsayCacheManager extends CaffeineCacheManager
+    implements BeanFactoryAware, SmartInitializingSingleton
 {
     /** The Caffeine specification that applies unless the application sets another. */
     public static final String DEFAULT_SPEC = CacheSettings.DEFAULT_SPEC;
 
-    private final Function<String, HearsayCache> factory;
+    private final Hearsay node;
+    private final CacheSettings settings;
     private final CacheTransactions transactions;
     private final Map<String, HearsayCache> caches = new ConcurrentHashMap<>();
     private final List<BiConsumer<String, NearCache<?, ?>>> observers = new ArrayList<>();
     private BeanFactory beans;
+    private volatile CacheLoader<Object, Object> commonLoader;
 
     /**
      * Creates a manager that creates each cache on first use.
@@ -53,15 +56,16 @@ public final class HearsayCacheManager implements CacheManager, BeanFactoryAware
      */
     public HearsayCacheManager(final Hearsay node, final String spec)
     {
-        this(node, new NativeCaches(CacheSettings.parse(spec), name -> null, null, List.of()), Duration.ZERO);
+        this(node, new CacheSettings(spec, Map.of(), Duration.ZERO));
     }
 
-    HearsayCacheManager(final Hearsay node, final NativeCaches natives, final Duration await)
+    HearsayCacheManager(final Hearsay node, final CacheSettings settings)
     {
         final Invalidations invalidations = Node.of(node).invalidations();
-        transactions = new CacheTransactions(() -> InvalidatedCache.stamp(invalidations), await);
-        factory = name -> natives.connect(node, name, transactions);
-        natives.names().forEach(this::create);
+        this.node = node;
+        this.settings = settings;
+        transactions = new CacheTransactions(() -> InvalidatedCache.stamp(invalidations), settings.await());
+        setCacheSpecification(settings.spec());
     }
 
     @Override
@@ -81,16 +85,36 @@ public final class HearsayCacheManager implements CacheManager, BeanFactoryAware
     }
 
     @Override
-    public @Nullable Cache getCache(final String name)
+    public void setCacheLoader(final CacheLoader<Object, Object> loader)
     {
-        final HearsayCache cache = caches.get(name);
-        return cache == null ? create(name) : cache;
+        commonLoader = loader; // Caffeine does not expose the loader of a cache.
+        super.setCacheLoader(loader);
     }
 
     @Override
-    public Collection<String> getCacheNames()
+    public void removeCache(final String name)
     {
-        return Set.copyOf(caches.keySet());
+        disconnect(name);
+        super.removeCache(name);
+    }
+
+    @Override
+    protected Cache createCaffeineCache(final String name)
+    {
+        return connect(name, createNativeCaffeineCache(name), commonLoader);
+    }
+
+    @Override
+    protected Cache adaptCaffeineCache(
+        final String name, final com.github.benmanes.caffeine.cache.Cache<Object, Object> entries)
+    {
+        return connect(name, entries, null);
+    }
+
+    @Override
+    protected Cache adaptCaffeineCache(final String name, final AsyncCache<Object, Object> entries)
+    {
+        return connect(name, entries.synchronous(), null);
     }
 
     /** Passes every present and future cache to an observer. */
@@ -100,14 +124,28 @@ public final class HearsayCacheManager implements CacheManager, BeanFactoryAware
         caches.forEach((name, cache) -> observer.accept(name, cache.nearCache()));
     }
 
-    private synchronized HearsayCache create(final String name)
+    private synchronized Cache connect(
+        final String name,
+        final com.github.benmanes.caffeine.cache.Cache<Object, Object> configured,
+        final @Nullable CacheLoader<Object, Object> loader)
     {
-        final HearsayCache cache = caches.containsKey(name) ? null : factory.apply(name);
-        if (cache != null)
+        final com.github.benmanes.caffeine.cache.Cache<Object, Object> entries = !settings.specs().containsKey(name) ?
+            configured : loader == null ? settings.builder(name).build() : settings.builder(name).build(loader);
+        if (entries instanceof LoadingCache && loader == null)
         {
-            caches.put(name, cache);
-            observers.forEach(observer -> observer.accept(name, cache.nearCache()));
+            throw new IllegalStateException("The cache " + name + " has a loader that Hearsay cannot protect from " +
+                "concurrent invalidations. Define the loader as a CacheLoader bean, or use @Cacheable.");
         }
-        return caches.get(name);
+
+        disconnect(name);
+        final HearsayCache cache = new HearsayCache(node, name, entries, loader, isAllowNullValues(), transactions);
+        caches.put(name, cache);
+        observers.forEach(observer -> observer.accept(name, cache.nearCache()));
+        return cache;
+    }
+
+    private void disconnect(final String name)
+    {
+        Optional.ofNullable(caches.remove(name)).ifPresent(cache -> cache.nearCache().close());
     }
 }

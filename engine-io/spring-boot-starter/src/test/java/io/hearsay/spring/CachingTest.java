@@ -37,6 +37,8 @@ import org.springframework.cache.annotation.CachePut;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.CachingConfigurer;
 import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.cache.caffeine.CaffeineCache;
+import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -154,6 +156,47 @@ class CachingTest
         }
 
         assertEquals(4, loads.get());
+    }
+
+    @Test
+    void shouldKeepADirectPutUntilAMemberPutsAnotherValue()
+    {
+        startPrices("hearsay.cache.await=30s");
+        startPrices("hearsay.cache.await=30s");
+        final Cache a = applications.get(0).getBean(CacheManager.class).getCache("manual");
+        final Cache b = applications.get(1).getBean(CacheManager.class).getCache("manual");
+        for (final Consumer<Runnable> scope :
+            List.<Consumer<Runnable>>of(Runnable::run, body -> transaction(status -> body.run())))
+        {
+            scope.accept(() ->
+            {
+                assertNull(a.get(1));
+                CompletableFuture.runAsync(() -> b.put(1, new Product(1, Size.LARGE))).join();
+                a.put(1, new Product(1, Size.LARGE));
+            });
+            assertEquals(new Product(1, Size.LARGE), a.get(1, Product.class));
+            assertEquals(new Product(1, Size.LARGE), b.get(1, Product.class));
+
+            scope.accept(() -> a.put(1, new Product(2, Size.LARGE)));
+            assertNull(b.get(1));
+            a.put(1, new Product(3, Size.LARGE));
+            b.put(1, new Product(2, Size.LARGE)); // This load has raced with the last write.
+            assertNull(a.get(1));
+            assertNull(b.get(1));
+        }
+    }
+
+    @Test
+    void shouldOfferTheTypesOfCaffeinesManager()
+    {
+        final ConfigurableApplicationContext shop = start("spring.cache.cache-names=fixed");
+        final CaffeineCacheManager manager = shop.getBean(CaffeineCacheManager.class);
+        manager.setCacheSpecification("maximumSize=5");
+        final CaffeineCache cache = (CaffeineCache)manager.getCache("fixed");
+        cache.put(1, "one");
+
+        assertEquals(5, cache.getNativeCache().policy().eviction().orElseThrow().getMaximum());
+        assertEquals(1, shop.getBean(MeterRegistry.class).get("cache.puts").functionCounter().count());
     }
 
     @Test

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
@@ -22,6 +21,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -56,7 +56,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
  * Removing an entry runs application code, so the node only queues the invalidations that it receives. They take effect
  * immediately nevertheless, because every operation first applies the queue.
  * <p>
- * A message has the sending cache's random ID (8 bytes), followed by a fingerprint (8 bytes) unless it clears the
+ * A message has the sending cache's random ID (8 bytes), followed by a {@link Version} (16 bytes) unless it clears the
  * cache.
  */
 public final class InvalidatedCache<K, V> implements NearCache<K, V>
@@ -66,6 +66,7 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
 
     private static final int STRIPES = 1_024;
     private static final int MAX_QUEUED = 64 * 1024;
+    private static final int MAX_RECENT = 8;
     private static final int KEPT_CODE_POINTS = 40;
 
     /** All caches share the sequence, so that one stamp covers a transaction that uses several. */
@@ -84,12 +85,12 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
     private final Map<K, Load<V>> loads = new ConcurrentHashMap<>();
     private final AtomicReference<Mark> cleared = new AtomicReference<>(Mark.NONE.next(true));
 
-    /** The received invalidations. Each is a fingerprint or a {@link ClearCause}, and counts until it is applied. */
+    /** The received invalidations. Each is a version or a {@link ClearCause}, and counts until it is applied. */
     private final Queue<Object> queue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger queuedCount = new AtomicInteger();
     private final AtomicBoolean hasOverflowed = new AtomicBoolean();
-    /** The fingerprints that the node has refused to send. A clear replaces them if there are too many. */
-    private final Set<Long> unsent = ConcurrentHashMap.newKeySet();
+    /** The invalidations that the node has refused to send. A clear replaces them if there are too many. */
+    private final Set<Version> unsent = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isClearUnsent = new AtomicBoolean();
     private final LongAdder putCount = new LongAdder();
     private final LongAdder bypassedCount = new LongAdder();
@@ -132,6 +133,18 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
         }
     }
 
+    /**
+     * A key's fingerprint with the {@link ValueDigest} of its value. A write does not invalidate the same version, so
+     * members that each put what they have read from the database do not evict each other.
+     */
+    private record Version(long fingerprint, long digest)
+    {
+        boolean invalidates(final Version other)
+        {
+            return fingerprint == other.fingerprint && (digest != other.digest || digest == ValueDigest.NONE);
+        }
+    }
+
     /** A running call of a loader. The thread is null if the loader is asynchronous. */
     private record Load<V>(long stamp, Thread thread, CompletableFuture<V> result)
     {
@@ -140,47 +153,75 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
     /** The keys whose fingerprints select one lock. That lock guards all fields. */
     private final class Stripe
     {
-        /** The fingerprint of every cached key, and of some that Caffeine has evicted. */
-        private final Map<K, Long> keys = new HashMap<>();
+        /** The version of every cached key, and of some that Caffeine has evicted. */
+        private final Map<K, Version> keys = new HashMap<>();
+        /** The numbers of all invalidations after {@link #forgotten}. Only versions with a digest are kept. */
+        private final Map<Version, Long> recent = new HashMap<>();
+        private long forgotten;
         private int pruningSize;
         /** The number of the latest invalidation from another member. */
         private long remote;
 
-        boolean isCurrent(final K key, final long stamp, final Races races)
+        synchronized boolean isCurrent(final K key, final Version version, final long stamp, final Races races)
         {
-            return stamp >= remote && written.get(slotOf(key)).precedes(stamp, races) &&
-                cleared.get().precedes(stamp, races) && !isClosed;
+            return !isClosed && cleared.get().precedes(stamp, races) &&
+                (stamp >= remote && written.get(slotOf(key)).precedes(stamp, races) || stamp >= forgotten &&
+                recent.keySet().stream().noneMatch(other -> other.invalidates(version) && recent.get(other) > stamp));
         }
 
-        void put(final K key, final long fingerprint, final V value)
+        /** Stores a value unless it is null or has lost a race, and returns true if it did. */
+        synchronized boolean put(final K key, final Version version, final V value, final long stamp, final Races races)
         {
+            if (value == null || !isCurrent(key, version, stamp, races))
+            {
+                return false;
+            }
             if (keys.size() >= pruningSize)
             {
                 keys.keySet().removeIf(other -> !entries.asMap().containsKey(other));
                 pruningSize = 2 * keys.size() + 2;
             }
-            keys.put(key, fingerprint);
             entries.put(key, value);
+            keys.put(key, version);
             putCount.increment();
+            return true;
         }
 
-        void write(final K key, final long fingerprint, final V value)
+        synchronized void write(final K key, final Version version, final V value, final long stamp, final Races races)
         {
-            written.updateAndGet(slotOf(key), mark -> mark.next(false));
-            if (value == null)
+            if (!put(key, version, value, stamp, races))
             {
                 remove(key);
             }
-            else
-            {
-                put(key, fingerprint, value);
-            }
+            remember(version, written.updateAndGet(slotOf(key), mark -> mark.next(false)).latest);
         }
 
-        void remove(final K key)
+        synchronized void onRemoteWrite(final Version version)
+        {
+            remote = SEQUENCE.incrementAndGet();
+            remember(version, remote);
+            removeIf(version::invalidates);
+        }
+
+        synchronized void removeIf(final Predicate<Version> filter)
+        {
+            keys.entrySet().stream().filter(entry -> filter.test(entry.getValue()))
+                .map(Map.Entry::getKey).toList().forEach(this::remove);
+        }
+
+        private void remove(final K key)
         {
             keys.remove(key);
             entries.invalidate(key);
+        }
+
+        private void remember(final Version version, final long number)
+        {
+            if (version.digest == ValueDigest.NONE || recent.put(version, number) == null && recent.size() > MAX_RECENT)
+            {
+                recent.clear();
+                forgotten = number;
+            }
         }
     }
 
@@ -204,8 +245,9 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
         {
             if (length < Long.BYTES || buffer.getLong(offset, BIG_ENDIAN) != id)
             {
-                enqueue(length == 2 * Long.BYTES ?
-                    buffer.getLong(offset + Long.BYTES, BIG_ENDIAN) : ClearCause.INVALIDATION);
+                enqueue(length != 3 * Long.BYTES ? ClearCause.INVALIDATION : new Version(
+                    buffer.getLong(offset + Long.BYTES, BIG_ENDIAN),
+                    buffer.getLong(offset + 2 * Long.BYTES, BIG_ENDIAN)));
             }
         }
 
@@ -223,9 +265,9 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
                 unsent.clear();
                 broadcast(null);
             }
-            for (final Long fingerprint : unsent)
+            for (final Version version : unsent)
             {
-                if (unsent.remove(fingerprint) && broadcast(fingerprint).isCompletedExceptionally())
+                if (unsent.remove(version) && broadcast(version).isCompletedExceptionally())
                 {
                     break;
                 }
@@ -420,80 +462,64 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
     /** Returns true if a key has certainly not been invalidated since a stamp was obtained. */
     public boolean isCurrent(final K key, final long stamp)
     {
-        final Stripe stripe = stripe(fingerprints.of(key));
-        if (!isUsable())
-        {
-            return false;
-        }
-        synchronized (stripe)
-        {
-            return stripe.isCurrent(key, stamp, Races.ALL);
-        }
+        return isCurrent(key, ValueDigest.NONE, stamp);
+    }
+
+    /** Works like {@link #isCurrent(Object, long)}, but disregards the writes of a value with the given digest. */
+    public boolean isCurrent(final K key, final long digest, final long stamp)
+    {
+        final Version version = version(key, digest);
+        return isUsable() && stripe(version).isCurrent(key, version, stamp, Races.ALL);
     }
 
     @Override
     public void putLoaded(final K key, final V value, final long stamp)
     {
-        Objects.requireNonNull(value, "value");
-        final long fingerprint = fingerprints.of(Objects.requireNonNull(key, "key"));
-        final Stripe stripe = stripe(fingerprint);
-        synchronized (stripe)
-        {
-            if (stripe.isCurrent(key, stamp, Races.ALL))
-            {
-                stripe.put(key, fingerprint, value);
-            }
-        }
+        final Version version = version(key, ValueDigest.NONE);
+        stripe(version).put(key, version, Objects.requireNonNull(value, "value"), stamp, Races.ALL);
     }
 
     @Override
     public CompletableFuture<Void> putWritten(final K key, final V value, final long stamp)
     {
-        return write(key, Objects.requireNonNull(value, "value"), stamp, Races.ALL);
+        return write(key, Objects.requireNonNull(value, "value"), ValueDigest.NONE, stamp, Races.ALL);
     }
 
     @Override
     public CompletableFuture<Void> invalidate(final K key)
     {
-        return write(key, null, NO_STAMP, Races.ALL);
+        return write(key, null, ValueDigest.NONE, NO_STAMP, Races.ALL);
     }
 
-    /** Invalidates a key on all members, and stores a value unless it is null or has lost a race. */
-    public CompletableFuture<Void> write(final K key, final V value, final long stamp, final Races races)
+    /**
+     * Invalidates a key on all members, and stores a value unless it is null or has lost a race.
+     *
+     * @param digest the {@link ValueDigest} of the value. The members that have written the same one keep it.
+     */
+    public CompletableFuture<Void> write(
+        final K key, final V value, final long digest, final long stamp, final Races races)
     {
-        final long fingerprint = fingerprints.of(Objects.requireNonNull(key, "key"));
-        final Stripe stripe = stripe(fingerprint);
-        synchronized (stripe)
-        {
-            stripe.write(key, fingerprint, stripe.isCurrent(key, stamp, races) ? value : null);
-        }
-        return broadcast(fingerprint);
+        final Version version = version(key, digest);
+        stripe(version).write(key, version, value, stamp, races);
+        return broadcast(version);
     }
 
     /** Removes a key on this member only, and keeps the loads in progress from storing it. */
     public void discard(final K key)
     {
-        final long fingerprint = fingerprints.of(key);
-        final Stripe stripe = stripe(fingerprint);
-        synchronized (stripe)
-        {
-            stripe.write(key, fingerprint, null);
-        }
+        final Version version = version(key, ValueDigest.NONE);
+        stripe(version).write(key, version, null, NO_STAMP, Races.ALL);
     }
 
     /** Returns the value of a key if it has one, and otherwise stores one. Other members keep their values. */
     public V putIfAbsent(final K key, final V value, final long stamp)
     {
-        final long fingerprint = fingerprints.of(Objects.requireNonNull(key, "key"));
-        final Stripe stripe = stripe(fingerprint);
+        final Version version = version(key, ValueDigest.NONE);
         final boolean isUsable = isUsable();
-        synchronized (stripe)
+        synchronized (stripe(version))
         {
             final V previous = isUsable ? entries.policy().getIfPresentQuietly(key) : null;
-            if (previous == null && stripe.isCurrent(key, stamp, Races.OTHER_MEMBERS))
-            {
-                stripe.put(key, fingerprint, value);
-            }
+            stripe(version).put(key, version, previous == null ? value : null, stamp, Races.OTHER_MEMBERS);
             return previous;
         }
     }
@@ -549,9 +575,14 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
         return Hashing.hash(key.hashCode(), STRIPES - 1);
     }
 
-    private Stripe stripe(final long fingerprint)
+    private Version version(final K key, final long digest)
     {
-        final int index = (int)fingerprint & STRIPES - 1;
+        return new Version(fingerprints.of(Objects.requireNonNull(key, "key")), digest);
+    }
+
+    private Stripe stripe(final Version version)
+    {
+        final int index = (int)version.fingerprint & STRIPES - 1;
         final Stripe stripe = stripes.get(index);
         return stripe != null ? stripe : stripes.updateAndGet(index, other -> other == null ? new Stripe() : other);
     }
@@ -589,15 +620,9 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
 
     private void apply(final Object invalidation)
     {
-        if (invalidation instanceof Long fingerprint)
+        if (invalidation instanceof Version version)
         {
-            final Stripe stripe = stripe(fingerprint);
-            synchronized (stripe)
-            {
-                stripe.remote = SEQUENCE.incrementAndGet();
-                stripe.keys.entrySet().stream().filter(entry -> fingerprint.equals(entry.getValue()))
-                    .map(Map.Entry::getKey).toList().forEach(stripe::remove);
-            }
+            stripe(version).onRemoteWrite(version);
             return;
         }
 
@@ -620,25 +645,23 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
             final Stripe stripe = stripes.get(i);
             if (stripe != null)
             {
-                synchronized (stripe)
-                {
-                    List.copyOf(stripe.keys.keySet()).forEach(stripe::remove);
-                }
+                stripe.removeIf(version -> true);
             }
         }
         entries.invalidateAll();
     }
 
-    /** Sends an invalidation, which clears the cache if the fingerprint is null. */
-    private CompletableFuture<Void> broadcast(final Long fingerprint)
+    /** Sends an invalidation, which clears the cache if the version is null. */
+    private CompletableFuture<Void> broadcast(final Version version)
     {
-        final int length = receiver.topic.prefixLength() + (fingerprint == null ? 1 : 2) * Long.BYTES;
+        final int length = receiver.topic.prefixLength() + (version == null ? 1 : 3) * Long.BYTES;
         final UnsafeBuffer payload = new UnsafeBuffer(new byte[length]);
         final int offset = receiver.topic.putPrefix(payload, 0);
         payload.putLong(offset, id, BIG_ENDIAN);
-        if (fingerprint != null)
+        if (version != null)
         {
-            payload.putLong(offset + Long.BYTES, fingerprint, BIG_ENDIAN);
+            payload.putLong(offset + Long.BYTES, version.fingerprint, BIG_ENDIAN);
+            payload.putLong(offset + 2 * Long.BYTES, version.digest, BIG_ENDIAN);
         }
 
         return node.publish(receiver.topic, payload, failure ->
@@ -648,13 +671,13 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
             if (!(failure instanceof NotAuthorizedException) &&
                 (!(failure instanceof NotConfirmedException) || !node.isUsable()))
             {
-                if (fingerprint == null || unsent.size() >= MAX_QUEUED)
+                if (version == null || unsent.size() >= MAX_QUEUED)
                 {
                     isClearUnsent.set(true);
                 }
                 else
                 {
-                    unsent.add(fingerprint);
+                    unsent.add(version);
                 }
             }
         });

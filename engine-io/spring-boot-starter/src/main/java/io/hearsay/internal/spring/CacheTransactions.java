@@ -1,14 +1,17 @@
 package io.hearsay.internal.spring;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 import io.hearsay.internal.cache.InvalidatedCache;
+import io.hearsay.internal.cache.ValueDigest;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.Ordered;
@@ -41,9 +44,11 @@ public final class CacheTransactions implements TransactionExecutionListener
      *
      * @param value the value, or null if the key was evicted.
      * @param stamp a stamp from before the value was obtained.
+     * @param isDirect true if the application has put the value itself, so it may only have read it.
      */
-    record Entry(Object value, long stamp, boolean isWritten)
+    record Entry(Object value, long stamp, boolean isWritten, boolean isDirect)
     {
+        static final Entry EVICTED = new Entry(null, InvalidatedCache.NO_STAMP, true, false);
     }
 
     /** What a transaction has done to one cache. */
@@ -85,7 +90,7 @@ public final class CacheTransactions implements TransactionExecutionListener
             if (own.entries.size() < MAX_ENTRIES)
             {
                 own.entries.merge(key, entry, (old, added) ->
-                    new Entry(added.value, added.stamp, old.isWritten || added.isWritten));
+                    new Entry(added.value, added.stamp, old.isWritten || added.isWritten, added.isDirect));
             }
             else if (entry.isWritten)
             {
@@ -158,7 +163,7 @@ public final class CacheTransactions implements TransactionExecutionListener
             changes.values().forEach(own ->
             {
                 own.entries.values().removeIf(entry -> !entry.isWritten);
-                own.entries.replaceAll((key, entry) -> new Entry(null, entry.stamp, true));
+                own.entries.replaceAll((key, entry) -> Entry.EVICTED);
             });
         }
 
@@ -198,12 +203,14 @@ public final class CacheTransactions implements TransactionExecutionListener
         private boolean apply(final InvalidatedCache<Object, Object> cache, final Changes own, final long beginStamp)
         {
             // All entries are checked before the first write, which would look like a race to the others.
-            final Map<Object, Object> written = new HashMap<>();
+            final List<Runnable> writes = new ArrayList<>();
             own.entries.forEach((key, entry) ->
             {
                 if (entry.isWritten)
                 {
-                    written.put(key, cache.isCurrent(key, entry.stamp) ? entry.value : null);
+                    final long digest = entry.isDirect ? ValueDigest.of(entry.value) : ValueDigest.NONE;
+                    final Object value = cache.isCurrent(key, digest, entry.stamp) ? entry.value : null;
+                    writes.add(() -> cache.write(key, value, digest, beginStamp, InvalidatedCache.Races.OTHER_THREADS));
                 }
                 else
                 {
@@ -214,8 +221,8 @@ public final class CacheTransactions implements TransactionExecutionListener
             {
                 cache.invalidateAll();
             }
-            written.forEach((key, value) -> cache.write(key, value, beginStamp, InvalidatedCache.Races.OTHER_THREADS));
-            return own.isCleared || !written.isEmpty();
+            writes.forEach(Runnable::run);
+            return own.isCleared || !writes.isEmpty();
         }
     }
 

@@ -13,19 +13,20 @@ import com.github.benmanes.caffeine.cache.CacheLoader;
 import io.hearsay.Hearsay;
 import io.hearsay.internal.cache.InvalidatedCache;
 import io.hearsay.internal.cache.InvalidatedCache.Races;
+import io.hearsay.internal.cache.ValueDigest;
 import io.hearsay.internal.spring.CacheTransactions.Entry;
 import io.hearsay.internal.spring.CacheTransactions.Transaction;
+import org.springframework.cache.caffeine.CaffeineCache;
 import org.springframework.cache.interceptor.SimpleKey;
-import org.springframework.cache.support.AbstractValueAdaptingCache;
 import org.springframework.util.ReflectionUtils;
 
 /**
  * Adapts an {@link InvalidatedCache} to Spring. Spring calls <code>put</code> both for <code>@Cacheable</code> and for
  * <code>@CachePut</code>, and only after the annotated method has run. The {@link HearsayCacheInterceptor} therefore
  * gives each invocation its own adapter, which knows the kind of the operation and has a stamp from before the method.
- * Any other put may be a write, so it invalidates the key on the other members.
+ * Any other put may be a write, so it invalidates the key on the members that have not put the same value.
  */
-public final class HearsayCache extends AbstractValueAdaptingCache
+public final class HearsayCache extends CaffeineCache
 {
     private static final int MAX_MISSES = 10_000;
     private static final Field KEY_PARAMETERS = ReflectionUtils.findField(SimpleKey.class, "params");
@@ -35,7 +36,6 @@ public final class HearsayCache extends AbstractValueAdaptingCache
         ReflectionUtils.makeAccessible(KEY_PARAMETERS);
     }
 
-    private final String name;
     private final InvalidatedCache<Object, Object> cache;
     private final CacheLoader<Object, Object> loader;
     private final CacheTransactions transactions;
@@ -68,8 +68,7 @@ public final class HearsayCache extends AbstractValueAdaptingCache
         final boolean allowsNulls,
         final CacheTransactions transactions)
     {
-        super(allowsNulls);
-        this.name = name;
+        super(name, entries, allowsNulls);
         this.loader = loader;
         this.transactions = transactions;
         cache = new InvalidatedCache<>(
@@ -81,9 +80,8 @@ public final class HearsayCache extends AbstractValueAdaptingCache
     /** Creates the adapter of one invocation. */
     HearsayCache(final HearsayCache shared, final Use use)
     {
-        super(shared.isAllowNullValues());
+        super(shared.getName(), shared.getNativeCache(), shared.isAllowNullValues());
         this.use = use;
-        name = shared.name;
         cache = shared.cache;
         loader = shared.loader;
         transactions = shared.transactions;
@@ -94,18 +92,6 @@ public final class HearsayCache extends AbstractValueAdaptingCache
     public InvalidatedCache<Object, Object> nearCache()
     {
         return cache;
-    }
-
-    @Override
-    public String getName()
-    {
-        return name;
-    }
-
-    @Override
-    public com.github.benmanes.caffeine.cache.Cache<Object, Object> getNativeCache()
-    {
-        return cache.entries();
     }
 
     @Override
@@ -186,7 +172,7 @@ public final class HearsayCache extends AbstractValueAdaptingCache
         final Object value = source.apply(key);
         if (value != null)
         {
-            transaction.put(cache, key, new Entry(value, loadStamp, false));
+            transaction.put(cache, key, new Entry(value, loadStamp, false, false));
         }
         return value;
     }
@@ -228,7 +214,8 @@ public final class HearsayCache extends AbstractValueAdaptingCache
         if (transaction != null)
         {
             final boolean isWritten = use != Use.CACHEABLE;
-            transaction.put(cache, key, new Entry(stored, isWritten ? cache.stamp() : valueStamp, isWritten));
+            transaction.put(
+                cache, key, new Entry(stored, isWritten ? cache.stamp() : valueStamp, isWritten, use == Use.DIRECT));
         }
         else if (use == Use.CACHEABLE)
         {
@@ -236,7 +223,7 @@ public final class HearsayCache extends AbstractValueAdaptingCache
         }
         else
         {
-            cache.write(key, stored, valueStamp,
+            cache.write(key, stored, use == Use.DIRECT ? ValueDigest.of(stored) : ValueDigest.NONE, valueStamp,
                 use == Use.DIRECT ? Races.OTHER_MEMBERS : use == Use.CACHE_PUT ? Races.OTHER_THREADS : Races.ALL);
             transactions.await(cache);
         }
@@ -257,7 +244,7 @@ public final class HearsayCache extends AbstractValueAdaptingCache
         final Object previous = transaction.get(cache, key, cache.peek(key));
         if (previous == null)
         {
-            transaction.put(cache, key, new Entry(toStoreValue(value), cache.stamp(), true));
+            transaction.put(cache, key, new Entry(toStoreValue(value), cache.stamp(), true, true));
         }
         return toValueWrapper(previous);
     }
@@ -281,7 +268,7 @@ public final class HearsayCache extends AbstractValueAdaptingCache
         }
         else
         {
-            transaction.put(cache, key, new Entry(null, InvalidatedCache.NO_STAMP, true));
+            transaction.put(cache, key, Entry.EVICTED);
         }
         return wasPresent;
     }

@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.binder.cache.CacheMeterBinder;
+import io.micrometer.core.instrument.search.Search;
 
 /** Registers Micrometer's standard meters for a cache, and the clears and bypassed reads. */
 public final class NearCacheMetrics extends CacheMeterBinder<NearCache<?, ?>>
@@ -17,6 +18,14 @@ public final class NearCacheMetrics extends CacheMeterBinder<NearCache<?, ?>>
     public NearCacheMetrics(final NearCache<?, ?> cache, final String name, final Iterable<Tag> tags)
     {
         super(cache, name, tags);
+    }
+
+    /** Replaces the meters of an earlier cache of this name, or those that Spring Boot has bound to Caffeine. */
+    public void rebind(final MeterRegistry registry)
+    {
+        Search.in(registry).name(name -> name.matches("cache\\.(size|gets|puts|evictions|bypasses|clears)"))
+            .tags(getTagsWithCacheName()).meters().forEach(registry::remove);
+        bindTo(registry);
     }
 
     /** The meters must not keep the cache from being collected. */
