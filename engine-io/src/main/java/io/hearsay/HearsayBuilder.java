@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.EngineProperty;
-import io.hearsay.internal.core.table.MemberTags;
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.env.EngineProperty;
+import io.hearsay.internal.core.wire.MemberTags;
 
 /**
  * Configures a {@link Hearsay} node. Each setter overrides the corresponding <code>hearsay.*</code> system property. A

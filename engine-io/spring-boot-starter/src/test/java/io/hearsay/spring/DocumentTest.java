@@ -1,8 +1,5 @@
 package io.hearsay.spring;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,14 +10,17 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.EngineProperty;
-import io.hearsay.internal.core.config.Unit;
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.env.EngineProperty;
+import io.hearsay.internal.core.env.Unit;
 import io.hearsay.internal.spring.HearsayOptions;
 import io.hearsay.spring.example.Limits;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Verifies that the Spring guide and the configuration metadata match the code.

@@ -12,7 +12,7 @@ import java.util.function.LongFunction;
 import io.hearsay.Member;
 import io.hearsay.MemberHandler;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.member.MemberSnapshot;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;

@@ -1,7 +1,7 @@
 package io.hearsay.internal.engine;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Unit;
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.env.Unit;
 import org.agrona.UnsafeApi;
 import org.agrona.concurrent.UnsafeBuffer;
 

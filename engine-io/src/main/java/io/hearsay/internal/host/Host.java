@@ -1,11 +1,5 @@
 package io.hearsay.internal.host;
 
-import io.hearsay.internal.core.config.EngineProperty;
-import io.hearsay.internal.core.spi.PacketTransport;
-import org.agrona.ErrorHandler;
-import org.agrona.concurrent.EpochClock;
-import org.agrona.concurrent.NanoClock;
-
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -23,6 +17,12 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+
+import io.hearsay.internal.core.env.EngineProperty;
+import io.hearsay.internal.core.spi.PacketTransport;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * Provides clocks, randomness, threads, disks and the network to engines and clients. The default methods use the

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.shm.InvalidFileException;
 
 /**

@@ -1,6 +1,17 @@
 package io.hearsay.internal.keys;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ObjLongConsumer;
+
+import io.hearsay.internal.core.env.CounterDescriptor;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.EventLog;
 import io.hearsay.internal.crypto.certificate.CertificateFiles;
@@ -13,18 +24,7 @@ import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.shm.FileFailure;
 import org.agrona.ErrorHandler;
 
-import java.io.IOException;
-import java.nio.file.FileSystemException;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.function.ObjLongConsumer;
-
-import static io.hearsay.internal.core.config.ProtocolParameters.MAX_CLOCK_SKEW_NS;
+import static io.hearsay.internal.core.env.ProtocolParameters.MAX_CLOCK_SKEW_NS;
 
 /**
  * Runs the background threads of a node that uses certificates. The handshake thread also watches the certificate

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-import io.hearsay.internal.core.table.MemberEntry;
-import io.hearsay.internal.core.table.MemberTags;
+import io.hearsay.internal.core.wire.MemberEntry;
+import io.hearsay.internal.core.wire.MemberTags;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.net.AddressLiteral;
 import io.hearsay.internal.net.AdvertisedAddress;

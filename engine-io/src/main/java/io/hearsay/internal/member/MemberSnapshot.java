@@ -1,10 +1,5 @@
 package io.hearsay.internal.member;
 
-import io.hearsay.Member;
-import io.hearsay.internal.core.table.MemberEntry;
-import io.hearsay.internal.status.Amounts;
-import io.hearsay.internal.status.MemberStatus;
-
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
@@ -13,6 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+
+import io.hearsay.Member;
+import io.hearsay.internal.core.wire.MemberEntry;
+import io.hearsay.internal.status.Amounts;
+import io.hearsay.internal.status.MemberStatus;
 
 /**
  * Implements {@link Member}. The name and the tags are derived from the entry once, because they are read often.

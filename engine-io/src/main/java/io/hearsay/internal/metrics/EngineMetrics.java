@@ -1,16 +1,14 @@
 package io.hearsay.internal.metrics;
 
-import static io.hearsay.internal.metrics.MetricName.PREFIX;
-
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.CounterScope;
-import io.hearsay.internal.core.counters.LatencyDescriptor;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.CounterScope;
+import io.hearsay.internal.core.env.LatencyDescriptor;
 import io.hearsay.internal.status.EngineState;
 import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.Limit;
@@ -24,6 +22,8 @@ import io.prometheus.metrics.model.snapshots.MetricMetadata;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import io.prometheus.metrics.model.snapshots.Unit;
+
+import static io.hearsay.internal.metrics.MetricName.PREFIX;
 
 /**
  * Converts the status of an engine to Prometheus metric snapshots.

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.status.Amounts;
 import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.TableSizes;

@@ -1,15 +1,15 @@
 package io.hearsay.internal.net;
 
-import static io.hearsay.internal.core.spi.PacketTransport.NULL_ADDRESS;
-
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-import io.hearsay.internal.core.ids.SecretHash;
+import io.hearsay.internal.core.env.SecretHash;
 import org.agrona.collections.Long2LongHashMap;
+
+import static io.hearsay.internal.core.spi.PacketTransport.NULL_ADDRESS;
 
 /**
  * A bounded map from socket addresses to handles, the small integers by which

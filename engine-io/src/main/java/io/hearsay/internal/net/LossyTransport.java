@@ -1,14 +1,14 @@
 package io.hearsay.internal.net;
 
-import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_LOSS_INJECTED;
-
 import java.util.Objects;
 
-import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.PacketTransport;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+
+import static io.hearsay.internal.core.env.CounterDescriptor.TRANSPORT_LOSS_INJECTED;
 
 /**
  * Injects packet loss by dropping received datagrams. Dropped datagrams count toward the maximum number of datagrams

@@ -1,21 +1,21 @@
 package io.hearsay.internal.net;
 
-import static io.hearsay.internal.core.counters.CounterDescriptor.OFFLOADED_DATAGRAMS;
-import static io.hearsay.internal.core.counters.CounterDescriptor.PACKETS_RECEIVED;
-import static io.hearsay.internal.core.counters.CounterDescriptor.REJECTED_MALFORMED;
-import static io.hearsay.internal.core.counters.CounterDescriptor.REJECTED_OVER_LIMIT;
-import static io.hearsay.internal.core.spi.PacketTransport.NULL_ADDRESS;
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
 
-import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
+
+import static io.hearsay.internal.core.env.CounterDescriptor.OFFLOADED_DATAGRAMS;
+import static io.hearsay.internal.core.env.CounterDescriptor.PACKETS_RECEIVED;
+import static io.hearsay.internal.core.env.CounterDescriptor.REJECTED_MALFORMED;
+import static io.hearsay.internal.core.env.CounterDescriptor.REJECTED_OVER_LIMIT;
+import static io.hearsay.internal.core.spi.PacketTransport.NULL_ADDRESS;
 
 /**
  * Reads from the ready channels and dispatches each datagram, splitting any datagrams that GRO has coalesced.

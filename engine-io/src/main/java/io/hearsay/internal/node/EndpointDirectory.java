@@ -13,10 +13,10 @@ import io.hearsay.engine.SharedTable;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.client.MemberMap;
-import io.hearsay.internal.core.table.MemberEndpoints;
-import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.MemberEndpoints;
+import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.member.MemberSnapshot;
 

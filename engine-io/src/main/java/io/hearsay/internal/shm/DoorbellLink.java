@@ -11,7 +11,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.host.EventSource;
 import io.hearsay.internal.host.Signal;
 import org.agrona.CloseHelper;

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.CounterScope;
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.CounterScope;
+import io.hearsay.internal.core.wire.MemberEntry;
 
 /**
  * Builds a one-line summary of cluster health from the status of a running engine.

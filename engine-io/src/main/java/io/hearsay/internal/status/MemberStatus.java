@@ -1,7 +1,7 @@
 package io.hearsay.internal.status;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.wire.MemberEntry;
 
 /**
  * Combines a member's state, as observed by the local node, with the attributes that the member advertises, such as its

@@ -5,7 +5,7 @@ import java.util.List;
 
 import io.hearsay.Member;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.wire.MemberEntry;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Plays the engine's part for a {@link MemberMap}. */

@@ -13,7 +13,7 @@ import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.MessageClaim;
 import io.hearsay.engine.TestEngines;
-import io.hearsay.internal.core.config.EngineOption;
+import io.hearsay.internal.core.env.EngineOption;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.testing.Seeded;

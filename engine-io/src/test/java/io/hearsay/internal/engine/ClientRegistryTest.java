@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.LongUnaryOperator;
 
 import io.hearsay.engine.TestEngines;
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.EngineOption;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.shm.ClientFile;

@@ -9,10 +9,10 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.agent.GossipAgent;
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.env.Settings;
 import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;

@@ -9,7 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.discovery.AddressSource;
 import io.hearsay.internal.discovery.Discoveries;
 import io.hearsay.internal.host.Host;

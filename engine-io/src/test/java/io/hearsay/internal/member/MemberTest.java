@@ -3,7 +3,7 @@ package io.hearsay.internal.member;
 import java.util.List;
 
 import io.hearsay.Member;
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.wire.MemberEntry;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;

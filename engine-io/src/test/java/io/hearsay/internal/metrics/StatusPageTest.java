@@ -1,19 +1,5 @@
 package io.hearsay.internal.metrics;
 
-import com.sun.net.httpserver.HttpServer;
-import io.hearsay.engine.GossipEngine;
-import io.hearsay.engine.TestEngines;
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.CounterScope;
-import io.hearsay.internal.core.table.MemberEntry;
-import org.agrona.concurrent.SystemEpochClock;
-import org.agrona.concurrent.errors.DistinctErrorLog;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.function.ThrowingSupplier;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -27,6 +13,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+
+import com.sun.net.httpserver.HttpServer;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.TestEngines;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.CounterScope;
+import io.hearsay.internal.core.wire.MemberEntry;
+import org.agrona.concurrent.SystemEpochClock;
+import org.agrona.concurrent.errors.DistinctErrorLog;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.ThrowingSupplier;
+import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;

@@ -1,13 +1,5 @@
 package io.hearsay.internal.net;
 
-import static io.hearsay.internal.core.counters.CounterDescriptor.OFFLOADED_DATAGRAMS;
-import static io.hearsay.internal.core.counters.CounterDescriptor.SEND_FAILED;
-import static io.hearsay.internal.core.spi.PacketTransport.FAILED;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -17,14 +9,22 @@ import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.EngineCounters;
 import org.agrona.CloseHelper;
 import org.agrona.SystemUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+
+import static io.hearsay.internal.core.env.CounterDescriptor.OFFLOADED_DATAGRAMS;
+import static io.hearsay.internal.core.env.CounterDescriptor.SEND_FAILED;
+import static io.hearsay.internal.core.spi.PacketTransport.FAILED;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * Tests sending with UDP GSO over real sockets. Requires Linux and the JVM flags that the build sets.

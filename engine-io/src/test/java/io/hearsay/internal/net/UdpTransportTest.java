@@ -1,7 +1,23 @@
 package io.hearsay.internal.net;
 
-import static io.hearsay.internal.core.counters.CounterDescriptor.REJECTED_MALFORMED;
-import static io.hearsay.internal.core.counters.CounterDescriptor.REJECTED_OVER_LIMIT;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.spi.PacketHandler;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.hearsay.internal.core.env.CounterDescriptor.REJECTED_MALFORMED;
+import static io.hearsay.internal.core.env.CounterDescriptor.REJECTED_OVER_LIMIT;
 import static io.hearsay.internal.core.spi.PacketTransport.BACK_PRESSURED;
 import static io.hearsay.internal.core.spi.PacketTransport.FAILED;
 import static io.hearsay.internal.core.spi.PacketTransport.NULL_ADDRESS;
@@ -11,22 +27,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
-import java.nio.channels.DatagramChannel;
-import java.util.ArrayList;
-import java.util.List;
-
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.spi.PacketHandler;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class UdpTransportTest
 {

@@ -1,11 +1,11 @@
 package io.hearsay.internal.core.agent;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.env.Timer;
+import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.membership.Members;
-import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.Timer;
-import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.table.CheckpointReader;
 import io.hearsay.internal.core.table.CheckpointWriter;

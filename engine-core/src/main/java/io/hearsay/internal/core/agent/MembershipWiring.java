@@ -1,19 +1,19 @@
 package io.hearsay.internal.core.agent;
 
+import io.hearsay.internal.core.env.Timer;
+import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.membership.AddressBook;
 import io.hearsay.internal.core.membership.CertificatePolicy;
 import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.membership.Members;
 import io.hearsay.internal.core.membership.SeedRetry;
-import io.hearsay.internal.core.node.Timer;
-import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.replication.RewriteBroadcaster;
 import io.hearsay.internal.core.replication.SyncSources;
 import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.spi.PacketTransport;
-import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.table.TableMaintenance;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.MemberEntry;
 
 /** Creates the components that replicate the tables and maintain the cluster membership. */
 final class MembershipWiring

@@ -9,9 +9,9 @@ import io.hearsay.internal.core.push.RelayControl;
 import io.hearsay.internal.core.reliability.AckWindows;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.reliability.SlowMemberMonitor;
-import io.hearsay.internal.core.signing.BroadcastSigner;
-import io.hearsay.internal.core.signing.BurstSigner;
-import io.hearsay.internal.core.signing.NoSigner;
+import io.hearsay.internal.core.security.BroadcastSigner;
+import io.hearsay.internal.core.security.BurstSigner;
+import io.hearsay.internal.core.security.NoSigner;
 import io.hearsay.internal.core.table.TableWriter;
 
 /**

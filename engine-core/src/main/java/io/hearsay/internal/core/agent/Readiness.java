@@ -2,23 +2,23 @@ package io.hearsay.internal.core.agent;
 
 import java.util.BitSet;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.env.Timer;
+import io.hearsay.internal.core.env.TimerId;
+import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.log.OriginTable;
 import io.hearsay.internal.core.membership.MemberSync;
-import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.node.PacketSender;
-import io.hearsay.internal.core.node.Timer;
-import io.hearsay.internal.core.node.TimerId;
-import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.pull.PullRequester;
 import io.hearsay.internal.core.table.TableReplica;
 import org.agrona.collections.Long2LongHashMap;
 
-import static io.hearsay.internal.core.config.ProtocolParameters.ACK_TIMEOUT_NS;
+import static io.hearsay.internal.core.env.ProtocolParameters.ACK_TIMEOUT_NS;
 
 /**
  * Ends a node's initial sync once it has reached all members, has the tables, has stored them, and has caught up on the

@@ -2,8 +2,8 @@ package io.hearsay.internal.core.agent;
 
 import java.util.function.Consumer;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.receive.Acceptor;
 import io.hearsay.internal.core.receive.AckReceiver;
 import io.hearsay.internal.core.receive.IdRenewal;

@@ -1,9 +1,9 @@
 package io.hearsay.internal.core.agent;
 
-import io.hearsay.internal.core.counters.TopicTable;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.TopicTable;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.CycleClock;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.core.wire.TopicPrefix;

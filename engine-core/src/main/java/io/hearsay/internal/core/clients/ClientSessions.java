@@ -2,11 +2,11 @@ package io.hearsay.internal.core.clients;
 
 import java.util.ArrayList;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.Env;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.spi.ClientPort;

@@ -2,11 +2,11 @@ package io.hearsay.internal.core.clients;
 
 import java.util.ArrayDeque;
 
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.log.LogCursor;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.Env;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.wire.BatchFlyweight;

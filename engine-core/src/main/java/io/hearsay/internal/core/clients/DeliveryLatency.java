@@ -1,11 +1,11 @@
 package io.hearsay.internal.core.clients;
 
-import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.counters.LatencyDescriptor;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.LatencyDescriptor;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.Env;
 
 /**
  * Records the time from publication to delivery in the latency histogram.

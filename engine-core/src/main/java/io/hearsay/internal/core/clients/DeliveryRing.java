@@ -3,10 +3,10 @@ package io.hearsay.internal.core.clients;
 import java.lang.invoke.VarHandle;
 
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.memory.Unchecked;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.BatchSlice;
+import io.hearsay.internal.core.wire.Unchecked;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;

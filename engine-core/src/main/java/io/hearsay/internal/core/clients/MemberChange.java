@@ -1,7 +1,7 @@
 package io.hearsay.internal.core.clients;
 
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.wire.MemberEntry;
 
 /**
  * A membership event.

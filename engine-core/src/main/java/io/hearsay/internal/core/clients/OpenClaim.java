@@ -1,6 +1,6 @@
 package io.hearsay.internal.core.clients;
 
-import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.rings.RingReader;
 
 /** Measures how long the next record of a publication ring has been claimed but not committed. */

@@ -1,6 +1,6 @@
 package io.hearsay.internal.core.clients;
 
-import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.env.CycleClock;
 
 /**
  * Applies the stall rule to one reader of the log. A timer starts when the reader's unread records prevent the log from

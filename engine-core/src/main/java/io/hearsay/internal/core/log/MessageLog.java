@@ -2,8 +2,8 @@ package io.hearsay.internal.core.log;
 
 import java.nio.ByteBuffer;
 
-import io.hearsay.internal.core.memory.Unchecked;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.Unchecked;
 import org.agrona.BitUtil;
 import org.agrona.collections.ArrayUtil;
 import org.agrona.concurrent.UnsafeBuffer;

@@ -1,8 +1,8 @@
 package io.hearsay.internal.core.log;
 
-import io.hearsay.internal.core.memory.Unchecked;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.Unchecked;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;

@@ -8,18 +8,18 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.Env;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.Timer;
+import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.node.Timer;
-import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.wire.MemberEntry;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.Object2IntHashMap;
 

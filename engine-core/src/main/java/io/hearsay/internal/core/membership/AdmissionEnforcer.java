@@ -1,12 +1,12 @@
 package io.hearsay.internal.core.membership;
 
-import io.hearsay.internal.core.handshake.CredentialExchange;
-import io.hearsay.internal.core.handshake.KeyExchange;
-import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.Env;
-import io.hearsay.internal.core.node.Timer;
-import io.hearsay.internal.core.node.TimerId;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.Timer;
+import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.security.CredentialExchange;
+import io.hearsay.internal.core.security.KeyExchange;
 import io.hearsay.internal.core.spi.Credentials;
 
 /** Applies changes of certificates and CRLs to the peers, the member list and this node's keys. */

@@ -1,14 +1,14 @@
 package io.hearsay.internal.core.membership;
 
 import io.hearsay.internal.core.clients.ClientSessions;
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.Env;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.Timer;
+import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.node.PacketSender;
-import io.hearsay.internal.core.node.Timer;
-import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.pull.SyncWriter;
@@ -16,7 +16,7 @@ import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 
-import static io.hearsay.internal.core.config.ProtocolParameters.ACK_TIMEOUT_NS;
+import static io.hearsay.internal.core.env.ProtocolParameters.ACK_TIMEOUT_NS;
 
 /**
  * Performs a graceful shutdown over several duty cycles. It waits for the clients to withdraw their endpoints, stops

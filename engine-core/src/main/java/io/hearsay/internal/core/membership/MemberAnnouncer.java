@@ -1,16 +1,16 @@
 package io.hearsay.internal.core.membership;
 
 import io.hearsay.internal.core.clients.EndpointRegistry;
-import io.hearsay.internal.core.handshake.SecurityPolicy;
-import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.Env;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.Timer;
+import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.node.Timer;
-import io.hearsay.internal.core.node.TimerId;
 import io.hearsay.internal.core.push.Admission;
 import io.hearsay.internal.core.push.Outbox;
-import io.hearsay.internal.core.table.MemberEndpoints;
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.security.SecurityPolicy;
+import io.hearsay.internal.core.wire.MemberEndpoints;
+import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.core.wire.MemberRecordFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;

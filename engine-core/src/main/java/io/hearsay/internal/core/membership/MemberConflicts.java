@@ -3,10 +3,10 @@ package io.hearsay.internal.core.membership;
 import java.util.HashMap;
 import java.util.Map;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.Env;
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.wire.MemberEntry;
 import org.agrona.ErrorHandler;
 
 /**

@@ -1,9 +1,5 @@
 package io.hearsay.internal.core.membership;
 
-import io.hearsay.internal.core.ids.SecretHash;
-import io.hearsay.internal.core.ids.Sha256Digest;
-import org.agrona.collections.Long2ObjectHashMap;
-
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -12,6 +8,10 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+
+import io.hearsay.internal.core.env.SecretHash;
+import io.hearsay.internal.core.env.Sha256Digest;
+import org.agrona.collections.Long2ObjectHashMap;
 
 import static io.hearsay.internal.core.wire.RangeFlyweight.MEMBER_BUCKET_COUNT;
 

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.CounterScope;
-import io.hearsay.internal.core.counters.CounterTable;
-import io.hearsay.internal.core.counters.MemberDescriptions;
-import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.Env;
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.CounterScope;
+import io.hearsay.internal.core.env.CounterTable;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.MemberDescriptions;
+import io.hearsay.internal.core.wire.MemberEntry;
 
 /**
  * Publishes the member list in shared memory. If there are too few rows, a present member takes over the row of the

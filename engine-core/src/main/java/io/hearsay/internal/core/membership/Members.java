@@ -9,25 +9,25 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.hearsay.internal.core.clients.EndpointRegistry;
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.handshake.SecurityPolicy;
-import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.Env;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.Timer;
+import io.hearsay.internal.core.env.TimerId;
+import io.hearsay.internal.core.log.MessageStore;
+import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.node.MessageStore;
-import io.hearsay.internal.core.node.Timer;
-import io.hearsay.internal.core.node.TimerId;
-import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.MemberRing;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.push.Outbox;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.internal.core.security.SecurityPolicy;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.spi.PacketTransport;
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.wire.MemberEntry;
 
 /**
  * Maintains the list of cluster members from their records and the verdicts of the failure detector.

@@ -2,11 +2,11 @@ package io.hearsay.internal.core.membership;
 
 import java.util.Arrays;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.Env;
-import io.hearsay.internal.core.node.Timer;
-import io.hearsay.internal.core.node.TimerId;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.Timer;
+import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
 

@@ -3,9 +3,9 @@ package io.hearsay.internal.core.membership;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.peer.Peer;
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.security.SecurityPolicy;
+import io.hearsay.internal.core.wire.MemberEntry;
 import org.agrona.DirectBuffer;
 
 /** Trusts every node that has the cluster key. There are no sessions, identities or revocations. */

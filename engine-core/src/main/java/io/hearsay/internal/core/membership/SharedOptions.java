@@ -2,9 +2,9 @@ package io.hearsay.internal.core.membership;
 
 import java.util.List;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.wire.MemberEntry;
 import org.agrona.ErrorHandler;
 
 /**

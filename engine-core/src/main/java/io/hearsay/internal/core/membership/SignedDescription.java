@@ -1,15 +1,15 @@
 package io.hearsay.internal.core.membership;
 
-import io.hearsay.internal.core.spi.Credentials;
-import io.hearsay.internal.core.spi.OriginAuthenticator;
-import io.hearsay.internal.core.table.MemberEntry;
-import org.agrona.concurrent.UnsafeBuffer;
-
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+
+import io.hearsay.internal.core.spi.Credentials;
+import io.hearsay.internal.core.spi.OriginAuthenticator;
+import io.hearsay.internal.core.wire.MemberEntry;
+import org.agrona.concurrent.UnsafeBuffer;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 

@@ -3,8 +3,8 @@ package io.hearsay.internal.core.node;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 
-import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.env.Settings;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.PacketProtection;

@@ -1,6 +1,6 @@
 package io.hearsay.internal.core.node;
 
-import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.log.Origin;
 
 /**
  * Holds this node's ID and the {@link Origin} that tracks this node's broadcasts. Both can change at run time, so

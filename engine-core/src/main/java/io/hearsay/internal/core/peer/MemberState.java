@@ -2,8 +2,7 @@ package io.hearsay.internal.core.peer;
 
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.core.config.ProtocolParameters;
-import io.hearsay.internal.core.congestion.RelayWindow;
+import io.hearsay.internal.core.env.ProtocolParameters;
 
 /**
  * Determines how a member affects pushes, relaying, retention and probing, like the state of {@code tracker.Progress}

@@ -2,7 +2,7 @@ package io.hearsay.internal.core.pull;
 
 import java.util.ArrayList;
 
-import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.peer.MemberRing;
 import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;

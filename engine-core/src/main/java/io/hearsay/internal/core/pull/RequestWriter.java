@@ -1,9 +1,9 @@
 package io.hearsay.internal.core.pull;
 
-import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.Env;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.node.PacketSender;
-import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;

@@ -1,12 +1,12 @@
 package io.hearsay.internal.core.push;
 
+import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.log.MessageLog;
+import io.hearsay.internal.core.log.MessageStore;
+import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.node.PacketSender;
-import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.signing.BroadcastSigner;
+import io.hearsay.internal.core.security.BroadcastSigner;
 import io.hearsay.internal.core.wire.AuthenticatorDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;

@@ -3,9 +3,9 @@ package io.hearsay.internal.core.push;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;

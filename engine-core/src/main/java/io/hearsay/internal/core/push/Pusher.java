@@ -1,20 +1,20 @@
 package io.hearsay.internal.core.push;
 
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.Timer;
+import io.hearsay.internal.core.env.TimerId;
+import io.hearsay.internal.core.log.MessageStore;
+import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.Env;
-import io.hearsay.internal.core.node.MessageStore;
-import io.hearsay.internal.core.node.Timer;
-import io.hearsay.internal.core.node.TimerId;
-import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.origin.SendWindow;
+import io.hearsay.internal.core.log.SendWindow;
 import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.pull.Advertiser;
 import io.hearsay.internal.core.reliability.OutboundStream;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.reliability.SlowMemberMonitor;
-import io.hearsay.internal.core.signing.BroadcastSigner;
+import io.hearsay.internal.core.security.BroadcastSigner;
 
 /**
  * Pushes the new messages of the streams that this node publishes. Each message is pushed once; a member that misses it

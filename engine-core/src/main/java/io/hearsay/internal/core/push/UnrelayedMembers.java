@@ -2,7 +2,7 @@ package io.hearsay.internal.core.push;
 
 import java.util.ArrayList;
 
-import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.peer.Peer;
 import org.agrona.collections.LongArrayList;
 

@@ -1,11 +1,11 @@
 package io.hearsay.internal.core.receive;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.log.MessageLog;
+import io.hearsay.internal.core.log.MessageStore;
+import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.MessageStore;
-import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.pull.PullResponder;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.MessageJournal;

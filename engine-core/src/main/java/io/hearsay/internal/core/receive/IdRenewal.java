@@ -3,17 +3,17 @@ package io.hearsay.internal.core.receive;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.CounterScope;
-import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.handshake.SecurityPolicy;
-import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.Env;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.CounterScope;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.log.OriginTable;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.PacketSender;
-import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.security.SecurityPolicy;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.LongArrayList;
 

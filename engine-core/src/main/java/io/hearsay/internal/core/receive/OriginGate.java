@@ -2,18 +2,18 @@ package io.hearsay.internal.core.receive;
 
 import java.util.function.ObjLongConsumer;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.Env;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.Timer;
+import io.hearsay.internal.core.env.TimerId;
+import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.log.OriginTable;
 import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.node.Timer;
-import io.hearsay.internal.core.node.TimerId;
-import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.signing.BurstVerifier;
+import io.hearsay.internal.core.security.BurstVerifier;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.BatchFlyweight;

@@ -1,7 +1,7 @@
 package io.hearsay.internal.core.receive;
 
-import io.hearsay.internal.core.handshake.SecurityPolicy;
 import io.hearsay.internal.core.reliability.AckSender;
+import io.hearsay.internal.core.security.SecurityPolicy;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 
 /** Dispatches each validated packet to the handler for its type, and schedules its ACK. */

@@ -1,19 +1,19 @@
 package io.hearsay.internal.core.receive;
 
-import io.hearsay.internal.core.authorization.Authorization;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.Timer;
+import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.log.MessageLog;
+import io.hearsay.internal.core.log.MessageStore;
+import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.membership.MemberList;
 import io.hearsay.internal.core.membership.MemberSync;
-import io.hearsay.internal.core.node.Env;
-import io.hearsay.internal.core.node.MessageStore;
-import io.hearsay.internal.core.node.Timer;
-import io.hearsay.internal.core.node.TimerId;
-import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.pull.PullResponder;
 import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.replication.EntryReceiver;
 import io.hearsay.internal.core.replication.TableSync;
+import io.hearsay.internal.core.security.Authorization;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.collections.IntArrayList;
 import org.agrona.collections.IntHashSet;

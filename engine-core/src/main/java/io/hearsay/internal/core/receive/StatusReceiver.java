@@ -1,8 +1,8 @@
 package io.hearsay.internal.core.receive;
 
-import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.origin.Origin;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.pull.PullRequester;

@@ -2,7 +2,7 @@ package io.hearsay.internal.core.receive;
 
 import java.util.function.LongConsumer;
 
-import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.peer.Peer;
 
 /**

@@ -1,10 +1,10 @@
 package io.hearsay.internal.core.receive;
 
-import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.log.OriginTable;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.RttStats;
-import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.origin.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.pull.SyncWriter;
 import io.hearsay.internal.core.table.TableReplica;

@@ -1,11 +1,11 @@
 package io.hearsay.internal.core.reliability;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.failuredetection.ExpectedPeers;
+import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.Env;
-import io.hearsay.internal.core.node.MessageStore;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;

@@ -1,6 +1,6 @@
 package io.hearsay.internal.core.reliability;
 
-import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.env.CycleClock;
 import org.agrona.collections.LongHashSet;
 
 /**

@@ -2,10 +2,10 @@ package io.hearsay.internal.core.replication;
 
 import java.util.ArrayList;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.node.Env;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.push.Outbox;
 import io.hearsay.internal.core.push.Publisher;

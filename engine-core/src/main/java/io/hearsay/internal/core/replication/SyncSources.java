@@ -3,9 +3,9 @@ package io.hearsay.internal.core.replication;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 
-import io.hearsay.internal.core.authorization.Authorization;
 import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.security.Authorization;
+import io.hearsay.internal.core.wire.MemberEntry;
 
 /** Decides which peers may be the source of a sync session, which can store and delete any key. */
 public record SyncSources(

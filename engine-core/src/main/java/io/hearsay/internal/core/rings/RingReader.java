@@ -1,6 +1,6 @@
 package io.hearsay.internal.core.rings;
 
-import io.hearsay.internal.core.memory.Unchecked;
+import io.hearsay.internal.core.wire.Unchecked;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.ControlledMessageHandler;

@@ -1,6 +1,5 @@
 package io.hearsay.internal.core.wire;
 
-import io.hearsay.internal.core.memory.Unchecked;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 

@@ -1,10 +1,9 @@
 package io.hearsay.internal.core.wire;
 
-import static java.nio.ByteOrder.BIG_ENDIAN;
-
-import io.hearsay.internal.core.memory.Unchecked;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
+
+import static java.nio.ByteOrder.BIG_ENDIAN;
 
 /**
  * Accessors for a batch: consecutive messages that share an origin, hop count and publication time. The same

@@ -2,7 +2,7 @@ package io.hearsay.internal.core.agent;
 
 import java.util.Arrays;
 
-import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.testing.FuzzBytes;
 import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.testing.ScriptedPeer;

@@ -3,12 +3,12 @@ package io.hearsay.internal.core.agent;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.node.CycleClock;
-import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.origin.OriginTable;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.log.OriginTable;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.testing.AcceptingJournal;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-import io.hearsay.internal.core.counters.TopicTable;
+import io.hearsay.internal.core.env.TopicTable;
 import io.hearsay.internal.core.log.EvictionHandler;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;

@@ -1,8 +1,8 @@
 package io.hearsay.internal.core.node;
 
 import io.hearsay.internal.core.agent.AgentFixture;
-import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.Settings;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.junit.jupiter.api.Test;

@@ -1,16 +1,16 @@
 package io.hearsay.internal.core.peer;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.util.Arrays;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.env.Settings;
 import io.hearsay.internal.core.testing.Allocation;
 import io.hearsay.internal.core.testing.MeasuredNode;
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Measures the memory cost of discovered addresses that never respond. The test counts all bytes that an agent

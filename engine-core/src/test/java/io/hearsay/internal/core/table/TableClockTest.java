@@ -2,8 +2,8 @@ package io.hearsay.internal.core.table;
 
 import io.hearsay.internal.core.agent.NodeComponents;
 import io.hearsay.internal.core.agent.NodeFixture;
-import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.node.CycleClock;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.Settings;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;

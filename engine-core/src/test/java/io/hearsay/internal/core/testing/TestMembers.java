@@ -1,6 +1,6 @@
 package io.hearsay.internal.core.testing;
 
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.wire.MemberEntry;
 
 /** Member entries for nodes in tests. */
 public final class TestMembers

@@ -1,15 +1,15 @@
 package io.hearsay.internal.crypto.protection;
 
-import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.spi.Credentials;
-import io.hearsay.internal.crypto.cipher.Algorithm;
-import io.hearsay.internal.crypto.keys.ClusterKey;
-
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+
+import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.spi.Credentials;
+import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.keys.ClusterKey;
 
 /**
  * Builds the component that encrypts and authenticates a node's packets:

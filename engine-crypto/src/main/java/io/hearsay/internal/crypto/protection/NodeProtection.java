@@ -1,6 +1,9 @@
 package io.hearsay.internal.crypto.protection;
 
-import io.hearsay.internal.core.config.Settings;
+import java.util.List;
+import java.util.function.Function;
+
+import io.hearsay.internal.core.env.Settings;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.PairwiseProtection;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -9,9 +12,6 @@ import io.hearsay.internal.crypto.keys.ClusterKey;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.LongArrayList;
-
-import java.util.List;
-import java.util.function.Function;
 
 /**
  * Protects the packets of a cluster with certificates. The cluster key protects only handshake packets, and

@@ -1,6 +1,6 @@
 package io.hearsay.internal.crypto.protection;
 
-import io.hearsay.internal.core.ids.SecretHash;
+import io.hearsay.internal.core.env.SecretHash;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**

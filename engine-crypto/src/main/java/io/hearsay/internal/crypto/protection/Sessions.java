@@ -1,7 +1,15 @@
 package io.hearsay.internal.crypto.protection;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
+import java.nio.ByteOrder;
+import java.security.DigestException;
+import java.security.MessageDigest;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.concurrent.TimeUnit;
+
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.env.Settings;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PairwiseProtection;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -15,15 +23,7 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongArrayList;
 
-import java.nio.ByteOrder;
-import java.security.DigestException;
-import java.security.MessageDigest;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.Iterator;
-import java.util.concurrent.TimeUnit;
-
-import static io.hearsay.internal.core.config.ProtocolParameters.REPLAY_WINDOW;
+import static io.hearsay.internal.core.env.ProtocolParameters.REPLAY_WINDOW;
 import static io.hearsay.internal.core.wire.PacketFlyweight.BODY_OFFSET;
 import static io.hearsay.internal.core.wire.PacketFlyweight.MAX_PACKET_LENGTH;
 

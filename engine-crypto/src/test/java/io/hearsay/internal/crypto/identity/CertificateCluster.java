@@ -1,7 +1,15 @@
 package io.hearsay.internal.crypto.identity;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.counters.CounterDescriptor;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.Executor;
+
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.EngineOption;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.testing.TestCa;
 import io.hearsay.internal.core.wire.ControlFlyweight;
@@ -17,14 +25,6 @@ import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.agrona.collections.MutableLong;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import java.nio.ByteBuffer;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import java.util.Random;
-import java.util.concurrent.Executor;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 

@@ -1,15 +1,5 @@
 package io.hearsay.internal.crypto.identity;
 
-import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.spi.Credentials;
-import io.hearsay.internal.core.testing.TestCa;
-import io.hearsay.internal.crypto.certificate.X509;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,6 +15,16 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+
+import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.spi.Credentials;
+import io.hearsay.internal.core.testing.TestCa;
+import io.hearsay.internal.crypto.certificate.X509;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;

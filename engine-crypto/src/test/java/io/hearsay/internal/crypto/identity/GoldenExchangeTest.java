@@ -1,15 +1,5 @@
 package io.hearsay.internal.crypto.identity;
 
-import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.spi.Credentials;
-import io.hearsay.internal.core.testing.TestCa;
-import io.hearsay.internal.core.wire.PacketFlyweight;
-import io.hearsay.internal.simnet.SimulatedClock;
-import org.agrona.collections.LongArrayList;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -18,6 +8,16 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Properties;
 import java.util.random.RandomGenerator;
+
+import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.spi.Credentials;
+import io.hearsay.internal.core.testing.TestCa;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.simnet.SimulatedClock;
+import org.agrona.collections.LongArrayList;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;

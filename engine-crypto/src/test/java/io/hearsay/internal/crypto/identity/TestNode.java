@@ -1,15 +1,5 @@
 package io.hearsay.internal.crypto.identity;
 
-import io.hearsay.internal.core.config.Settings;
-import io.hearsay.internal.core.spi.Credentials;
-import io.hearsay.internal.core.spi.PairwiseProtection;
-import io.hearsay.internal.core.testing.TestCa;
-import io.hearsay.internal.crypto.certificate.CertificateFiles;
-import io.hearsay.internal.crypto.protection.ClusterProtection;
-import io.hearsay.internal.crypto.protection.Sessions;
-import io.hearsay.internal.simnet.SimulatedClock;
-import org.agrona.concurrent.EpochClock;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -18,6 +8,16 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+
+import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.spi.Credentials;
+import io.hearsay.internal.core.spi.PairwiseProtection;
+import io.hearsay.internal.core.testing.TestCa;
+import io.hearsay.internal.crypto.certificate.CertificateFiles;
+import io.hearsay.internal.crypto.protection.ClusterProtection;
+import io.hearsay.internal.crypto.protection.Sessions;
+import io.hearsay.internal.simnet.SimulatedClock;
+import org.agrona.concurrent.EpochClock;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -3,8 +3,8 @@ package io.hearsay.internal.crypto.protection;
 import java.util.SplittableRandom;
 
 import io.hearsay.internal.core.agent.GossipAgent;
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.Settings;
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.env.Settings;
 import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.testing.FakeTransport;

@@ -1,7 +1,7 @@
 package io.hearsay.internal.cli;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.EngineProperty;
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.env.EngineProperty;
 
 /**
  * Generates the help text for system properties from the option declarations.

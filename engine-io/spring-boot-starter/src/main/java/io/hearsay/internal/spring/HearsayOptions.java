@@ -13,8 +13,8 @@ import java.util.stream.StreamSupport;
 
 import io.hearsay.HearsayBuilder;
 import io.hearsay.internal.cache.CacheSettings;
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.EngineProperty;
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.env.EngineProperty;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;

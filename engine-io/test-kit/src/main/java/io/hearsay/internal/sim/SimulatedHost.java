@@ -1,16 +1,5 @@
 package io.hearsay.internal.sim;
 
-import io.hearsay.Endpoint;
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.config.EngineProperty;
-import io.hearsay.internal.host.Disk;
-import io.hearsay.internal.host.Host;
-import io.hearsay.internal.simnet.SimulatedClock;
-import io.hearsay.internal.simnet.SimulatedNetwork;
-import io.hearsay.internal.simnet.SimulatedTransport;
-import org.agrona.CloseHelper;
-import org.agrona.ErrorHandler;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +16,17 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+
+import io.hearsay.Endpoint;
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.env.EngineProperty;
+import io.hearsay.internal.host.Disk;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.simnet.SimulatedClock;
+import io.hearsay.internal.simnet.SimulatedNetwork;
+import io.hearsay.internal.simnet.SimulatedTransport;
+import org.agrona.CloseHelper;
+import org.agrona.ErrorHandler;
 
 /**
  * A simulated process on a simulated machine. Each of its threads is simulated by repeatedly running one iteration of

@@ -3,10 +3,10 @@ package io.hearsay.internal.scenario.membership;
 import java.util.Arrays;
 import java.util.List;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.EngineOption;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.MemberEvent;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.ids.SecretHash;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.env.SecretHash;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.testing.TestMembers;
+import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.SimulatedNetwork;

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.env.CounterDescriptor;
 import io.hearsay.internal.core.table.TableSummary;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.core.wire.TableSyncFlyweight;
 import io.hearsay.internal.scenario.support.MinimalPeer;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;

@@ -1,6 +1,8 @@
 package io.hearsay.internal.scenario.security;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
+import java.util.List;
+
+import io.hearsay.internal.core.env.CounterDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.WireTap;
@@ -13,8 +15,6 @@ import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import java.util.List;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;

@@ -3,8 +3,8 @@ package io.hearsay.internal.scenario.security;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.testing.ScriptedPeer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.ScriptedPeers;

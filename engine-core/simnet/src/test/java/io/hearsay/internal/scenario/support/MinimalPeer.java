@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-import io.hearsay.internal.core.table.MemberEntry;
 import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.testing.ScriptedPeer;
 import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.core.wire.MemberRecordFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;

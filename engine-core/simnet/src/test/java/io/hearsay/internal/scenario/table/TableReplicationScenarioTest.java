@@ -7,8 +7,8 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.agent.GossipAgent;
-import io.hearsay.internal.core.config.EngineOption;
-import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.EngineOption;
 import io.hearsay.internal.core.push.Outbox;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.table.EntryFlyweight;

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.table.MemberEntry;
+import io.hearsay.internal.core.wire.MemberEntry;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 
 /**

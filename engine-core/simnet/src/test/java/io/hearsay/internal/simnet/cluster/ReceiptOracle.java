@@ -1,15 +1,5 @@
 package io.hearsay.internal.simnet.cluster;
 
-import io.hearsay.internal.core.agent.NodeComponents;
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.origin.Origin;
-import io.hearsay.internal.core.peer.Peer;
-import io.hearsay.internal.core.table.EntryFlyweight;
-import io.hearsay.internal.core.wire.BatchFlyweight;
-import io.hearsay.internal.core.wire.FragmentFlyweight;
-import org.agrona.concurrent.UnsafeBuffer;
-
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -17,6 +7,16 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+
+import io.hearsay.internal.core.agent.NodeComponents;
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Checks the delivery receipts of one node's clients: a confirmed message must be on every peer that has been live

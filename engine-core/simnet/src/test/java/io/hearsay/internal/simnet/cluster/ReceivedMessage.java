@@ -2,7 +2,7 @@ package io.hearsay.internal.simnet.cluster;
 
 import java.nio.charset.StandardCharsets;
 
-import io.hearsay.internal.core.origin.Origin;
+import io.hearsay.internal.core.log.Origin;
 
 /**
  * A message that a {@link SimulatedClient} received.

@@ -28,7 +28,7 @@ import io.hearsay.SubscriptionOptions;
 import io.hearsay.Table;
 import io.hearsay.cache.NearCache;
 import io.hearsay.engine.GossipEngine;
-import io.hearsay.internal.core.config.EngineProperty;
+import io.hearsay.internal.core.env.EngineProperty;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.internal.sim.check.Fault;

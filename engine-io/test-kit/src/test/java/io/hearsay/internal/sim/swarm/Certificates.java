@@ -1,13 +1,13 @@
 package io.hearsay.internal.sim.swarm;
 
-import io.hearsay.internal.core.config.EngineProperty;
-import io.hearsay.internal.core.testing.TestCa;
-
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+
+import io.hearsay.internal.core.env.EngineProperty;
+import io.hearsay.internal.core.testing.TestCa;
 
 /** The CA of a simulated cluster, and the certificate directory of each slot. */
 final class Certificates

@@ -1,0 +1,23 @@
+package io.hearsay.internal.core.env;
+
+import java.util.random.RandomGenerator;
+
+import org.agrona.ErrorHandler;
+
+/**
+ * The environment that all components of a node share. It contains no protocol state, so a constructor's other
+ * parameters still show which components depend on each other. A component copies the parts that it uses into fields.
+ */
+public record Env(
+    CycleClock clock,
+    TimerTable timers,
+    Settings settings,
+    EngineCounters counters,
+    ErrorHandler errorHandler,
+    RandomGenerator random)
+{
+    public Timer timer(final TimerId id)
+    {
+        return timers.get(id);
+    }
+}

@@ -1,0 +1,103 @@
+package io.hearsay.internal.core.env;
+
+import java.util.Arrays;
+
+/**
+ * The named timers of a node, as in the QUIC implementation quinn. A component arms its timer when it receives input or
+ * when its state changes. A duty cycle runs only the timers that are due, and an idle agent sleeps until the earliest
+ * deadline. There are few timers, so a linear scan is faster than a priority queue or a timing wheel.
+ * <p>
+ * An agent that has been woken for a message has cold caches, so each component that it visits delays the message. The
+ * first cycle after a sleep therefore runs only the data path, and the housekeeping that would have ended the sleep.
+ */
+public final class TimerTable
+{
+    private static final long MAX_DEFERRAL_NS = 100 * CycleClock.MS_NS;
+
+    private final CycleClock clock;
+    private final Timer[] timers = new Timer[TimerId.values().length];
+
+    /** The index of the timer whose handler is running or has thrown an exception, or -1. */
+    private int running = -1;
+    private boolean defersHousekeeping;
+    private long housekeepingNs;
+
+    public TimerTable(final CycleClock clock)
+    {
+        this.clock = clock;
+        Arrays.setAll(timers, (index) -> new Timer(clock, TimerId.values()[index].isDataPath()));
+    }
+
+    public Timer get(final TimerId id)
+    {
+        return timers[id.ordinal()];
+    }
+
+    /** Begins a duty cycle. */
+    public void onCycle(final boolean hasSlept)
+    {
+        defersHousekeeping = hasSlept && clock.nowNs() - housekeepingNs < MAX_DEFERRAL_NS;
+        housekeepingNs = defersHousekeeping ? housekeepingNs : clock.nowNs();
+    }
+
+    /** Runs the timers that are due in an inclusive range, and returns their work count. */
+    public int run(final TimerId first, final TimerId last)
+    {
+        // A handler that has thrown an exception may not have armed its timer.
+        retryRunning();
+
+        int work = 0;
+        for (int i = first.ordinal(); i <= last.ordinal(); i++)
+        {
+            final Timer timer = timers[i];
+            if (timer.isDataPath || !defersHousekeeping)
+            {
+                timer.poll();
+            }
+            else if (timer.deadlineNs() > clock.retryNs())
+            {
+                continue;
+            }
+
+            if (clock.nowNs() >= timer.dueNs())
+            {
+                running = i;
+                work += timer.fire();
+            }
+        }
+        running = -1;
+        return work;
+    }
+
+    /** Runs the current handler again in the next duty cycle, because it could not finish. */
+    public void retryRunning()
+    {
+        if (running >= 0)
+        {
+            timers[running].retry();
+        }
+    }
+
+    /** Makes all timers due, after a rare event on which many of them depend. */
+    public void wakeAll()
+    {
+        for (final Timer timer : timers)
+        {
+            timer.wake();
+        }
+    }
+
+    /** Polls for input, and returns the time until which the agent may sleep. */
+    public long pollDeadlineNs()
+    {
+        retryRunning();
+
+        long deadlineNs = CycleClock.NEVER;
+        for (final Timer timer : timers)
+        {
+            timer.poll();
+            deadlineNs = Math.min(deadlineNs, timer.deadlineNs());
+        }
+        return deadlineNs;
+    }
+}

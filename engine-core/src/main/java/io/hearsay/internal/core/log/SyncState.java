@@ -1,0 +1,80 @@
+package io.hearsay.internal.core.log;
+
+/** The anti-entropy state of one stream. */
+public final class SyncState
+{
+    private boolean isChanged;
+    private boolean isRepairing;
+    private long reportedUpTo;
+    private long reportEnd;
+
+    void reset()
+    {
+        isChanged = false;
+        isRepairing = false;
+        reportedUpTo = 0;
+    }
+
+    /** Returns true if the stream has received messages since a periodic sync last advertised it. */
+    public boolean isChanged()
+    {
+        return isChanged;
+    }
+
+    public void markChanged()
+    {
+        isChanged = true;
+    }
+
+    public void clearChanged()
+    {
+        isChanged = false;
+    }
+
+    /** Returns true while this node requests messages, including those that only a peer's status shows to exist. */
+    public boolean isRepairing()
+    {
+        return isRepairing;
+    }
+
+    public void isRepairing(final boolean value)
+    {
+        isRepairing = value;
+    }
+
+    /**
+     * Records that clients were notified of a gap in messages that only a peer's status shows to exist.
+     *
+     * @param contiguous the sequence number up to which no message is missing.
+     * @param logPosition the log position after the notification.
+     */
+    public void onGapReported(final long contiguous, final long last, final long logPosition)
+    {
+        reportEnd = reportedUpTo > contiguous ? reportEnd : logPosition;
+        reportedUpTo = Math.max(reportedUpTo, last);
+    }
+
+    /** Records that no client needs to be notified of missing messages up to the given sequence number. */
+    public void suppressGapUpTo(final long last)
+    {
+        reportEnd = Long.MAX_VALUE;
+        reportedUpTo = Math.max(reportedUpTo, last);
+    }
+
+    /** Discards a report that includes unpublished messages, so that a false status cannot hide a later loss. */
+    void onPublisherStatus(final long highest)
+    {
+        reportedUpTo = highest < reportedUpTo ? 0 : reportedUpTo;
+    }
+
+    /** Returns the log position after the oldest notification that may cover a missing message. */
+    public long reportEnd()
+    {
+        return reportEnd;
+    }
+
+    public long reportedUpTo()
+    {
+        return reportedUpTo;
+    }
+}

@@ -1,0 +1,212 @@
+package io.hearsay.internal.core.security;
+
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.Objects;
+
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.spi.AuthorizationRules;
+import io.hearsay.internal.core.spi.Credentials;
+import io.hearsay.internal.core.spi.Permissions;
+import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.table.TableLimits;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
+import io.hearsay.internal.core.wire.TopicPrefix;
+import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.collections.LongHashSet;
+
+/**
+ * Checks each received message against the permissions of its publisher's proven identity. A message is checked once,
+ * when it is released in the log, and a violation is recorded in its entry. Clients, the tables and the journal
+ * therefore all follow the same verdict, while the message is acknowledged and passed on to peers as usual.
+ */
+public final class Authorization
+{
+    private static final int MAX_REPORTS = 256;
+    private static final long REPORT_PERIOD_NS = 3_600_000 * CycleClock.MS_NS;
+    private static final byte[] RATES_TABLE = TableLimits.RATES_TABLE.getBytes(StandardCharsets.UTF_8);
+
+    private final CycleClock clock;
+    private final EngineCounters counters;
+    private final ErrorHandler errorHandler;
+
+    /** Is null unless the cluster uses certificates. */
+    private final Credentials credentials;
+
+    /** The hashes of the identities and subjects that have been reported in the current period. */
+    private final LongHashSet reported = new LongHashSet();
+    private long periodStartNs;
+
+    public Authorization(final Env env, final Credentials credentials)
+    {
+        clock = env.clock();
+        counters = env.counters();
+        errorHandler = env.errorHandler();
+        this.credentials = credentials;
+    }
+
+    /** Returns true if a node may broadcast table entries and be the source of a sync session. */
+    public boolean writesTables(final long nodeId)
+    {
+        final AuthorizationRules rules = rules();
+        return rules == null || rules.permissionsOf(credentials.identity(nodeId)).writesTables();
+    }
+
+    /** Returns true if rules are in force, and let some identity write tables. */
+    public boolean hasTableWriters()
+    {
+        return rules() != null && rules().hasTableWriters();
+    }
+
+    /** Marks the entries of a batch that its publisher was not authorized to send. */
+    public void check(final Origin stream, final MutableDirectBuffer buffer, final int batch)
+    {
+        final AuthorizationRules rules = rules();
+        final int topic = BatchFlyweight.topic(buffer, batch);
+        if (rules == null || BatchFlyweight.isInternalTopic(topic) && topic != BatchFlyweight.TABLE_TOPIC)
+        {
+            return;
+        }
+
+        final Permissions permissions = rules.permissionsOf(credentials.identity(stream.publisher()));
+        final long first = BatchFlyweight.firstSequence(buffer, batch);
+        int entry = batch + BatchFlyweight.HEADER_LENGTH;
+        for (int i = 0, count = BatchFlyweight.count(buffer, batch); i < count; i++)
+        {
+            if (topic != BatchFlyweight.TABLE_TOPIC)
+            {
+                checkMessage(stream, permissions, buffer, BatchFlyweight.entryTopic(buffer, batch, entry), entry);
+            }
+            else if (!permissions.writesTables() && !isRate(buffer, entry))
+            {
+                BatchFlyweight.markDenied(buffer, entry);
+                stream.window.onRefused(first + i);
+                if (startsMessage(buffer, entry) && count(stream.publisher(), topic))
+                {
+                    report(stream.publisher(), "write tables", "Its writes are ignored");
+                }
+            }
+            entry = BatchFlyweight.skipEntries(buffer, entry, 1);
+        }
+    }
+
+    /** Continues the verdict on a fragment that the journal has supplied after a restart. */
+    public void onReread(final Origin stream, final DirectBuffer buffer, final int batch)
+    {
+        final int entry = batch + BatchFlyweight.HEADER_LENGTH;
+        final int topic = BatchFlyweight.topic(buffer, batch);
+        if (startsMessage(buffer, entry) && !BatchFlyweight.isDenied(buffer, entry))
+        {
+            stream.fragmentTopic(topic);
+        }
+    }
+
+    /** Counts a client's finding that a member advertises an endpoint, if the rules confirm the violation. */
+    public void onUnauthorizedServer(final long nodeId, final String endpoint)
+    {
+        final AuthorizationRules rules = rules();
+        if (rules != null && !rules.permissionsOf(credentials.identity(nodeId)).mayServe(endpoint) &&
+            count(nodeId, ~endpoint.hashCode()))
+        {
+            report(nodeId, Permissions.describeServing(endpoint), "It receives no requests from this node");
+        }
+    }
+
+    /**
+     * The name of a topic is in the first fragment, without which readers discard the others. A reader takes the topic
+     * from the last fragment, so all must have the topic of an authorized first one.
+     */
+    private void checkMessage(
+        final Origin stream,
+        final Permissions permissions,
+        final MutableDirectBuffer buffer,
+        final int topic,
+        final int entry)
+    {
+        if (!startsMessage(buffer, entry))
+        {
+            if (topic != stream.fragmentTopic())
+            {
+                BatchFlyweight.markDenied(buffer, entry);
+            }
+            return;
+        }
+
+        final boolean isFragment = BatchFlyweight.isFragment(buffer, entry);
+        final int headerLength = isFragment ? FragmentFlyweight.HEADER_LENGTH :
+            BatchFlyweight.hasTopic(buffer, entry) ? BatchFlyweight.TOPIC_LENGTH : 0;
+        final int offset = entry + BatchFlyweight.ENTRY_HEADER_LENGTH + headerLength;
+        final int length = BatchFlyweight.entryLength(buffer, entry) - headerLength;
+        final boolean mayHideName =
+            isFragment && topic >= TopicPrefix.FIRST_NUMBER && length <= TopicPrefix.MAX_NAME_LENGTH;
+        if (stream.isPointToPoint() && BatchFlyweight.isRequestOrResponse(topic) ||
+            !mayHideName && permissions.mayPublish(topic, buffer, offset, length))
+        {
+            stream.fragmentTopic(isFragment ? topic : stream.fragmentTopic());
+            return;
+        }
+
+        BatchFlyweight.markDenied(buffer, entry);
+        if (count(stream.publisher(), topic))
+        {
+            report(
+                stream.publisher(), Permissions.describePublishing(topic, buffer, offset, length),
+                "Its messages are dropped");
+        }
+    }
+
+    private static boolean startsMessage(final DirectBuffer buffer, final int entry)
+    {
+        return !BatchFlyweight.isFragment(buffer, entry) ||
+            FragmentFlyweight.offsetInMessage(buffer, entry + BatchFlyweight.ENTRY_HEADER_LENGTH) == 0;
+    }
+
+    /** Every member may advertise the rates of its listeners, because back pressure depends on them. */
+    private static boolean isRate(final DirectBuffer buffer, final int entry)
+    {
+        final int offset = entry + BatchFlyweight.ENTRY_HEADER_LENGTH;
+        return !BatchFlyweight.isFragment(buffer, entry) &&
+            EntryFlyweight.hasName(buffer, offset, BatchFlyweight.entryLength(buffer, entry), RATES_TABLE) &&
+            EntryFlyweight.hasFlag(buffer, offset, EntryFlyweight.EPHEMERAL | EntryFlyweight.REMOVED);
+    }
+
+    /** Returns true if a node's identity is known. The cluster must use certificates. */
+    public boolean isKnown(final long nodeId)
+    {
+        return credentials.identity(nodeId) != null;
+    }
+
+    /** Returns the rules that are in force, or null. */
+    public AuthorizationRules rules()
+    {
+        return credentials == null ? null : credentials.rules();
+    }
+
+    /** Counts a violation, and returns true if it has yet to be reported. */
+    private boolean count(final long nodeId, final int subject)
+    {
+        counters.increment(CounterDescriptor.UNAUTHORIZED);
+        if (clock.nowNs() - periodStartNs >= REPORT_PERIOD_NS)
+        {
+            periodStartNs = clock.nowNs();
+            reported.clear();
+        }
+
+        final long key = (long)Objects.hashCode(credentials.identity(nodeId)) << Integer.SIZE | subject & 0xFFFF_FFFFL;
+        return reported.size() < MAX_REPORTS && reported.add(key);
+    }
+
+    private void report(final long nodeId, final String action, final String consequence)
+    {
+        errorHandler.onError(new IllegalStateException("The identity " + credentials.identity(nodeId) +
+            " (node " + HexFormat.of().toHexDigits(nodeId) + ") is not authorized to " + action + ". " + consequence +
+            ". Add a rule to hearsay.authorizationFile on all nodes, or investigate that member."));
+    }
+}
