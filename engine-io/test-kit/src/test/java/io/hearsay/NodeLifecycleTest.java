@@ -140,6 +140,21 @@ class NodeLifecycleTest extends SimulatedFixture
     }
 
     @Test
+    void shouldHoldARequestUntilARestartedEngineHasReachedItsDestination()
+    {
+        final Hearsay a = join("a");
+        final Hearsay b = join("b");
+        final Hearsay attached = attach(b);
+        get(a.endpoint("echo").serveSync(Message::value).ready());
+        b.close();
+        simulation.network().defaultLink(SimulatedLink.LAN.withLoss(1));
+        simulation.network().schedule(1_500_000_000, () -> simulation.network().defaultLink(SimulatedLink.LAN));
+        build("b", context -> context).start();
+
+        assertEquals("1", get(attached.endpoint("echo").request(a.self(), "1", NEVER)));
+    }
+
+    @Test
     void shouldReportOnlyRealMemberChangesAfterARestartOfTheEngine()
     {
         join("a");

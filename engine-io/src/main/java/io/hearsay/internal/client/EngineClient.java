@@ -269,6 +269,13 @@ public final class EngineClient implements GossipClient
             nodeId, new UnsafeBuffer(endpoint.getBytes(StandardCharsets.UTF_8)), BatchFlyweight.MEMBER_TOPIC);
     }
 
+    /** Returns true while a restarted engine may not have reached the members that this client still lists. */
+    public boolean isRejoining()
+    {
+        return (attachment().polled() != attachment().current() || attachment().members().isRejoining()) &&
+            !reservedTable(TableLimits.RESERVED_PREFIX).awaitInitialSync(0);
+    }
+
     /** Offers a point-to-point message that was authorized when it was queued. */
     public long offerAuthorized(final long nodeId, final DirectBuffer payload, final int topic)
     {

@@ -56,7 +56,7 @@ public final class MemberMap
 
     /** The engine's previous process, until its departure has been reported. */
     private Member formerEngine;
-    private boolean isRejoining;
+    private volatile boolean isRejoining;
     private long rejoinDeadlineNs;
 
     /**
@@ -164,6 +164,11 @@ public final class MemberMap
         formerEngine = former != null && former.isPresent() ? MemberSnapshot.withState(former.member, state) : null;
         isRejoining = true;
         rejoinDeadlineNs = nowNs + REJOIN_NS;
+    }
+
+    boolean isRejoining()
+    {
+        return isRejoining;
     }
 
     boolean isRejoinOver(final NanoClock clock)

@@ -321,7 +321,8 @@ final class Operations
         final boolean isResponse,
         final FairQueue.Outgoing message)
     {
-        return destinations.offer(nodeId, length, deadlineNs, isResponse, message);
+        return !isResponse && client.isRejoining() ?
+            DETACHED : destinations.offer(nodeId, length, deadlineNs, isResponse, message);
     }
 
     /** Returns true if the point-to-point messages to a member have filled their queue. */
@@ -480,8 +481,8 @@ final class Operations
             final long result = client.isConnected() ? attempt.getAsLong() : DETACHED;
             if (isBackPressure(result))
             {
-                final Wait wait =
-                    result == PACED || result == TOO_MANY_FUTURES ? client.spaceWait().polling() : client.spaceWait();
+                final Wait wait = result == PACED || result == TOO_MANY_FUTURES || result == DETACHED ?
+                    client.spaceWait().polling() : client.spaceWait();
                 token = wait.pause(token, startNs, Math.min(timeoutNs, maxBlockNs));
             }
             if (!isBackPressure(result) || token == Wait.EXPIRED)

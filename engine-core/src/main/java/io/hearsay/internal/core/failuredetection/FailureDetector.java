@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  * <li><em>Healthy</em>: the peer sent a packet within the last half of <code>peerTimeout</code>.</li>
  * <li><em>Idle</em>: the peer has been silent for longer, but is neither a neighbor nor suspected. It is live.</li>
  * <li><em>Suspect</em>: any other silent peer. It is still live, and is probed every hundredth of
- * <code>peerTimeout</code> if it is a neighbor, or every twentieth otherwise.</li>
+ * <code>peerTimeout</code> if it is a neighbor, or every fortieth otherwise.</li>
  * <li><em>Failed</em>: the peer has not responded to probes for half of <code>peerTimeout</code>, or has left. It is
  * not live, and is probed every <code>probeInterval</code>, or less often if many peers have failed. A neighbor is
  * probed ten times as often for one more <code>peerTimeout</code>, because after a short outage it can still catch up
@@ -28,7 +28,9 @@ public final class FailureDetector<P extends Liveness<P>>
     private static final long US_NS = 1_000L;
     private static final int PROBES_PER_TIMEOUT = 100;
     private static final int RECENT_PROBES_PER_INTERVAL = 10;
-    private static final int DISTANT_PROBES_PER_TIMEOUT = 20;
+
+    /** Every node checks an idle peer every few seconds, so random loss must not plausibly defeat half this number. */
+    private static final int DISTANT_PROBES_PER_TIMEOUT = 40;
     private static final int MAX_FAILED_PROBES_PER_INTERVAL = 32;
 
     /** The number of tenths of <code>peerTimeout</code> for which a neighbor is probed before it is reported. */

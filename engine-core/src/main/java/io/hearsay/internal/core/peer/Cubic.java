@@ -36,6 +36,10 @@ final class Cubic
     /** The window at the start of recovery, minus the bytes that a queue has dropped since. */
     private double survivingLength;
 
+    /** The window before the latest loss, and the part of that loss that has not arrived after all. */
+    private double undoWindow;
+    private long undoLength;
+
     /** The values cwnd_prior, W_max and W_est of RFC 9438. */
     private double priorWindow;
     private double maxWindow;
@@ -120,6 +124,8 @@ final class Cubic
         {
             recoveryStartNs = nowNs;
             survivingLength = window;
+            undoWindow = window;
+            undoLength = 0;
             recoveryLimit = hasQueue ? BETA * window : window;
             priorWindow = hasQueue ? window : 0;
             maxWindow = priorWindow < maxWindow ? priorWindow * (1 + BETA) / 2 : priorWindow; // Fast convergence.
@@ -127,11 +133,26 @@ final class Cubic
             slowStartThreshold = window;
             timeFromPlateau = Double.NaN;
         }
+        undoWindow = lostLength == 0 ? 0 : undoWindow; // A standing queue is never spurious.
+        undoLength += lostLength;
         survivingLength -= hasQueue ? lostLength : 0;
         if (Math.max(survivingLength, pipeLength) < window)
         {
             window = Math.max(MIN_WINDOW, Math.max(survivingLength, pipeLength));
             slowStartThreshold = window;
+        }
+    }
+
+    /** Undoes the latest reduction once all of its lost bytes have arrived (RFC 9438, section 4.9.2). */
+    void onLateArrival(final long length)
+    {
+        undoLength -= length;
+        if (undoLength <= 0 && undoWindow > window)
+        {
+            window = undoWindow;
+            slowStartThreshold = Math.max(slowStartThreshold, window);
+            recoveryStartNs = Long.MIN_VALUE;
+            timeFromPlateau = Double.NaN;
         }
     }
 
@@ -150,6 +171,7 @@ final class Cubic
         slowStartThreshold = Math.max(slowStartThreshold, window);
         window = Math.max(MIN_WINDOW, window / 2);
         recoveryLimit = window;
+        undoWindow = 0;
         survivingLength = Double.MAX_VALUE;
         recoveryStartNs = nowNs;
         timeFromPlateau = Double.NaN;

@@ -361,7 +361,11 @@ public final class NetworkPath
         reorderLength = Math.max(reorderLength, highestMissing - missing);
         if (missing - lost <= Math.min(reorderLength, congestion.window()))
         {
-            lost = missing - lost > 0 ? lost : missing;
+            if (missing - lost < 0)
+            {
+                congestion.onLateArrival(lost - missing);
+                lost = missing;
+            }
             suspectedNs = 0;
             return;
         }

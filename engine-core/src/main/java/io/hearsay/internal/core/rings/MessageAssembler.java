@@ -28,8 +28,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class MessageAssembler
 {
-    /** Maximum memory for buffering fragments, in bytes. Less is used if the heap is small. */
-    public static final int MAX_CAPACITY = 128 * 1024 * 1024;
+    /** The largest capacity in bytes. It holds a message of the default maximum length from each of 1,000 members. */
+    public static final int MAX_CAPACITY = 1 << 30;
 
     /**
      * The time without a new fragment after which an incomplete message may be evicted to make space for the messages

@@ -128,6 +128,6 @@ public final class AckFlyweight
 
     public static long refused(final DirectBuffer buffer, final int offset, final int length)
     {
-        return length == MAX_LENGTH ? Unchecked.getLongBigEndian(buffer, offset + REFUSED_OFFSET) : 0;
+        return length >= MAX_LENGTH ? Unchecked.getLongBigEndian(buffer, offset + REFUSED_OFFSET) : 0;
     }
 }

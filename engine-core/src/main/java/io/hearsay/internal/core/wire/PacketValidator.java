@@ -68,8 +68,7 @@ public final class PacketValidator
                 return areBatchesValid(buffer, offset, length);
 
             case PacketFlyweight.PUSH_ACK:
-                return length == AckFlyweight.PROBE_LENGTH || length == AckFlyweight.LENGTH ||
-                    length == AckFlyweight.EXTENDED_LENGTH || length == AckFlyweight.MAX_LENGTH;
+                return length == AckFlyweight.PROBE_LENGTH || length >= AckFlyweight.LENGTH && length % Long.BYTES == 0;
 
             case PacketFlyweight.PULL_SYNC:
                 return isSyncValid(buffer, offset, length);

@@ -66,6 +66,22 @@ class CubicTest
     }
 
     @Test
+    void shouldRestoreWindowOnlyWhenAllLostBytesHaveArrived()
+    {
+        roundTrips(4, LAN_RTT_NS);
+        cubic.onLoss(2 * DATAGRAM, ++nowNs, true, ++nowNs);
+        cubic.onLateArrival(DATAGRAM);
+        assertEquals(0.7 * 16 * INITIAL, cubic.window(), 1);
+
+        cubic.onLateArrival(DATAGRAM);
+        assertEquals(16 * INITIAL, cubic.window());
+
+        cubic.onOutage(++nowNs);
+        cubic.onLateArrival(DATAGRAM);
+        assertEquals(8 * INITIAL, cubic.window());
+    }
+
+    @Test
     void shouldKeepWindowAfterRandomLoss()
     {
         roundTrips(1, LAN_RTT_NS);

@@ -228,7 +228,7 @@ class PacketValidatorTest
         for (int length = 0; length < 200; length++)
         {
             assertEquals(
-                length == 16 || length == 64 || length == 72 || length == 80,
+                length == 16 || length >= 64 && length % 8 == 0,
                 PacketValidator.isBodyValid(PUSH_ACK, buffer, 0, length));
         }
     }

@@ -43,7 +43,7 @@ final class ReferenceValidator
                     return areBatches(left);
 
                 case 2:
-                    return body.length == 16 || body.length == 64 || body.length == 72 || body.length == 80;
+                    return body.length == 16 || body.length >= 64 && body.length % 8 == 0;
 
                 case 3:
                     return areRanges(ByteBuffer.wrap(digests(left))) && areStatuses(left);

@@ -83,8 +83,7 @@ class WireFuzzer
         {
             case PacketFlyweight.PUSH_ACK:
                 at += end - body == AckFlyweight.PROBE_LENGTH ? AckFlyweight.PROBE_LENGTH :
-                    end - body == AckFlyweight.LENGTH ? AckFlyweight.LENGTH :
-                    end - body == AckFlyweight.EXTENDED_LENGTH ? AckFlyweight.EXTENDED_LENGTH : AckFlyweight.MAX_LENGTH;
+                    Math.max(AckFlyweight.LENGTH, end - body & -Long.BYTES);
                 break;
 
             case PacketFlyweight.PULL_SYNC:

@@ -61,6 +61,20 @@ class FailureDetectorAccuracyScenarioTest
         runWithPauses(cluster(seed), MINUTE_NS, 10 * 60 * MINUTE_NS);
     }
 
+    @Tag("long")
+    @Test
+    void shouldNotFailPeersThatAreNotNeighborsUnderHeavyLoss()
+    {
+        final int size = 64;
+        final SimulatedCluster cluster = new SimulatedCluster(1)
+            .set(EngineOption.LOG_LENGTH, 1 << 20).statusRows(0).withoutClients().start(size);
+        cluster.runUntil(() -> liveCount(cluster) == size * (size - 1), 10 * SECOND_NS);
+        cluster.link(SimulatedLink.LAN.withLoss(0.3));
+        cluster.network().observer((nowNs, event, from, to, packet) ->
+            assertEquals(size * (size - 1), liveCount(cluster), "A running peer was marked as down"));
+        cluster.run(2 * MINUTE_NS);
+    }
+
     /** Starts an idle cluster with 10% packet loss and waits until all nodes are connected. */
     private static SimulatedCluster cluster(final long seed)
     {

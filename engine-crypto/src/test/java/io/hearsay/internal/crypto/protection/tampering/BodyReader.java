@@ -86,7 +86,7 @@ final class BodyReader
             AckFlyweight.highestSkipped(body, stream);
         }
         int end = AckFlyweight.LENGTH;
-        for (; end < Math.min(body.capacity(), AckFlyweight.MAX_LENGTH); end += Long.BYTES)
+        for (; end < body.capacity(); end += Long.BYTES)
         {
             body.getLong(end); // An optional field.
         }

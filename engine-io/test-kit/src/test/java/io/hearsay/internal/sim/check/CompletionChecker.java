@@ -1,6 +1,7 @@
 package io.hearsay.internal.sim.check;
 
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -89,9 +90,18 @@ record CompletionChecker(History history, Consumer<Violation> report)
             .span(operation.period())) ||
             closingNs >= 0 && (operation.type() == Operation.Type.REQUEST || operation.startNs() >= node.stopNs() ||
             closingNs >= Timeouts.CLOSE_NS - Timeouts.TOLERANCE_NS ||
+            operation.failure().contains("the node closed") && wasCutOff(node, operation.period()) ||
             // The call was still blocked by back pressure.
             operation.failure().contains("NodeClosedException") &&
             history.load().hasBacklog(operation, operation.period()));
+    }
+
+    /** A closing node stops waiting once faults have separated it from all of its peers. */
+    private boolean wasCutOff(final NodeHistory node, final Interval period)
+    {
+        final List<NodeHistory> peers = history.nodes.stream()
+            .filter(peer -> peer != node && period.overlaps(peer.startNs(), peer.endNs())).toList();
+        return !peers.isEmpty() && peers.stream().allMatch(peer -> history.isUnreachable(node, peer, period, 0));
     }
 
     private boolean mayRequestFail(final Operation request)

@@ -43,6 +43,9 @@ public record Fault(Kind kind, Set<NodeHistory> nodes, Interval period, long amo
         CLOCK_STEP,
         WRONG_CLOCK,
         GARBAGE,
+
+        /** Timers fire late, so that a long period is faster to simulate. */
+        LATE_TIMERS,
         /** The node publishes to a topic that the authorization rules of the others forbid. */
         UNAUTHORIZED_PUBLISHER,
         /** More streams exist than a reduced origin table can hold, so streams are evicted with their messages. */

@@ -134,7 +134,7 @@ record SilenceChecker(History history, Consumer<Violation> report)
         if (text.contains("CPU time"))
         {
             // Real processes compete for the processors of one machine, whatever faults are injected.
-            return history.schedulingDelayNs() > 0 ||
+            return history.schedulingDelayNs() > 0 || history.faults.any(Fault.Kind.LATE_TIMERS, period) ||
                 history.faults.has(member, EnumSet.of(Fault.Kind.SLOW_CPU, Fault.Kind.PAUSE), period);
         }
         if (history.schedulingDelayNs() > 0 && history.load().backlogs(period).findAny().isPresent())

@@ -386,6 +386,8 @@ final class Cluster implements AutoCloseable
 
         simulation.run(SETTLING_TIME);
         simulation.maxIdleNs(COARSE_IDLE_NS);
+        history.faults.add(
+            new Fault(Fault.Kind.LATE_TIMERS, Set.of(), new Interval(nowNs(), nowNs() + middle.toNanos())));
         // Such threads send so few probes that random loss would cause a verdict within hours.
         network.withoutLoss(() -> simulation.run(middle));
         simulation.maxIdleNs(Simulation.DEFAULT_MAX_IDLE_NS);
