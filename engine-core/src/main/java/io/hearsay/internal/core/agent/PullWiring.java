@@ -37,7 +37,7 @@ final class PullWiring
             node.env, node.topology, node.store, node.peers, node.sender, ackSender, advertiser);
         lifecycle.addHandler(startPositions);
         lifecycle.addHandler(requester);
-        suspicions = new Suspicions(node.env, node.peers, node.sender, syncWriter);
+        suspicions = new Suspicions(node.env, node.localNode, node.peers, node.sender, syncWriter);
         responder = new PullResponder(node.env, node.localNode, node.store, node.peers, node.sender, syncWriter);
     }
 }

@@ -59,6 +59,7 @@ public final class NetworkPath
     private long pushWaitingNs = Long.MIN_VALUE / 2;
     private long responseWaitingNs = Long.MIN_VALUE / 2;
     private int responseCount;
+    private boolean wasResponseLast;
     private boolean isResponsive = true;
     private long largestAcked;
     private long queuedSinceNs;
@@ -145,8 +146,12 @@ public final class NetworkPath
     /** Returns true if a packet with requested messages may be sent now. */
     public boolean canRespond(final long nowNs)
     {
-        return canSend(receiveWindow, nowNs) &&
-            (responseCount < RESPONSES_PER_PUSH || nowNs - pushWaitingNs > RETRY_NS);
+        return canSend(receiveWindow, nowNs) && !areResponsesHeld(nowNs);
+    }
+
+    private boolean areResponsesHeld(final long nowNs)
+    {
+        return responseCount >= RESPONSES_PER_PUSH && nowNs - pushWaitingNs <= RETRY_NS;
     }
 
     /**
@@ -170,17 +175,19 @@ public final class NetworkPath
      */
     public boolean isResponseNext(final long nowNs)
     {
-        return responseCount == 0 && nowNs - responseWaitingNs <= RETRY_NS;
+        return !wasResponseLast && nowNs - responseWaitingNs <= RETRY_NS && !areResponsesHeld(nowNs);
     }
 
     /** Records that a push has been sent, so that it is the turn of the responses. */
-    public void onPushed()
+    public void onPushed(final boolean isBroadcast)
     {
-        responseCount = 0;
+        wasResponseLast = false;
+        responseCount = isBroadcast ? 0 : responseCount;
     }
 
     public void onResponded()
     {
+        wasResponseLast = true;
         responseCount = Math.min(RESPONSES_PER_PUSH, responseCount + 1);
     }
 

@@ -58,6 +58,7 @@ public final class PeerTable
     private LongConsumer departureListener = (id) -> {};
     private LongConsumer failureListener = (id) -> {};
     private LongConsumer suspicionListener = (id) -> {};
+    private LongConsumer moveListener = (id) -> {};
     private Runnable changeListener = () -> {};
     private long firstContactNs = Long.MAX_VALUE;
 
@@ -455,7 +456,12 @@ public final class PeerTable
             {
                 return LATE;
             }
+            final boolean hasMoved = peer.address() != address;
             registry.onVerified(peer, address);
+            if (hasMoved)
+            {
+                moveListener.accept(sender);
+            }
         }
         else
         {
@@ -654,6 +660,12 @@ public final class PeerTable
     public void suspicionListener(final LongConsumer listener)
     {
         suspicionListener = listener;
+    }
+
+    /** Sets the listener that receives the ID of each peer whose address has changed. */
+    public void moveListener(final LongConsumer listener)
+    {
+        moveListener = listener;
     }
 
     public FailureDetector<Peer> detector()

@@ -6,6 +6,7 @@ import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
+import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.MemberRing;
 import io.hearsay.internal.core.peer.Peer;
@@ -15,24 +16,47 @@ import org.agrona.collections.LongArrayQueue;
 /**
  * Exchanges reports of unresponsive peers, so that nodes that do not monitor a peer start to probe it. A report is a
  * record in a PullSync that goes to all live peers. Member anti-entropy makes up for lost reports.
+ * <p>
+ * As in SWIM (Das et al., 2002), a node refutes a report about itself, here by probing all peers. A node whose address
+ * has changed is sent such a report, because the other nodes' probes no longer reach it.
  */
 public final class Suspicions
 {
     private final CycleClock clock;
     private final Timer timer;
+    private final LocalNode localNode;
     private final PeerTable peers;
     private final PacketSender sender;
     private final SyncWriter writer;
     private final LongArrayQueue pending = new LongArrayQueue();
 
-    public Suspicions(final Env env, final PeerTable peers, final PacketSender sender, final SyncWriter writer)
+    public Suspicions(
+        final Env env,
+        final LocalNode localNode,
+        final PeerTable peers,
+        final PacketSender sender,
+        final SyncWriter writer)
     {
         clock = env.clock();
         timer = env.timer(TimerId.SUSPICION).handler(this::onCycle);
+        this.localNode = localNode;
         this.peers = peers;
         this.sender = sender;
         this.writer = writer;
         peers.suspicionListener(this::onUnresponsive);
+        peers.moveListener(this::onMoved);
+    }
+
+    /** The report needs no retry, because every neighbor sends one. */
+    private void onMoved(final long id)
+    {
+        if (peers.livePeerCount() > MemberRing.NEIGHBOR_COUNT && sender.isReady(clock.nowNs()))
+        {
+            writer.begin();
+            writer.addSuspicion(id);
+            writer.seal();
+            writer.sendTo(peers.addressOf(id));
+        }
     }
 
     private void onUnresponsive(final long id)
@@ -52,6 +76,12 @@ public final class Suspicions
         if (peer != null)
         {
             peers.detector().onReport(peer, clock.nowNs());
+        }
+
+        final ArrayList<Peer> live = peers.ring().all();
+        for (int i = 0; id == localNode.id() && i < live.size(); i++)
+        {
+            peers.detector().suspect(live.get(i), clock.nowNs());
         }
     }
 

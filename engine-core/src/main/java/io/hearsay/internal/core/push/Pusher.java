@@ -128,9 +128,9 @@ public final class Pusher
                 return false;
             }
         }
-        for (int i = 0; i < stream.members().size() && !stream.origin().isPointToPoint(); i++)
+        for (int i = 0; i < stream.members().size(); i++)
         {
-            stream.members().get(i).path().onPushed();
+            stream.members().get(i).path().onPushed(!stream.origin().isPointToPoint());
         }
         return true;
     }

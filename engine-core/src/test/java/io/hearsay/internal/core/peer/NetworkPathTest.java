@@ -28,6 +28,22 @@ class NetworkPathTest
     private int received;
 
     @Test
+    void shouldAlternatePointToPointPushesWithResponses()
+    {
+        for (int i = 0; i < 5; i++)
+        {
+            path.onResponded();
+            path.onResponseWaiting(nowNs);
+            assertFalse(path.isResponseNext(nowNs));
+            path.onPushed(false);
+            assertTrue(path.isResponseNext(nowNs));
+        }
+
+        path.onPushWaiting(nowNs);
+        assertFalse(path.isResponseNext(nowNs), "A broadcast must not wait for the responses that it holds back");
+    }
+
+    @Test
     void shouldResolvePacketsUpToLargestAcknowledged()
     {
         send(3);

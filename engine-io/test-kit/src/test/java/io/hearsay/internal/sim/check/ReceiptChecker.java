@@ -74,11 +74,11 @@ record ReceiptChecker(History history, Consumer<Violation> report)
         // The listener does not see table writes, whose repair takes longer on a poor link.
         final long delayNs =
             history.faults.delayNs(fault -> fault.affects(member, operation.node()), operation.period());
-        // A member that returns during a one-way partition cannot catch up before its end.
-        final long reachableNs = history.faults.outages(member, operation.node(), Interval.at(returnNs)).stream()
-            .mapToLong(Interval::endNs).reduce(returnNs, Math::max);
-        return returnNs >= 0 && operation.startNs() <=
-            LongStream.concat(deliveredNs, lostNs).reduce(reachableNs, Math::max) + SYNC_NS + delayNs;
+        final long syncNs = LongStream.concat(deliveredNs, lostNs).reduce(returnNs, Math::max) + SYNC_NS + delayNs;
+        // A further outage postpones the end of catching up, and a crash prevents it.
+        return returnNs >= 0 && Math.min(operation.startNs(), member.killedNs()) <=
+            history.faults.outages(member, operation.node(), new Interval(returnNs, syncNs)).stream()
+            .mapToLong(outage -> outage.endNs() + SYNC_NS + delayNs).reduce(syncNs, Math::max);
     }
 
     /** Returns the time by which a listener has received an event. Consecutive blocked callbacks each delay it. */

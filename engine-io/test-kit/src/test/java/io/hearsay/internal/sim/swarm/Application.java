@@ -29,6 +29,7 @@ import io.hearsay.Table;
 import io.hearsay.cache.NearCache;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.env.EngineProperty;
+import io.hearsay.internal.core.peer.MemberRing;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.internal.sim.check.Fault;
@@ -575,6 +576,12 @@ final class Application
         }
         if (cache.getIfPresent(SENTINEL) == null && cachedNs != History.NEVER)
         {
+            // A node briefly bypasses its caches when it hears again from a publisher that it does not monitor.
+            if (cache.stats().size() > 0 && nowNs() - cachedNs < 2 * SAMPLE_INTERVAL_NS &&
+                hearsay.members().size() > MemberRing.NEIGHBOR_COUNT + 1)
+            {
+                return;
+            }
             node.cacheClears.add(new Interval(cachedNs, nowNs()));
         }
         cache.get(SENTINEL, key -> key);

@@ -10,6 +10,7 @@ import io.hearsay.Member;
 import io.hearsay.internal.sim.check.History;
 import io.hearsay.internal.sim.check.Operation;
 import io.hearsay.internal.simnet.SimulatedLink;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -213,6 +214,17 @@ class StartAndStopTest
             cluster.run(ofSeconds(10));
 
             assertEquals(Member.Event.LEFT, events.get(events.size() - 1));
+        });
+    }
+
+    @Tag("long")
+    @Test
+    void shouldFindANodeAtItsNewAddressInALargeCluster()
+    {
+        verify(cluster ->
+        {
+            cluster.start(48).move(7);
+            cluster.running().stream().filter(node -> node != cluster.node(7)).forEach(node -> node.publish(1, 100));
         });
     }
 
