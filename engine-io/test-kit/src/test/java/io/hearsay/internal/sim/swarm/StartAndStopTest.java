@@ -223,8 +223,9 @@ class StartAndStopTest
     {
         verify(cluster ->
         {
-            cluster.start(48).move(7);
-            cluster.running().stream().filter(node -> node != cluster.node(7)).forEach(node -> node.publish(1, 100));
+            cluster.start(48).run(ofSeconds(5));
+            cluster.move(7);
+            cluster.run(ofSeconds(20));
         });
     }
 
