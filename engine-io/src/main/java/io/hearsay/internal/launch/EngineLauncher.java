@@ -38,8 +38,6 @@ import io.hearsay.internal.keys.NodeCredentials;
 import io.hearsay.internal.metrics.MetricsServer;
 import io.hearsay.internal.net.AdvertisedAddress;
 import io.hearsay.internal.net.LocalAddress;
-import io.hearsay.internal.net.LossGenerator;
-import io.hearsay.internal.net.LossyTransport;
 import io.hearsay.internal.net.UdpTransport;
 import io.hearsay.internal.shm.DirectMemory;
 import io.hearsay.internal.shm.EngineDirectory;
@@ -240,8 +238,9 @@ public final class EngineLauncher
             undoable(UdpTransport.bind(address, inputs.settings, resources.counters(), resources.errors()));
         selector = udp;
         joinMulticastGroup(udp, inputs.get(EngineProperty.MULTICAST));
+        udp.injectLoss(inputs.settings.getInt(EngineOption.INJECTED_LOSS_PERCENT), seed);
         return new Host.Endpoint(
-            inputs.transportDecorator.apply(lossy(udp, seed, resources.counters())),
+            inputs.transportDecorator.apply(udp),
             udp.localAddress(),
             new AdvertisedAddress(udp.localAddress())::select);
     }
@@ -279,13 +278,6 @@ public final class EngineLauncher
         return module.isNamed() ?
             module.getDescriptor().rawVersion().orElse(null) :
             GossipEngine.class.getPackage().getImplementationVersion();
-    }
-
-    private PacketTransport lossy(final UdpTransport udp, final long seed, final EngineCounters counters)
-    {
-        final int percentage = inputs.settings.getInt(EngineOption.INJECTED_LOSS_PERCENT);
-        return percentage == 0 ?
-            udp : new LossyTransport(udp, LossGenerator.uniform(percentage / 100.0, seed), counters);
     }
 
     private DiscoveryRefresh startDiscovery(

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
+import java.util.function.BooleanSupplier;
 
 import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.spi.PacketHandler;
@@ -15,6 +16,7 @@ import static io.hearsay.internal.core.env.CounterDescriptor.OFFLOADED_DATAGRAMS
 import static io.hearsay.internal.core.env.CounterDescriptor.PACKETS_RECEIVED;
 import static io.hearsay.internal.core.env.CounterDescriptor.REJECTED_MALFORMED;
 import static io.hearsay.internal.core.env.CounterDescriptor.REJECTED_OVER_LIMIT;
+import static io.hearsay.internal.core.env.CounterDescriptor.TRANSPORT_LOSS_INJECTED;
 import static io.hearsay.internal.core.spi.PacketTransport.NULL_ADDRESS;
 
 /**
@@ -32,6 +34,7 @@ final class UdpReceiver
     private final PeerRanking ranking;
     private final ChannelErrors errors;
     private final EngineCounters counters;
+    private BooleanSupplier isLost;
     private final ByteBuffer byteBuffer = ByteBuffer.allocateDirect(BUFFER_LENGTH);
     private final UnsafeBuffer buffer = new UnsafeBuffer(byteBuffer);
 
@@ -153,7 +156,14 @@ final class UdpReceiver
             {
                 ranking.onReceived(address);
             }
-            handler.onPacket(address, buffer, at, Math.min(length, end - at));
+            if (isLost != null && isLost.getAsBoolean())
+            {
+                counters.increment(TRANSPORT_LOSS_INJECTED);
+            }
+            else
+            {
+                handler.onPacket(address, buffer, at, Math.min(length, end - at));
+            }
             count++;
             at += length;
         }
@@ -234,5 +244,11 @@ final class UdpReceiver
     void free()
     {
         BufferUtil.free(byteBuffer);
+    }
+
+    /** Sets the condition for dropping a datagram, or null to drop none. */
+    void dropIf(final BooleanSupplier condition)
+    {
+        isLost = condition;
     }
 }

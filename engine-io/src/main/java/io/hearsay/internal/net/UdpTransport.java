@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.SelectableChannel;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.env.EngineCounters;
@@ -291,6 +292,13 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
                 freeBuffers();
             }
         }
+    }
+
+    /** Drops a percentage of the received datagrams. The same seed produces the same sequence of drops. */
+    public void injectLoss(final int percentage, final long seed)
+    {
+        final SplittableRandom random = new SplittableRandom(seed);
+        receiver.dropIf(percentage == 0 ? null : () -> random.nextInt(100) < percentage);
     }
 
     @Override

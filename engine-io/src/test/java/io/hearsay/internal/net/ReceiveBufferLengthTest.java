@@ -52,15 +52,6 @@ class ReceiveBufferLengthTest
         }
     }
 
-    @Test
-    void shouldReportLengthThroughLossyTransport()
-    {
-        try (LossyTransport lossy = new LossyTransport(bind(SMALL_LENGTH), LossGenerator.uniform(0.5, 1), net.counters))
-        {
-            assertEquals(SMALL_LENGTH, lossy.receiveBufferLength());
-        }
-    }
-
     private UdpTransport bind(final int bufferLength)
     {
         net.settings.set(EngineOption.SOCKET_BUFFER_LENGTH, bufferLength);

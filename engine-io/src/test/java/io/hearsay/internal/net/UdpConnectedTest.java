@@ -258,17 +258,16 @@ class UdpConnectedTest
         {
             final int toB = a.resolve(b.localAddress());
             final int toA = b.resolve(a.localAddress());
-            final PacketTransport lossy = new LossyTransport(b, LossGenerator.uniform(0.0, 1), other.counters);
             final UnsafeBuffer large = NetFixture.packet(1_400);
             final PacketHandler reply = (address, buffer, offset, length) ->
-                assertTrue(lossy.send(toA, buffer, offset, length) == length);
+                assertTrue(b.send(toA, buffer, offset, length) == length);
 
-            pingPong(a, toB, lossy, reply, large, ROUND_TRIPS);
+            pingPong(a, toB, b, reply, large, ROUND_TRIPS);
             assertEquals(1, a.connectedCount());
             assertEquals(1, b.connectedCount());
 
             Allocation.assertEndsAtZero(
-                10, () -> assertEquals(ROUND_TRIPS, pingPong(a, toB, lossy, reply, large, ROUND_TRIPS)));
+                10, () -> assertEquals(ROUND_TRIPS, pingPong(a, toB, b, reply, large, ROUND_TRIPS)));
         }
         assertEquals(List.of(), other.errors);
     }
