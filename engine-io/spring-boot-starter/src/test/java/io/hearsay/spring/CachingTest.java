@@ -187,6 +187,26 @@ class CachingTest
     }
 
     @Test
+    void shouldDropAnOutdatedDirectPutAfterASecondMissOrFromAnotherThread()
+    {
+        startPrices("hearsay.cache.await=30s");
+        startPrices();
+        final Cache writer = applications.get(0).getBean(CacheManager.class).getCache("manual");
+        final Cache reader = applications.get(1).getBean(CacheManager.class).getCache("manual");
+        assertNull(reader.get(1));
+        assertNull(reader.get(2));
+        writer.clear();
+        assertNull(reader.get(1));
+        reader.put(1, "old");
+        CompletableFuture.runAsync(() -> reader.put(2, "old")).join();
+
+        assertNull(reader.get(1));
+        assertNull(reader.get(2));
+        reader.put(1, "new");
+        assertEquals("new", reader.get(1, String.class));
+    }
+
+    @Test
     void shouldOfferTheTypesOfCaffeinesManager()
     {
         final ConfigurableApplicationContext shop = start("spring.cache.cache-names=fixed");

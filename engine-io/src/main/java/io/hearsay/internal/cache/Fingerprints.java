@@ -135,7 +135,7 @@ record Fingerprints(UnaryOperator<Object> unwrapper)
         return generatedHashCode == key.hashCode() && hash != 1 ? hash : UNKNOWN;
     }
 
-    private static long ofText(final String text)
+    static long ofText(final String text)
     {
         long hash = 2;
         for (int i = 0; i < text.length(); i++)
@@ -145,7 +145,7 @@ record Fingerprints(UnaryOperator<Object> unwrapper)
         return hash;
     }
 
-    private static long add(final long hash, final long value)
+    static long add(final long hash, final long value)
     {
         final long product = (hash * MULTIPLIER + value) * MULTIPLIER;
         return product ^ product >>> Integer.SIZE;

@@ -4,10 +4,13 @@ import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -53,7 +56,10 @@ class ValueDigestTest
     {
         return Stream.of(null, 1, 1L, "1", new byte[]{1}, new BigDecimal("1.0"), new BigDecimal("1.00"),
             Optional.of(1), Optional.empty(), DayOfWeek.MONDAY, ClearCause.LATE_CONTACT, ClearCause.INVALIDATION,
-            LocalDate.EPOCH, Map.of("k", new Entity(1)), Map.of("k", new Entity(2)))
+            LocalDate.EPOCH, Map.of("k", new Entity(1)), Map.of("k", new Entity(2)), Map.entry(1, 2), new Object(),
+            IntStream.range(0, 20).mapToObj(Entity::new).collect(Collectors.toSet()), Map.of(1, 2, 3, 4),
+            Map.of(1, 4, 3, 2), Collections.unmodifiableSet(new LinkedHashSet<>(List.of(1, 2))),
+            Collections.unmodifiableSet(new LinkedHashSet<>(List.of(2, 1))))
             .map(data -> ValueDigest.of(new Entity(data))).toList();
     }
 }

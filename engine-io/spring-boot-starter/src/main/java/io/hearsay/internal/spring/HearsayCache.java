@@ -28,7 +28,8 @@ import org.springframework.util.ReflectionUtils;
  */
 public final class HearsayCache extends CaffeineCache
 {
-    private static final int MAX_MISSES = 10_000;
+    private static final int MAX_MISSES = 20_000;
+    private static final long ANY_THREAD = 0;
     private static final Field KEY_PARAMETERS = ReflectionUtils.findField(SimpleKey.class, "params");
 
     static
@@ -41,7 +42,7 @@ public final class HearsayCache extends CaffeineCache
     private final CacheTransactions transactions;
     private final Use use;
 
-    /** The stamps of the latest direct misses, which the same threads probably follow with a put. Guards itself. */
+    /** The stamp of the first direct miss of each key that no put has followed yet. Guards itself. */
     private final Map<Miss, Long> misses;
     /** The stamp from before the annotated method. */
     private long stamp = InvalidatedCache.NO_STAMP;
@@ -74,7 +75,7 @@ public final class HearsayCache extends CaffeineCache
         cache = new InvalidatedCache<>(
             node, name, entries, key -> key instanceof SimpleKey ? ReflectionUtils.getField(KEY_PARAMETERS, key) : key);
         use = Use.DIRECT;
-        misses = new LinkedHashMap<>();
+        misses = new LinkedHashMap<>(16, 0.75f, true);
     }
 
     /** Creates the adapter of one invocation. */
@@ -298,26 +299,31 @@ public final class HearsayCache extends CaffeineCache
 
     private void onMiss(final Object key)
     {
-        final Miss miss = new Miss(key, Thread.currentThread().getId());
         final long missStamp = cache.stamp();
         synchronized (misses)
         {
-            misses.remove(miss); // The miss becomes the newest.
-            misses.put(miss, missStamp);
-            if (misses.size() > MAX_MISSES)
+            for (final long threadId : new long[]{Thread.currentThread().getId(), ANY_THREAD})
             {
-                misses.remove(misses.keySet().iterator().next());
+                // A miss during a bypass must not keep a much later load from being stored.
+                misses.merge(new Miss(key, threadId), missStamp,
+                    (first, added) -> first == InvalidatedCache.NO_STAMP ? added : first);
+                if (misses.size() > MAX_MISSES)
+                {
+                    misses.remove(misses.keySet().iterator().next());
+                }
             }
         }
     }
 
+    /** Returns the stamp of this thread's miss, or else that of a thread that may have started this one's load. */
     private long stampOfMiss(final Object key)
     {
         final long currentStamp = cache.stamp();
         synchronized (misses)
         {
-            final Long missStamp = misses.remove(new Miss(key, Thread.currentThread().getId()));
-            return missStamp == null ? currentStamp : missStamp;
+            final Long own = misses.remove(new Miss(key, Thread.currentThread().getId()));
+            final Long any = misses.remove(new Miss(key, ANY_THREAD));
+            return own != null ? own : any != null ? any : currentStamp;
         }
     }
 }
