@@ -113,13 +113,12 @@ final class Connector
     /** Starts to replace a lost connection. Returns null if no engine is ready, and throws if attaching fails. */
     ClientConnection tryReconnect(final ClientConnection old)
     {
-        if (!followsEngineRestarts && !old.isEvicted() ||
-            !Files.exists(directory.resolve(EngineFileDescriptor.FILE_NAME)))
+        final EngineFile engine = followsEngineRestarts || old.isEvicted() ? openEngineIfPresent() : null;
+        if (engine == null)
         {
             return null;
         }
 
-        final EngineFile engine = openEngine();
         final boolean isSameEngine = engine.nodeId() == old.nodeId();
         if (isSameEngine && !isReleased(old) || !isAlive(engine))
         {
@@ -149,6 +148,24 @@ final class Connector
     private boolean isReleased(final ClientConnection old)
     {
         return old.isEvicted() && !Files.exists(directory.resolve(ClientFileDescriptor.fileName(old.id())));
+    }
+
+    /** A closing engine can delete its file at any moment. */
+    private EngineFile openEngineIfPresent()
+    {
+        final Path file = directory.resolve(EngineFileDescriptor.FILE_NAME);
+        try
+        {
+            return Files.exists(file) ? openEngine() : null;
+        }
+        catch (final IllegalStateException ex)
+        {
+            if (Files.exists(file))
+            {
+                throw ex;
+            }
+            return null;
+        }
     }
 
     private EngineFile openEngine()

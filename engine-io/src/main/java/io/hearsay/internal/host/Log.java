@@ -1,5 +1,7 @@
 package io.hearsay.internal.host;
 
+import io.hearsay.internal.core.spi.Warning;
+
 /** Writes to the JDK's logger, whose default format names this class and the method as the source of each record. */
 final class Log
 {
@@ -14,6 +16,7 @@ final class Log
 
     static void error(final String name, final String message, final Throwable error)
     {
-        System.getLogger(name).log(System.Logger.Level.ERROR, message, error);
+        System.getLogger(name)
+            .log(error instanceof Warning ? System.Logger.Level.WARNING : System.Logger.Level.ERROR, message, error);
     }
 }

@@ -96,6 +96,7 @@ final class Conductor implements ConductorLoop.Work
     /** Is set by the first call to {@link #start()} or {@link #close()}. */
     private final AtomicBoolean isClaimed = new AtomicBoolean();
     private long timerDeadlineNs;
+    private boolean hasJoined;
     private boolean hasFailedSinceTimer;
     private boolean isCaughtUp;
     private boolean isQueueFull;
@@ -353,7 +354,10 @@ final class Conductor implements ConductorLoop.Work
     {
         invalidations.onMember(event, member);
         members.onMember(event, member);
-        if (event != Member.Event.UPDATED && member.nodeId() != client.nodeId())
+        // The node's own join is worth logging only if it follows the departure of its former engine.
+        final boolean isOwnStart = member.nodeId() == client.nodeId() && !hasJoined;
+        hasJoined |= isOwnStart;
+        if (event != Member.Event.UPDATED && !isOwnStart)
         {
             errors.onEvent("Member " + member + " " + event.name().toLowerCase(Locale.ROOT) + ". Live members: " +
                 members.present().size() + ".");

@@ -10,6 +10,7 @@ import io.hearsay.SubscriptionOptions;
 import io.hearsay.engine.History;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.DeliveredHeader;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.node.Registrations.Registration;
 import org.agrona.ErrorHandler;
 
@@ -258,7 +259,7 @@ final class TopicSubscription
         if (limitingSinceNs != NONE && nowNs - limitingSinceNs >= REPORT_AFTER_NS && nowNs >= nextReportNs)
         {
             nextReportNs = nowNs + REPORT_INTERVAL_NS;
-            context.errors.onError(new IllegalStateException("The publishers are being slowed down, because " +
+            context.errors.onError(new Warning("The publishers are being slowed down, because " +
                 mailbox + " cannot keep up. Speed it up, or let it skip messages."));
         }
 

@@ -16,6 +16,7 @@ import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.peer.RttEstimator;
+import io.hearsay.internal.core.spi.Warning;
 import org.agrona.ErrorHandler;
 
 /**
@@ -200,7 +201,7 @@ public final class SlowMemberMonitor
             reportedCause = cause;
             reportedMemberId = memberId;
             reportedNs = clock.nowNs();
-            errorHandler.onError(new IllegalStateException(
+            errorHandler.onError(new Warning(
                 cause.explain(TopicTable.labelOf(topicNumber, counters.topics().read()), describer.apply(memberId)) +
                 "."));
         }
