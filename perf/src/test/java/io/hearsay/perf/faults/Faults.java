@@ -190,15 +190,17 @@ final class Faults
         final NodeProcess publisher = deployment.node(random.nextInt(Deployment.SIZE));
         deployment.log("the disk of " + node + " is full, and " + publisher + " publishes at full speed");
         final long startNs = RealTime.nowNs();
-        // A file system cannot shrink below its use, which the node may increase between the two commands.
-        host.run("for slack in 0 16 64 256 1024 4096; do used=$(df --output=used -k /dev/shm | tail -1); " +
-            "mount -o remount,size=$((used + slack))k /dev/shm && exit; done; exit 1");
+        removeFreeSpace(host);
         publisher.call("publish " + BULK_COUNT + ' ' + BULK_LENGTH);
         if (deployment.hasCertificates())
         {
-            assertTrue(
-                RealTime.await(() -> node.number("counter journal-disk-full") == 1, FaultRun.BULK_TIMEOUT),
-                node + " did not report the full disk");
+            // The journal frees space by removing its oldest segments.
+            while (!RealTime.await(() -> node.number("counter journal-disk-full") == 1, Duration.ofSeconds(5)))
+            {
+                assertTrue(
+                    RealTime.nowNs() - startNs < FaultRun.TIMEOUT.toNanos(), node + " did not report the full disk");
+                removeFreeSpace(host);
+            }
         }
         waitForDuration();
         host.run("mount -o remount,size=50% /dev/shm");
@@ -210,6 +212,13 @@ final class Faults
                 () -> node.number("counter journal-disk-full") == 0 && node.number("counter journal-lag") == 0,
                 FaultRun.BULK_TIMEOUT),
             node + " did not resume journaling");
+    }
+
+    /** A file system cannot shrink below its use, which the node may increase between the two commands. */
+    private static void removeFreeSpace(final Namespace host) throws IOException
+    {
+        host.run("for slack in 0 16 64 256 1024 4096; do used=$(df --output=used -k /dev/shm | tail -1); " +
+            "mount -o remount,size=$((used + slack))k /dev/shm && exit; done; exit 1");
     }
 
     private void waitForDuration()

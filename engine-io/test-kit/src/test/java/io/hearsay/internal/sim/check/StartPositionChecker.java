@@ -48,7 +48,9 @@ record StartPositionChecker(History history, Consumer<Violation> report)
     {
         final NodeHistory node = subscriber.node();
         final long knownNs = node == publisher || node.joinedNs() < publisher.startNs() ? publisher.startNs() :
-            publisher.presenceOf(node).stream().mapToLong(Interval::startNs).min().orElse(History.NEVER);
+            // A node has not joined if only its packets have arrived, and the publisher has then declared it failed.
+            publisher.presenceOf(node).stream().filter(presence -> presence.endNs() >= node.joinedNs())
+            .mapToLong(Interval::startNs).min().orElse(History.NEVER);
         return Math.max(knownNs, subscriber.subscribedNs());
     }
 }

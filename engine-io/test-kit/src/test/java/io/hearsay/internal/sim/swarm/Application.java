@@ -68,6 +68,8 @@ final class Application
     private static final String SENTINEL = "sentinel";
     private static final String RESTRICTED = "restricted";
     private static final int TASKS_PER_CYCLE = 256;
+    /** The time that a repair can take on the worst simulated link. */
+    private static final long MAX_BYPASS_NS = Fault.lossDelayNs(0.2);
     private static final long SAMPLE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final History history;
@@ -577,7 +579,7 @@ final class Application
         if (cache.getIfPresent(SENTINEL) == null && cachedNs != History.NEVER)
         {
             // A node briefly bypasses its caches when it hears again from a publisher that it does not monitor.
-            if (cache.stats().size() > 0 && nowNs() - cachedNs < 2 * SAMPLE_INTERVAL_NS &&
+            if (cache.stats().size() > 0 && nowNs() - cachedNs < MAX_BYPASS_NS &&
                 hearsay.members().size() > MemberRing.NEIGHBOR_COUNT + 1)
             {
                 return;
