@@ -44,7 +44,7 @@ final class SegmentIndex
     /** The magic number that identifies an index file: the ASCII bytes of "HEARSAYI" as a big-endian long. */
     static final long MAGIC = 0x4845_4152_5341_5949L;
 
-    static final int VERSION = 6;
+    static final int VERSION = 7;
 
     private static final int VERSION_OFFSET = Long.BYTES;
     private static final int LENGTH_OFFSET = VERSION_OFFSET + Integer.BYTES;

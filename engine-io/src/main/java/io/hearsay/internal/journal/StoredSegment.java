@@ -117,7 +117,7 @@ final class StoredSegment
         {
             ranges.touch(cursor.origin()).include(cursor.firstSequence(), cursor.lastSequence());
         }
-        if (history != null && (isBatch || cursor.isStreamPosition() || cursor.isFinalLoss()))
+        if (history != null && (isBatch || cursor.isStreamPosition() || cursor.kind() == RecordDescriptor.LOST))
         {
             history.touch(isBatch ? cursor.origin() : cursor.streamOrigin()).onRecord(cursor);
         }

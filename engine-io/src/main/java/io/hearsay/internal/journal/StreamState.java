@@ -18,7 +18,7 @@ import org.agrona.DirectBuffer;
 final class StreamState
 {
     /** The length of the state in an index, excluding the origin. */
-    static final int LENGTH = 6 * Long.BYTES;
+    static final int LENGTH = 7 * Long.BYTES;
 
     /** The number of messages after its latest fragment at which an incomplete message counts as abandoned. */
     static final int MAX_FRAGMENT_DISTANCE = 65_536;
@@ -32,6 +32,7 @@ final class StreamState
     private long incompleteFrom;
     private long incompletePosition;
     private long latestFragment;
+    private long reported;
 
     StreamState(final long origin)
     {
@@ -40,7 +41,7 @@ final class StreamState
 
     StreamPosition position()
     {
-        return new StreamPosition(origin, last > 0 ? last : skipped, incompleteFrom, skipped, lastMs);
+        return new StreamPosition(origin, last > 0 ? last : skipped, incompleteFrom, skipped, lastMs, reported);
     }
 
     /** Returns the sequence number of the first fragment of the incomplete message, or 0 if there is none. */
@@ -66,6 +67,11 @@ final class StreamState
         {
             skipTo(cursor.streamSequence());
             lastMs = cursor.timeMs();
+        }
+        else if (cursor.kind() == RecordDescriptor.LOST && !cursor.isFinalLoss())
+        {
+            reported = Math.max(reported, cursor.lastLost());
+            skipped = last == 0 ? Math.max(1, skipped) : skipped; // A state needs a position, and 1 skips no message.
         }
         else if (cursor.kind() == RecordDescriptor.START && last == 0)
         {
@@ -103,6 +109,7 @@ final class StreamState
         // A provisional start position is not replaced if the stream starts at its first message.
         skipped = Math.min(skipped, cursor.firstSequence() - 1);
         last = cursor.lastSequence();
+        reported = 0; // A report that followed a false status must not hide a later loss.
         lastMs = cursor.timeMs();
         incompleteFrom = last - latestFragment < MAX_FRAGMENT_DISTANCE ? incompleteFrom : 0;
     }
@@ -139,6 +146,7 @@ final class StreamState
         out.writeLong(incompleteFrom);
         out.writeLong(incompletePosition);
         out.writeLong(latestFragment);
+        out.writeLong(reported);
     }
 
     /** Reads the state from an index, and returns false if it is inconsistent. */
@@ -150,7 +158,8 @@ final class StreamState
         incompleteFrom = in.readLong();
         incompletePosition = in.readLong();
         latestFragment = in.readLong();
+        reported = in.readLong();
         return skipped >= 0 && (last == 0 ? skipped > 0 : skipped <= last) && incompletePosition >= 0 &&
-            incompleteFrom >= 0 && incompleteFrom <= latestFragment && latestFragment <= last;
+            incompleteFrom >= 0 && incompleteFrom <= latestFragment && latestFragment <= last && reported >= 0;
     }
 }

@@ -111,14 +111,14 @@ class SegmentFormatTest
         segment.ranges().touch(2).include(4, 5);
         segment.ranges().touch(1).include(9, 9);
         final String state = "0000000000000007" + "0000000000000001" + "0000000000000006" +
-            "0000000000000004" + "0000000000100040" + "0000000000000005";
+            "0000000000000004" + "0000000000100040" + "0000000000000005" + "0000000000000008";
         final StreamTable<StreamState> history = new StreamTable<>(3, StreamState::new);
         history.touch(2).read(new DataInputStream(new ByteArrayInputStream(HexFormat.of().parseHex(state))));
         SegmentIndex.write(Disk.REAL, segment, history, true);
 
         final byte[] bytes = Files.readAllBytes(directory.resolve("0000000000100000.index"));
         final String expected =
-            "4845415253415949" + "00000006" + "00100000" + "0000000000100000" + "0000000000100120" +
+            "4845415253415949" + "00000007" + "00100000" + "0000000000100000" + "0000000000100120" +
             "0000000000000005" + "0000000000000006" + "0000000000000007" +
             "00000002" + "00000001" +
             "0000000000000001" + "0000000000000009" + "0000000000000009" +
@@ -130,7 +130,7 @@ class SegmentFormatTest
         assertEquals(2, read.originCount());
         final StreamTable<StreamState> known = new StreamTable<>(3, StreamState::new);
         read.index().readHistory(known);
-        assertEquals(new MessageJournal.StreamPosition(2, 7, 4, 1, 6), known.get(2).position());
+        assertEquals(new MessageJournal.StreamPosition(2, 7, 4, 1, 6, 8), known.get(2).position());
         for (int i = 0; i < bytes.length; i++)
         {
             assertRejected(bytes, i);

@@ -76,7 +76,7 @@ public final class JournalRestore
 
     private boolean needsOrigin(final MessageJournal.StreamPosition position)
     {
-        return journal.storedFrom(position.origin()) != Long.MAX_VALUE;
+        return journal.storedFrom(position.origin()) != Long.MAX_VALUE || position.reported() > position.delivered();
     }
 
     private void resume(final MessageJournal.StreamPosition position, final long nowMs)

@@ -355,6 +355,7 @@ public final class Origin
     {
         window.start(Math.min(storedFrom - 1, position.delivered()));
         window.restore(position.delivered(), position.skipped());
+        sync.suppressGapUpTo(position.reported());
         rereadFrom = position.incompleteFrom();
         isRestored = true;
         sync.markChanged();

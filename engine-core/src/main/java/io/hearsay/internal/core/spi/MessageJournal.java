@@ -155,8 +155,10 @@ public interface MessageJournal
      *     appended, or 0. A stream has at most one such message, because the next first fragment abandons it.
      * @param skipped the highest sequence number that preceded the start position or was finally lost, or 0.
      * @param lastAppendMs an upper bound on the time of the last batch in epoch milliseconds.
+     * @param reported the end of the losses that were reported after the last batch but are not final, or 0.
      */
-    record StreamPosition(long origin, long delivered, long incompleteFrom, long skipped, long lastAppendMs)
+    record StreamPosition(
+        long origin, long delivered, long incompleteFrom, long skipped, long lastAppendMs, long reported)
     {
     }
 

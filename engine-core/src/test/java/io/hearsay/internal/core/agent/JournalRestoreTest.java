@@ -30,8 +30,8 @@ class JournalRestoreTest
     @Test
     void shouldRestoreAgeOfNewestMessageUnlessItIsUnknownOrInTheFuture()
     {
-        positions.add(new MessageJournal.StreamPosition(7, 5, 0, 0, NOW_MS - 60_000));
-        positions.add(new MessageJournal.StreamPosition(8, 5, 0, 0, NOW_MS + 60_000));
+        positions.add(new MessageJournal.StreamPosition(7, 5, 0, 0, NOW_MS - 60_000, 0));
+        positions.add(new MessageJournal.StreamPosition(8, 5, 0, 0, NOW_MS + 60_000, 0));
         add(9, 5);
 
         final OriginTable origins = restore().store.origins();
@@ -44,7 +44,7 @@ class JournalRestoreTest
     @Test
     void shouldResumeAfterTheDeliveredMessagesAndServeThem()
     {
-        positions.add(new MessageJournal.StreamPosition(7, 40, 35, 10, NOW_MS));
+        positions.add(new MessageJournal.StreamPosition(7, 40, 35, 10, NOW_MS, 0));
 
         final NodeComponents node = restore();
 
@@ -101,8 +101,8 @@ class JournalRestoreTest
         add(7, 60);
         add(8, Long.MAX_VALUE);
         add(NodeFixture.NODE_ID, 5);
-        positions.add(new MessageJournal.StreamPosition(9, 5, 6, 0, NOW_MS));
-        positions.add(new MessageJournal.StreamPosition(10, 5, 0, 6, NOW_MS));
+        positions.add(new MessageJournal.StreamPosition(9, 5, 6, 0, NOW_MS, 0));
+        positions.add(new MessageJournal.StreamPosition(10, 5, 0, 6, NOW_MS, 0));
 
         final NodeComponents node = restore();
 
@@ -114,7 +114,7 @@ class JournalRestoreTest
 
     private void add(final long origin, final long delivered)
     {
-        positions.add(new MessageJournal.StreamPosition(origin, delivered, 0, 0, Long.MAX_VALUE));
+        positions.add(new MessageJournal.StreamPosition(origin, delivered, 0, 0, Long.MAX_VALUE, 0));
     }
 
     private NodeComponents restore()

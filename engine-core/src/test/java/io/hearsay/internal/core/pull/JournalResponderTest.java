@@ -402,7 +402,7 @@ class JournalResponderTest
         @Override
         public List<StreamPosition> restore()
         {
-            return List.of(new StreamPosition(ORIGIN, 1_000, 0, 0, Long.MAX_VALUE));
+            return List.of(new StreamPosition(ORIGIN, 1_000, 0, 0, Long.MAX_VALUE, 0));
         }
 
         @Override

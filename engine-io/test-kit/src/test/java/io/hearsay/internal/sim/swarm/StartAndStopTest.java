@@ -7,6 +7,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.hearsay.Member;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.sim.check.History;
 import io.hearsay.internal.sim.check.Operation;
 import io.hearsay.internal.simnet.SimulatedLink;
@@ -214,6 +215,25 @@ class StartAndStopTest
             cluster.run(ofSeconds(10));
 
             assertEquals(Member.Event.LEFT, events.get(events.size() - 1));
+        });
+    }
+
+    @Test
+    void shouldNotRepeatAGapAfterARestart()
+    {
+        verify(cluster ->
+        {
+            cluster.useJournal(2).start(3).network().partition(ofSeconds(3), 2);
+            cluster.network().limitMtu(1, 600, ofSeconds(3));
+            cluster.node(0).publish(1, 900); // Node 1 learns only that this message exists.
+            cluster.run(ofSeconds(1));
+            cluster.kill(0);
+            cluster.run(ofSeconds(30));
+            assertEquals(1, GossipEngine.of(cluster.node(2).hearsay()).counter("gaps-declared"));
+
+            cluster.redeploy(2, ofMillis(100));
+            cluster.run(ofSeconds(30));
+            assertEquals(0, GossipEngine.of(cluster.node(2).hearsay()).counter("gaps-declared"));
         });
     }
 
