@@ -96,12 +96,14 @@ record CompletionChecker(History history, Consumer<Violation> report)
             history.load().hasBacklog(operation, operation.period()));
     }
 
-    /** A closing node stops waiting once faults have separated it from all of its peers. */
+    /** A closing node stops waiting if it has no peer left, but a fault keeps it from knowing that it is alone. */
     private boolean wasCutOff(final NodeHistory node, final Interval period)
     {
-        final List<NodeHistory> peers = history.nodes.stream()
-            .filter(peer -> peer != node && period.overlaps(peer.startNs(), peer.endNs())).toList();
-        return !peers.isEmpty() && peers.stream().allMatch(peer -> history.isUnreachable(node, peer, period, 0));
+        final List<NodeHistory> others = history.nodes.stream().filter(other -> other != node).toList();
+        return others.stream().filter(peer -> !node.presenceOf(peer).isEmpty())
+            .allMatch(peer -> peer.stopNs() <= period.endNs() || history.isUnreachable(node, peer, period, 0)) &&
+            others.stream()
+            .anyMatch(peer -> peer.killedNs() <= period.endNs() || history.isUnreachable(node, peer, period, 0));
     }
 
     private boolean mayRequestFail(final Operation request)

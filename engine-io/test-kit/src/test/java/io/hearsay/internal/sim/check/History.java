@@ -257,9 +257,11 @@ public final class History
     /** Returns true if a member may have refused a table write in a period, because its table could not grow. */
     boolean mayRefuseWrite(final Interval period)
     {
-        // A table file grows on demand, so a full file system can fill the table at any size.
+        // A table file grows on demand, so a full file system can fill the table at any size. The node tries
+        // again once per second.
+        final Interval recent = period.extend(Timeouts.SECOND_NS + Timeouts.TOLERANCE_NS, 0);
         return load().mayFillTable(period.endNs()) || nodes.stream().anyMatch(node ->
-            faults.has(node, Fault.Kind.FULL_DISK, period.extend(Timeouts.TOLERANCE_NS, 0)) && node.errors.stream()
+            faults.has(node, Fault.Kind.FULL_DISK, recent) && node.errors.stream()
             .anyMatch(report -> report.timeNs() <= period.endNs() + Timeouts.TOLERANCE_NS &&
             report.error().toString().contains("The table cannot grow")));
     }

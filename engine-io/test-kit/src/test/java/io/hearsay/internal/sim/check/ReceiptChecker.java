@@ -3,8 +3,10 @@ package io.hearsay.internal.sim.check;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -40,6 +42,7 @@ record ReceiptChecker(History history, Consumer<Violation> report)
         final List<Interval> presence = publisher.presenceOf(member);
         final Optional<StreamView> stream =
             history.streamsOf(member.listener()).stream().filter(view -> view.publisher() == publisher).findFirst();
+        final Map<List<Long>, Long> caughtUpNs = new HashMap<>();
         for (final Operation operation : confirmed)
         {
             // A member that has the message can still drop it locally, under the stall rule.
@@ -49,7 +52,7 @@ record ReceiptChecker(History history, Consumer<Violation> report)
                 stream.orElseThrow().gapsOf(operation).stream().allMatch(gap -> gap.cause() == GapCause.LOST);
             if (presence.stream().anyMatch(period -> period.covers(operation.startNs(), operation.endNs())) &&
                 (isMissing || wasUnreachable(member, operation)) &&
-                !mayBeCatchingUp(member, operation, presence) && presence.stream()
+                !mayBeCatchingUp(member, operation, presence, caughtUpNs) && presence.stream()
                 .anyMatch(period -> period.covers(operation.startNs(), latestEventNs(publisher, operation.endNs()))))
             {
                 report.accept(new Violation(Rule.FALSE_RECEIPT, member, operation,
@@ -62,23 +65,31 @@ record ReceiptChecker(History history, Consumer<Violation> report)
      * Returns true if a member has returned after a failure or resumed from its journal, and had not obtained or given
      * up the publisher's earlier messages long before the operation.
      */
-    private boolean mayBeCatchingUp(final NodeHistory member, final Operation operation, final List<Interval> presence)
+    private boolean mayBeCatchingUp(
+        final NodeHistory member, final Operation operation, final List<Interval> presence,
+        final Map<List<Long>, Long> caughtUpNs)
     {
         final long returnNs = presence.stream().skip(member.journalPredecessor() == null ? 1 : 0)
             .mapToLong(Interval::startNs).filter(startNs -> startNs <= operation.startNs()).max().orElse(-1);
+        // The listener does not see table writes, whose repair takes longer on a poor link.
+        final long delayNs =
+            history.faults.delayNs(fault -> fault.affects(member, operation.node()), operation.period());
+        final long syncNs = SYNC_NS + delayNs + caughtUpNs.computeIfAbsent(
+            List.of(operation.nodeId(), returnNs), ignore -> lastOldEventNs(member, operation, returnNs));
+        // A further outage postpones the end of catching up, and a crash prevents it.
+        return returnNs >= 0 && Math.min(operation.startNs(), member.killedNs()) <=
+            history.faults.outages(member, operation.node(), new Interval(returnNs, syncNs)).stream()
+            .mapToLong(outage -> outage.endNs() + SYNC_NS + delayNs).reduce(syncNs, Math::max);
+    }
+
+    private static long lastOldEventNs(final NodeHistory member, final Operation operation, final long returnNs)
+    {
         final LongStream deliveredNs = member.listener().events(Subscriber.Delivery.class).stream()
             .filter(delivery -> delivery.message() != null && delivery.message().node() == operation.node())
             .filter(delivery -> delivery.message().startNs() < returnNs).mapToLong(Subscriber.Delivery::timeNs);
         final LongStream lostNs = member.listener().gaps().stream().filter(gap -> gap.nodeId() == operation.nodeId())
             .mapToLong(Subscriber.GapNotice::timeNs).filter(timeNs -> timeNs > returnNs).limit(1);
-        // The listener does not see table writes, whose repair takes longer on a poor link.
-        final long delayNs =
-            history.faults.delayNs(fault -> fault.affects(member, operation.node()), operation.period());
-        final long syncNs = LongStream.concat(deliveredNs, lostNs).reduce(returnNs, Math::max) + SYNC_NS + delayNs;
-        // A further outage postpones the end of catching up, and a crash prevents it.
-        return returnNs >= 0 && Math.min(operation.startNs(), member.killedNs()) <=
-            history.faults.outages(member, operation.node(), new Interval(returnNs, syncNs)).stream()
-            .mapToLong(outage -> outage.endNs() + SYNC_NS + delayNs).reduce(syncNs, Math::max);
+        return LongStream.concat(deliveredNs, lostNs).reduce(returnNs, Math::max);
     }
 
     /** Returns the time by which a listener has received an event. Consecutive blocked callbacks each delay it. */

@@ -65,6 +65,8 @@ record SilenceChecker(History history, Consumer<Violation> report)
         reasons.put("has been blocked|five seconds behind|publishers are being slowed|error handler was too slow", () ->
             faults.has(node, Fault.SLOW_READERS, period) || faults.has(node, Fault.Kind.BLOCKED_STAGE, period));
         reasons.put("duty cycle is stuck", () -> faults.has(node, Fault.Kind.PAUSE, period));
+        // Real processes compete for the processors of one machine, whatever faults are injected.
+        reasons.put("not get enough CPU time", () -> history.schedulingDelayNs() > 0);
         reasons.put(SLOW_MEMBER.pattern(), () -> slowMember(text).filter(member ->
             isLimitedBy(node, member, text, period)).isPresent());
         reasons.put("No other node|closed before other nodes acknowledged", () ->
@@ -84,7 +86,7 @@ record SilenceChecker(History history, Consumer<Violation> report)
         reasons.put("Configure the same values", () ->
             history.nodes.stream().anyMatch(member -> !member.sizes().equals(node.sizes())));
         reasons.put("The table is full|tables are full", () -> history.load().mayFillTable(period.endNs()));
-        reasons.put("free disk space|No space left|The table cannot grow", () ->
+        reasons.put("free disk space|No space left|The table cannot grow|volume is nearly full", () ->
             faults.has(node, Fault.Kind.FULL_DISK, period));
         reasons.put("waiting for its disk", () -> faults.has(node, Fault.Kind.HUNG_DISK, period));
         return reasons;
@@ -133,8 +135,7 @@ record SilenceChecker(History history, Consumer<Violation> report)
         }
         if (text.contains("CPU time"))
         {
-            // Real processes compete for the processors of one machine, whatever faults are injected.
-            return history.schedulingDelayNs() > 0 || history.faults.any(Fault.Kind.LATE_TIMERS, period) ||
+            return history.faults.any(Fault.Kind.LATE_TIMERS, period) ||
                 history.faults.has(member, EnumSet.of(Fault.Kind.SLOW_CPU, Fault.Kind.PAUSE), period);
         }
         if (history.schedulingDelayNs() > 0 && history.load().backlogs(period).findAny().isPresent())

@@ -70,7 +70,7 @@ final class Cluster implements AutoCloseable
     private final List<Application> slots = new ArrayList<>();
     private final Map<Application, String> seedByProcess = new LinkedHashMap<>();
     private final Map<Integer, SimulatedDisk> disks = new HashMap<>();
-    private final Map<Application, Duration> skews = new HashMap<>();
+    private final Map<Application, List<Duration>> skews = new HashMap<>();
     private final Map<Integer, Long> diskFaultEndsNs = new HashMap<>();
     private final BitSet retired = new BitSet();
     private final List<String> log = new ArrayList<>();
@@ -288,7 +288,9 @@ final class Cluster implements AutoCloseable
 
     private void stepClock(final Application process, final Duration skew)
     {
-        if (skew.minus(skews.getOrDefault(process, Duration.ZERO)).abs().compareTo(MAX_CLOCK_STEP) > 0)
+        // A sleeping node sees several steps as one, so each earlier value counts for two more seconds.
+        final List<Duration> recent = skews.computeIfAbsent(process, ignore -> new ArrayList<>(List.of(Duration.ZERO)));
+        if (recent.stream().anyMatch(earlier -> skew.minus(earlier).abs().compareTo(MAX_CLOCK_STEP) > 0))
         {
             final Interval renewal =
                 new Interval(nowNs(), process.node().afterRunning(nowNs(), ofSeconds(1).toNanos()));
@@ -297,7 +299,9 @@ final class Cluster implements AutoCloseable
         }
         // An ID can last for less than the interval at which the application samples it.
         process.node().addNodeId(GossipEngine.of(process.hearsay()).nodeId());
-        skews.put(process, skew);
+        recent.add(skew);
+        final long seenNs = process.node().afterRunning(nowNs(), ofSeconds(2).toNanos());
+        schedule(ofNanos(seenNs - nowNs()), () -> recent.remove(0));
         process.host().clock().skewUs(skew.toNanos() / 1_000);
     }
 
