@@ -28,6 +28,9 @@ public record Fault(Kind kind, Set<NodeHistory> nodes, Interval period, long amo
         NEW_ADDRESS,
         /** Replay protection rejects the node's packets, because its clock differs too much. */
         EXCESSIVE_SKEW,
+
+        /** The running processes and those that have just ended exceed the reduced peer table of the others. */
+        FULL_PEER_TABLE,
         /** More processes have run than the reduced sender table of the others can hold. */
         FULL_SENDER_TABLE,
 

@@ -107,8 +107,8 @@ record GapChecker(History history, Consumer<Violation> report)
         final NodeHistory node, final NodeHistory publisher, final Interval period)
     {
         final Interval start = Interval.at(Math.max(node.startNs(), publisher.startNs()));
-        final Interval joining =
-            start.extend(0, history.faults.delayNs(fault -> fault.affects(node, publisher), start));
+        final Interval joining = // The contact with the seed and that with the other node can each be delayed.
+            start.extend(0, 2 * history.faults.delayNs(fault -> fault.affects(node, publisher), start));
         return joining.covers(period.endNs(), period.endNs()) &&
             history.load().mayEvict(publisher, start.span(Interval.at(period.endNs())));
     }

@@ -224,7 +224,11 @@ public final class History
      */
     boolean isUnreachable(final NodeHistory node, final NodeHistory member, final Interval period, final long minNs)
     {
-        final Interval undetected = before(node, period.startNs(), Timeouts.PEER_NS).span(period);
+        // Each of up to three pauses of the node adds one suspicion period, as in Lifeguard.
+        final long pauseCount = faults
+            .at(node, EnumSet.of(Fault.Kind.PAUSE), period.extend(2 * Timeouts.PEER_NS, 0)).limit(3).count();
+        final Interval undetected =
+            before(node, period.startNs(), (2 + pauseCount) * Timeouts.PEER_NS / 2).span(period);
         return member.startNs() <= period.endNs() && member.endNs() >= undetected.startNs() &&
             (faults.has(member, Fault.FAILURES, undetected) || faults.hasOutage(node, member, period, minNs) ||
             mayHaveMissedDeparture(node, member, period.endNs()));
@@ -259,7 +263,7 @@ public final class History
     {
         // A table file grows on demand, so a full file system can fill the table at any size. The node tries
         // again once per second.
-        final Interval recent = period.extend(Timeouts.SECOND_NS + Timeouts.TOLERANCE_NS, 0);
+        final Interval recent = period.extend(Timeouts.SECOND_NS + Timeouts.TOLERANCE_NS + schedulingDelayNs, 0);
         return load().mayFillTable(period.endNs()) || nodes.stream().anyMatch(node ->
             faults.has(node, Fault.Kind.FULL_DISK, recent) && node.errors.stream()
             .anyMatch(report -> report.timeNs() <= period.endNs() + Timeouts.TOLERANCE_NS &&

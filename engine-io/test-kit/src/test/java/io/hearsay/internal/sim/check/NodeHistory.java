@@ -222,7 +222,7 @@ public final class NodeHistory
     }
 
     /** Returns the time at which <code>close</code> returned or the process was killed. */
-    long endNs()
+    public long endNs()
     {
         return Math.min(closedNs, killedNs);
     }

@@ -288,7 +288,7 @@ final class Cluster implements AutoCloseable
 
     private void stepClock(final Application process, final Duration skew)
     {
-        // A sleeping node sees several steps as one, so each earlier value counts for two more seconds.
+        // An idle node adopts a small step late, so it can see several steps as one.
         final List<Duration> recent = skews.computeIfAbsent(process, ignore -> new ArrayList<>(List.of(Duration.ZERO)));
         if (recent.stream().anyMatch(earlier -> skew.minus(earlier).abs().compareTo(MAX_CLOCK_STEP) > 0))
         {
@@ -296,12 +296,11 @@ final class Cluster implements AutoCloseable
                 new Interval(nowNs(), process.node().afterRunning(nowNs(), ofSeconds(1).toNanos()));
             history.faults.add(new Fault(Fault.Kind.CLOCK_STEP, Set.of(process.node()), renewal));
             onNewNodeId(process.node());
+            recent.removeIf(earlier -> skew.minus(earlier).abs().compareTo(MAX_CLOCK_STEP.multipliedBy(2)) > 0);
         }
         // An ID can last for less than the interval at which the application samples it.
         process.node().addNodeId(GossipEngine.of(process.hearsay()).nodeId());
         recent.add(skew);
-        final long seenNs = process.node().afterRunning(nowNs(), ofSeconds(2).toNanos());
-        schedule(ofNanos(seenNs - nowNs()), () -> recent.remove(0));
         process.host().clock().skewUs(skew.toNanos() / 1_000);
     }
 
@@ -522,6 +521,13 @@ final class Cluster implements AutoCloseable
     private void onNewNodeId(final NodeHistory node)
     {
         final Interval expiry = new Interval(nowNs(), nowNs() + SENDER_EXPIRY.toNanos());
+        final long retentionNs = 2 * valueOf(EngineOption.PEER_TIMEOUT);
+        if (history.nodes.stream().filter(other -> other.endNs() > nowNs() - retentionNs).count() >
+            valueOf(EngineOption.MAX_PEERS))
+        {
+            history.faults.add(
+                new Fault(Fault.Kind.FULL_PEER_TABLE, Set.of(node), new Interval(nowNs(), nowNs() + retentionNs)));
+        }
         nodeIdCount++;
         if (nodeIdCount > valueOf(EngineOption.MAX_SENDERS) / 2) // Half is reserved for the seeds.
         {
