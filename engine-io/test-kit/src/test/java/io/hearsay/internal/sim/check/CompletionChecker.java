@@ -125,7 +125,9 @@ record CompletionChecker(History history, Consumer<Violation> report)
         final boolean isAbandoned = server.stopNs() <= period.endNs() && server.hasExceededCloseTimeout();
         return isNewForLeavingNode || isAbandoned || history.isUnreachable(node, server, period, Timeouts.SECOND_NS) ||
             history.faults.at(server, HANDLER_FAULTS, period).anyMatch(fault -> fault.target().equals(request.key()) &&
-            (hasTimedOut || fault.kind() == Fault.Kind.THROWING_CALLBACK)) ||
+            (hasTimedOut || fault.kind() == Fault.Kind.THROWING_CALLBACK ||
+                request.failure().contains("handler is overloaded") &&
+                fault.period().lengthNs() >= history.requestTimeoutNs() / 2)) ||
             history.faults.isStarved(node, period) || history.faults.isStarved(server, period) ||
             hasTimedOut && (delayNs >= Timeouts.SECOND_NS || history.load().hasBacklog(request, period) &&
             history.faults.limitsThroughput(fault -> fault.affects(node, server), period));
