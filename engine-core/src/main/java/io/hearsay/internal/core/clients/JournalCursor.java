@@ -61,6 +61,12 @@ public final class JournalCursor
         return cursor.position();
     }
 
+    /** Returns true if messages have been skipped, and the journal has yet to record that. */
+    boolean isSkipping()
+    {
+        return isSuspended && !journal.isFailed();
+    }
+
     long journalPosition()
     {
         return journal.position();
@@ -96,7 +102,7 @@ public final class JournalCursor
 
     private void pollLog()
     {
-        if (lag() > 0 || isSuspended && !journal.isFailed())
+        if (lag() > 0 || isSkipping())
         {
             timer.retry();
         }

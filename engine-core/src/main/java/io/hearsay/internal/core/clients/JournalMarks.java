@@ -32,7 +32,7 @@ final class JournalMarks
     /** Writes the mark that belongs before a log position, if any. Returns false if the ring is full. */
     boolean write(final long position)
     {
-        if (logPosition < position && clock.nowNs() >= dueNs && journal.journalPosition() != writtenPosition)
+        if (logPosition < position && clock.nowNs() >= dueNs && hasNewPosition())
         {
             logPosition = journal.logPosition();
             journalPosition = journal.journalPosition();
@@ -58,6 +58,12 @@ final class JournalMarks
     /** Returns the time at which a client that has received everything is due a mark. */
     long deadlineNs()
     {
-        return journal.journalPosition() != writtenPosition && journal.lag() == 0 ? dueNs : CycleClock.NEVER;
+        return hasNewPosition() && journal.lag() == 0 ? dueNs : CycleClock.NEVER;
+    }
+
+    /** A mark after unrecorded skipped messages would make a subscription forget that it has processed them. */
+    private boolean hasNewPosition()
+    {
+        return journal.journalPosition() != writtenPosition && !journal.isSkipping();
     }
 }

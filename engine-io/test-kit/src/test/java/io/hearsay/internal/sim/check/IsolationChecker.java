@@ -1,5 +1,6 @@
 package io.hearsay.internal.sim.check;
 
+import java.util.EnumSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -90,7 +91,8 @@ record IsolationChecker(History history, Consumer<Violation> report)
     private boolean isLate(final Operation operation, final Interval period, final Predicate<Fault> isOnPath)
     {
         final long excessNs = period.lengthNs() - LIMIT_NS - history.schedulingDelayNs();
-        return excessNs > 0 && excessNs > history.faults.delayNs(isOnPath, period) + fanOutNs(operation, period) &&
+        return excessNs > 0 && excessNs > history.faults.delayNs(isOnPath, period) + fanOutNs(operation, period) +
+            missedTurnsNs(period, isOnPath) &&
             !history.load().hasBacklog(operation, period) &&
             // The completion of a future is observed by a dependent stage.
             !(period.equals(operation.period()) &&
@@ -126,6 +128,15 @@ record IsolationChecker(History history, Consumer<Violation> report)
             sender.presenceOf(member).stream().skip(1).anyMatch(presence ->
             period.extend(period.lengthNs(), 0).overlaps(Interval.at(presence.startNs()))) &&
             history.faults.limitsThroughput(fault -> fault.affects(sender, member), period));
+    }
+
+    /** A starved node that also pauses misses its turns on the processor, until the others stop waiting for it. */
+    private long missedTurnsNs(final Interval period, final Predicate<Fault> isOnPath)
+    {
+        return history.faults.during(EnumSet.of(Fault.Kind.PAUSE), period.extend(Timeouts.TOLERANCE_NS, 0))
+            .filter(isOnPath)
+            .filter(pause -> pause.nodes().stream().anyMatch(node -> history.faults.isStarved(node, pause.period())))
+            .mapToLong(pause -> Math.min(Timeouts.TOLERANCE_NS, pause.period().lengthNs())).sum();
     }
 
     /** A publisher's own link carries the queue once more for each further peer. */

@@ -65,7 +65,7 @@ record ReceiptChecker(History history, Consumer<Violation> report)
      * Returns true if a member has returned after a failure or resumed from its journal, and had not obtained or given
      * up the publisher's earlier messages long before the operation.
      */
-    private boolean mayBeCatchingUp(
+    boolean mayBeCatchingUp(
         final NodeHistory member, final Operation operation, final List<Interval> presence,
         final Map<List<Long>, Long> caughtUpNs)
     {

@@ -1,6 +1,7 @@
 package io.hearsay.internal.sim.check;
 
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -162,11 +163,14 @@ record TableChecker(History history, Consumer<Violation> report)
             .anyMatch(process -> hasConfirmed(process, write) && write.endNs() < history.journaledUntilNs(process));
     }
 
-    private static boolean hasConfirmed(final NodeHistory node, final Operation write)
+    private boolean hasConfirmed(final NodeHistory node, final Operation write)
     {
         final NodeHistory writer = write.node();
         final long untilNs = writer.afterRunning(write.endNs(), Timeouts.EVENT_DELAY_NS);
         return node == writer ||
-            writer.presenceOf(node).stream().anyMatch(period -> period.covers(write.startNs(), untilNs));
+            writer.presenceOf(node).stream().anyMatch(period -> period.covers(write.startNs(), untilNs)) &&
+            // A receipt does not wait for a member that is catching up, and an outage can keep the write from it.
+            !(history.faults.hasOutage(node, writer, write.period(), 0) && new ReceiptChecker(history, report)
+            .mayBeCatchingUp(node, write, writer.presenceOf(node), new HashMap<>()));
     }
 }

@@ -237,6 +237,21 @@ class StartAndStopTest
         });
     }
 
+    @Test
+    void shouldNotRepeatMessagesThatTheJournalWasSkippingAtClose()
+    {
+        verify(cluster ->
+        {
+            Traffic.small(cluster.useJournals(2).start(2), ofMillis(50));
+            cluster.hangDisk(1, ofSeconds(9));
+            final Traffic bulk = Traffic.bulk(cluster, 0, 3_000_000, 40_000);
+            cluster.run(ofSeconds(2));
+            bulk.stop();
+            cluster.run(ofSeconds(5));
+            cluster.redeploy(1, ofMillis(100));
+        });
+    }
+
     @Tag("long")
     @Test
     void shouldFindANodeAtItsNewAddressInALargeCluster()
