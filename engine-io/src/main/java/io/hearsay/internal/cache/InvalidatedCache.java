@@ -155,9 +155,9 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
     {
         /** The version of every cached key, and of some that Caffeine has evicted. */
         private final Map<K, Version> keys = new HashMap<>();
-        /** The numbers of all invalidations after {@link #forgotten}. Only versions with a digest are kept. */
+        /** The numbers of all invalidations after {@link #recentFrom}. Only versions with a digest are kept. */
         private final Map<Version, Long> recent = new HashMap<>();
-        private long forgotten;
+        private long recentFrom;
         private int pruningSize;
         /** The number of the latest invalidation from another member. */
         private long remote;
@@ -165,7 +165,7 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
         synchronized boolean isCurrent(final K key, final Version version, final long stamp, final Races races)
         {
             return !isClosed && cleared.get().precedes(stamp, races) &&
-                (stamp >= remote && written.get(slotOf(key)).precedes(stamp, races) || stamp >= forgotten &&
+                (stamp >= remote && written.get(slotOf(key)).precedes(stamp, races) || stamp >= recentFrom &&
                 recent.keySet().stream().noneMatch(other -> other.invalidates(version) && recent.get(other) > stamp));
         }
 
@@ -220,7 +220,7 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
             if (version.digest == ValueDigest.NONE || recent.put(version, number) == null && recent.size() > MAX_RECENT)
             {
                 recent.clear();
-                forgotten = number;
+                recentFrom = number;
             }
         }
     }

@@ -61,7 +61,7 @@ final class JournalMarks
         return hasNewPosition() && journal.lag() == 0 ? dueNs : CycleClock.NEVER;
     }
 
-    /** A mark after unrecorded skipped messages would make a subscription forget that it has processed them. */
+    /** A mark after unrecorded skipped messages would remove a subscription's record of processing them. */
     private boolean hasNewPosition()
     {
         return journal.journalPosition() != writtenPosition && !journal.isSkipping();

@@ -1,2 +1,2 @@
-/** What every component may use: the clock, timers, options, counters and identifier hashing. */
+/** The environment of every component: the clock, timers, options, counters and identifier hashing. */
 package io.hearsay.internal.core.env;

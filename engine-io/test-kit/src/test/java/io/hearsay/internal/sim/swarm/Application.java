@@ -578,7 +578,7 @@ final class Application
         }
         if (cache.getIfPresent(SENTINEL) == null && cachedNs != History.NEVER)
         {
-            // A node briefly bypasses its caches when it hears again from a publisher that it does not monitor.
+            // A node briefly bypasses its caches at its next contact with a publisher that it does not monitor.
             if (cache.stats().size() > 0 && nowNs() - cachedNs < MAX_BYPASS_NS &&
                 hearsay.members().size() > MemberRing.NEIGHBOR_COUNT + 1)
             {
