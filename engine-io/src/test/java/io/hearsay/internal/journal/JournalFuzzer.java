@@ -276,6 +276,11 @@ class JournalFuzzer
         for (final MessageJournal.StreamPosition stream : fixture.journal.restore())
         {
             final long origin = stream.origin();
+            if (origin == 1) // This stream has only losses that are not final, which must skip no message.
+            {
+                assertTrue(stream.delivered() == 1 && stream.reported() <= SEQUENCES + 1, stream::toString);
+                continue;
+            }
             assertTrue(origin == 2 || origin > 3 && origin <= 3 + SEQUENCES / 10, stream::toString);
             assertTrue(stream.delivered() >= 1 && stream.delivered() <= SEQUENCES + 2, stream::toString);
             assertTrue(stream.skipped() == 0 || stream.skipped() == 10 * (origin - 3) - 1, stream::toString);
