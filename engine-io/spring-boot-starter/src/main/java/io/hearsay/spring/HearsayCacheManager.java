@@ -2,6 +2,7 @@ package io.hearsay.spring;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,6 +97,20 @@ public final class HearsayCacheManager extends CaffeineCacheManager
     {
         disconnect(name);
         super.removeCache(name);
+    }
+
+    @Override
+    public void resetCaches()
+    {
+        final Map<String, HearsayCache> removed = new HashMap<>(caches);
+        removed.keySet().retainAll(getCacheNames()); // Another thread may be creating a cache.
+        super.resetCaches();
+        removed.keySet().removeAll(getCacheNames());
+        removed.forEach((name, cache) ->
+        {
+            caches.remove(name, cache);
+            cache.nearCache().close();
+        });
     }
 
     @Override

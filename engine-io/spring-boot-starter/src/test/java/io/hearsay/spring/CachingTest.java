@@ -17,6 +17,7 @@ import java.util.stream.IntStream;
 
 import io.hearsay.Codec;
 import io.hearsay.Hearsay;
+import io.hearsay.HearsayBuilder;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.keys.KeyTable;
@@ -51,6 +52,7 @@ import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
@@ -60,6 +62,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 class CachingTest
 {
     private static final Map<Object, String> DATABASE = new ConcurrentHashMap<>();
+    private static final BlockingQueue<Throwable> ERRORS = new LinkedBlockingQueue<>();
 
     @TempDir
     Path directory;
@@ -80,6 +83,7 @@ class CachingTest
     {
         applications.forEach(ConfigurableApplicationContext::close);
         DATABASE.clear();
+        ERRORS.clear();
     }
 
     private ConfigurableApplicationContext start(final String... properties)
@@ -204,6 +208,69 @@ class CachingTest
         assertNull(reader.get(2));
         reader.put(1, "new");
         assertEquals("new", reader.get(1, String.class));
+    }
+
+    @Test
+    void shouldDropADirectPutThatRacedWithAnotherThreadInACluster()
+    {
+        final Cache cache = start().getBean(CacheManager.class).getCache("manual");
+        final List<Runnable> changes = List.of(() -> cache.evict(1), cache::clear, () -> cache.put(1, "new"));
+        assertNull(cache.get(0));
+        CompletableFuture.runAsync(cache::clear).join();
+        cache.put(0, "as in Caffeine");
+        assertNotNull(cache.get(0));
+
+        startPrices();
+        drain();
+        for (final Runnable change : changes)
+        {
+            assertNull(cache.get(1));
+            CompletableFuture.runAsync(change).join();
+            cache.put(1, "old");
+            assertNull(cache.get(1));
+
+            change.run();
+            cache.put(1, "own");
+            assertEquals("own", cache.get(1, String.class));
+            cache.evict(1);
+        }
+    }
+
+    @Test
+    void shouldWarnOnlyAboutDirectPutsThatKeepEvictingEachOther() throws InterruptedException
+    {
+        startPrices("hearsay.cache.await=30s");
+        startPrices("hearsay.cache.await=30s");
+        for (final String name : List.of("updated", "timestamped"))
+        {
+            for (int i = 0; i < 20; i++)
+            {
+                final Cache cache = applications.get(i % 2).getBean(CacheManager.class).getCache(name);
+                cache.get("key");
+                cache.put("key", name.equals("updated") ? i / 2 : i);
+            }
+        }
+
+        String error = "";
+        while (!error.contains("keep evicting each other"))
+        {
+            error = ERRORS.take().getMessage();
+        }
+        assertTrue(error.startsWith("The members") && error.contains("timestamped"), error);
+    }
+
+    @Test
+    void shouldDisconnectTheCachesThatAResetRemoves()
+    {
+        final HearsayCacheManager manager = start().getBean(HearsayCacheManager.class);
+        final List<String> names = new ArrayList<>();
+        manager.getCache("removed");
+
+        manager.resetCaches();
+
+        manager.getCache("added");
+        manager.observe((name, cache) -> names.add(name));
+        assertEquals(List.of("added"), names);
     }
 
     @Test
@@ -465,6 +532,12 @@ class CachingTest
     @Import({Prices.class, Catalog.class, Transactions.class})
     static class Shop implements CachingConfigurer
     {
+        @Bean
+        HearsayBuilder builder()
+        {
+            return Hearsay.builder().onError(ERRORS::add);
+        }
+
         @Bean
         Executor worker()
         {

@@ -67,6 +67,7 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
     private static final int STRIPES = 1_024;
     private static final int MAX_QUEUED = 64 * 1024;
     private static final int MAX_RECENT = 8;
+    private static final int MAX_CONFLICTS = 5;
     private static final int KEPT_CODE_POINTS = 40;
 
     /** All caches share the sequence, so that one stamp covers a transaction that uses several. */
@@ -92,6 +93,7 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
     /** The invalidations that the node has refused to send. A clear replaces them if there are too many. */
     private final Set<Version> unsent = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isClearUnsent = new AtomicBoolean();
+    private final AtomicBoolean hasReportedConflicts = new AtomicBoolean();
     private final LongAdder putCount = new LongAdder();
     private final LongAdder bypassedCount = new LongAdder();
     private final AtomicLongArray clearCounts = new AtomicLongArray(ClearCause.values().length);
@@ -161,6 +163,9 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
         private int pruningSize;
         /** The number of the latest invalidation from another member. */
         private long remote;
+        /** That invalidation, until the application has reloaded its key. */
+        private Version remoteVersion;
+        private int conflictCount;
 
         synchronized boolean isCurrent(final K key, final Version version, final long stamp, final Races races)
         {
@@ -199,8 +204,22 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
         synchronized void onRemoteWrite(final Version version)
         {
             remote = SEQUENCE.incrementAndGet();
+            remoteVersion = version;
             remember(version, remote);
             removeIf(version::invalidates);
+        }
+
+        /** Returns the number of consecutive reloads that have invalidated the put which caused them. */
+        synchronized int onReloaded(final Version version)
+        {
+            if (remoteVersion != null && remoteVersion.fingerprint == version.fingerprint)
+            {
+                final boolean wasEviction =
+                    remoteVersion.digest == ValueDigest.NONE && version.digest != ValueDigest.NONE;
+                conflictCount = version.invalidates(remoteVersion) && !wasEviction ? conflictCount + 1 : 0;
+                remoteVersion = null;
+            }
+            return conflictCount;
         }
 
         synchronized void removeIf(final Predicate<Version> filter)
@@ -502,6 +521,17 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
         final Version version = version(key, digest);
         stripe(version).write(key, version, value, stamp, races);
         return broadcast(version);
+    }
+
+    /** Records that the application puts a value after a miss, and warns once if the members never agree on it. */
+    public void onReloaded(final K key, final long digest)
+    {
+        final Version version = version(key, digest);
+        if (stripe(version).onReloaded(version) >= MAX_CONFLICTS && !hasReportedConflicts.getAndSet(true))
+        {
+            node.warn("The members keep evicting each other's values in " + receiver.topic + ", because each one " +
+                "puts a different value after a miss. Load values with get(key, loader) or @Cacheable instead.");
+        }
     }
 
     /** Removes a key on this member only, and keeps the loads in progress from storing it. */

@@ -25,6 +25,7 @@ import io.hearsay.cache.ClearCause;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import org.agrona.DirectBuffer;
@@ -63,7 +64,7 @@ public final class Invalidations
     private long repeatNs;
     private long lateStartCount;
     private Member self;
-    private boolean hasContactedMember;
+    private volatile boolean hasContactedMember;
     private boolean hasBeenUsable;
     private boolean hasReportedClosed;
     private boolean wasUsedBeforeStart;
@@ -169,6 +170,18 @@ public final class Invalidations
             latestReceipt = receipt;
         }
         return operations.onFailure(receipt, onFailure);
+    }
+
+    /** Returns true if the node has ever had another member. */
+    public boolean isClustered()
+    {
+        return hasContactedMember;
+    }
+
+    /** Passes a warning to the node's error handler. */
+    public void warn(final String message)
+    {
+        operations.report(new Warning(message));
     }
 
     /** Spring and Hibernate ignore the future, and a closed node no longer calls its error handler. */

@@ -14,11 +14,15 @@ import io.hearsay.Hearsay;
 import io.hearsay.internal.cache.InvalidatedCache;
 import io.hearsay.internal.cache.InvalidatedCache.Races;
 import io.hearsay.internal.cache.ValueDigest;
+import io.hearsay.internal.node.Invalidations;
+import io.hearsay.internal.node.Node;
 import io.hearsay.internal.spring.CacheTransactions.Entry;
 import io.hearsay.internal.spring.CacheTransactions.Transaction;
 import org.springframework.cache.caffeine.CaffeineCache;
 import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.util.ReflectionUtils;
+
+import static java.util.Objects.requireNonNullElseGet;
 
 /**
  * Adapts an {@link InvalidatedCache} to Spring. Spring calls <code>put</code> both for <code>@Cacheable</code> and for
@@ -38,6 +42,7 @@ public final class HearsayCache extends CaffeineCache
     }
 
     private final InvalidatedCache<Object, Object> cache;
+    private final Invalidations invalidations;
     private final CacheLoader<Object, Object> loader;
     private final CacheTransactions transactions;
     private final Use use;
@@ -74,6 +79,7 @@ public final class HearsayCache extends CaffeineCache
         this.transactions = transactions;
         cache = new InvalidatedCache<>(
             node, name, entries, key -> key instanceof SimpleKey ? ReflectionUtils.getField(KEY_PARAMETERS, key) : key);
+        invalidations = Node.of(node).invalidations();
         use = Use.DIRECT;
         misses = new LinkedHashMap<>(16, 0.75f, true);
     }
@@ -84,6 +90,7 @@ public final class HearsayCache extends CaffeineCache
         super(shared.getName(), shared.getNativeCache(), shared.isAllowNullValues());
         this.use = use;
         cache = shared.cache;
+        invalidations = shared.invalidations;
         loader = shared.loader;
         transactions = shared.transactions;
         misses = shared.misses;
@@ -210,7 +217,14 @@ public final class HearsayCache extends CaffeineCache
     public void put(final Object key, final Object value)
     {
         final Object stored = toStoreValue(value);
-        final long valueStamp = use == Use.DIRECT ? stampOfMiss(key) : stamp;
+        final long digest = use == Use.DIRECT ? ValueDigest.of(stored) : ValueDigest.NONE;
+        final Long missStamp = use == Use.DIRECT ? pollMiss(key) : null;
+        final long valueStamp = use == Use.DIRECT ? requireNonNullElseGet(missStamp, cache::stamp) : stamp;
+        if (missStamp != null)
+        {
+            cache.onReloaded(key, digest);
+        }
+
         final Transaction transaction = transactions.current();
         if (transaction != null)
         {
@@ -224,8 +238,11 @@ public final class HearsayCache extends CaffeineCache
         }
         else
         {
-            cache.write(key, stored, use == Use.DIRECT ? ValueDigest.of(stored) : ValueDigest.NONE, valueStamp,
-                use == Use.DIRECT ? Races.OTHER_MEMBERS : use == Use.CACHE_PUT ? Races.OTHER_THREADS : Races.ALL);
+            // A single node keeps every direct put, as Caffeine does. In a cluster, the outcome of a race must not
+            // depend on the member on which the other change was made.
+            final boolean canBeOutdated = use == Use.CACHE_PUT || missStamp != null && invalidations.isClustered();
+            cache.write(key, stored, digest, valueStamp,
+                use == Use.ASYNC_CACHE_PUT ? Races.ALL : canBeOutdated ? Races.OTHER_THREADS : Races.OTHER_MEMBERS);
             transactions.await(cache);
         }
     }
@@ -234,7 +251,7 @@ public final class HearsayCache extends CaffeineCache
     @Override
     public ValueWrapper putIfAbsent(final Object key, final Object value)
     {
-        final long valueStamp = stampOfMiss(key);
+        final long valueStamp = requireNonNullElseGet(pollMiss(key), cache::stamp);
         final Transaction transaction = transactions.current();
         if (transaction == null || transaction.tryShareLoad(cache, key))
         {
@@ -315,15 +332,14 @@ public final class HearsayCache extends CaffeineCache
         }
     }
 
-    /** Returns the stamp of this thread's miss, or else that of a thread that may have started this one's load. */
-    private long stampOfMiss(final Object key)
+    /** Returns the stamp of this thread's miss, or of a thread that may have started this one's load, or null. */
+    private Long pollMiss(final Object key)
     {
-        final long currentStamp = cache.stamp();
         synchronized (misses)
         {
             final Long own = misses.remove(new Miss(key, Thread.currentThread().getId()));
             final Long any = misses.remove(new Miss(key, ANY_THREAD));
-            return own != null ? own : any != null ? any : currentStamp;
+            return own != null ? own : any;
         }
     }
 }
