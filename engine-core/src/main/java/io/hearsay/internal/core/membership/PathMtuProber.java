@@ -31,6 +31,8 @@ public final class PathMtuProber
 
     /** The interval at which a low-MTU path is probed again, in case its MTU has increased. */
     private static final long RAISE_INTERVAL_NS = 10_000_000_000L;
+    /** On a slow link, one probe per round trip from each publisher would take most of the bandwidth. */
+    private static final long CONGESTED_INTERVAL_NS = 300_000_000L;
 
     private final CycleClock clock;
     private final Timer timer;
@@ -165,6 +167,11 @@ public final class PathMtuProber
                 path.onControl(prober.send(peer.address(), peer.id(), 0));
                 return 1;
             }
+            return 0;
+        }
+
+        if (peer.path().isCongested() && path.ageNs(clock.nowNs()) < CONGESTED_INTERVAL_NS)
+        {
             return 0;
         }
 

@@ -16,8 +16,8 @@ final class Cubic
 
     /** The Ethernet payload. Longer datagrams do not make the window more aggressive. */
     static final int DATAGRAM_LENGTH = 1_472;
+    static final long MIN_WINDOW = MIN_DATAGRAMS * DATAGRAM_LENGTH;
 
-    private static final long MIN_WINDOW = MIN_DATAGRAMS * DATAGRAM_LENGTH;
     private static final double BETA = 0.7;
     private static final double ALPHA = 3 * (1 - BETA) / (1 + BETA);
 
@@ -28,6 +28,7 @@ final class Cubic
     private double window = INITIAL_DATAGRAMS * DATAGRAM_LENGTH;
     private double slowStartThreshold = Double.MAX_VALUE;
     private long recoveryStartNs = Long.MIN_VALUE;
+    private long minWindow = MIN_WINDOW;
     private long pipeLength;
 
     /** The limit up to which measurements of the pipe length may raise the window during recovery. */
@@ -129,7 +130,7 @@ final class Cubic
             recoveryLimit = hasQueue ? BETA * window : window;
             priorWindow = hasQueue ? window : 0;
             maxWindow = priorWindow < maxWindow ? priorWindow * (1 + BETA) / 2 : priorWindow; // Fast convergence.
-            window = Math.max(MIN_WINDOW, Math.max(window / 2, Math.min(recoveryLimit, pipeLength)));
+            window = Math.max(minWindow, Math.max(window / 2, Math.min(recoveryLimit, pipeLength)));
             slowStartThreshold = window;
             timeFromPlateau = Double.NaN;
         }
@@ -138,9 +139,18 @@ final class Cubic
         survivingLength -= hasQueue ? lostLength : 0;
         if (Math.max(survivingLength, pipeLength) < window)
         {
-            window = Math.max(MIN_WINDOW, Math.max(survivingLength, pipeLength));
+            window = Math.max(minWindow, Math.max(survivingLength, pipeLength));
             slowStartThreshold = window;
         }
+    }
+
+    /**
+     * Selects the minimum window. Four datagrams keep the ACKs coming under random loss, but a few senders overflow the
+     * queue of a slow link with them. A congested path therefore has the two datagrams of RFC 9002, section 7.2.
+     */
+    void selectMinimum(final boolean isCongested)
+    {
+        minWindow = isCongested ? 2 * DATAGRAM_LENGTH : MIN_WINDOW;
     }
 
     /** Undoes the latest reduction once all of its lost bytes have arrived (RFC 9438, section 4.9.2). */
@@ -159,7 +169,7 @@ final class Cubic
     /** Restarts from the minimum window, because packets from before an outage are still arriving after it. */
     void onLongQueue()
     {
-        window = MIN_WINDOW;
+        window = minWindow;
     }
 
     /**
@@ -169,7 +179,7 @@ final class Cubic
     void onOutage(final long nowNs)
     {
         slowStartThreshold = Math.max(slowStartThreshold, window);
-        window = Math.max(MIN_WINDOW, window / 2);
+        window = Math.max(minWindow, window / 2);
         recoveryLimit = window;
         undoWindow = 0;
         survivingLength = Double.MAX_VALUE;

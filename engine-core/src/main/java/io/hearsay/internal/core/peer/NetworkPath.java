@@ -34,6 +34,7 @@ public final class NetworkPath
     /** A queue counts as congestion if it is this long for this long. */
     private static final long STANDING_QUEUE_NS = 100_000_000L;
 
+    private static final long CONGESTED_QUEUEING_NS = 20_000_000L;
     /** A smaller window ignores queueing delay, so that it is not starved by traffic that only reacts to loss. */
     private static final int MIN_QUEUED_WINDOW = 32 * 1024;
 
@@ -118,6 +119,12 @@ public final class NetworkPath
     public long lengthPer(final long durationNs)
     {
         return (long)(congestion.window() * Math.min(0.5, (double)durationNs / rtt.smoothedNs()));
+    }
+
+    /** Returns true if packets wait in a queue for longer than thread scheduling normally explains. */
+    public boolean isCongested()
+    {
+        return rtt.queueingNs() > CONGESTED_QUEUEING_NS;
     }
 
     public int inFlight()
@@ -386,6 +393,7 @@ public final class NetworkPath
         if (nowNs - suspectedNs >= rtt.minNs() / 4)
         {
             final boolean hasQueue = rtt.smoothedNs() > rtt.minNs() + RttEstimator.GRANULARITY_NS;
+            congestion.selectMinimum(isCongested());
             congestion.onLoss(suspected - lost, suspectedSentNs, hasQueue, nowNs);
             lost = suspected;
             highestMissing = missing;

@@ -29,6 +29,7 @@ public final class RttEstimator
 
     private long smoothedNs = INITIAL_RTT_NS;
     private long variationNs = INITIAL_RTT_NS / 2;
+    private long latestNs;
     private long periodMinNs;
     private long previousMinNs;
     private long periodStartNs;
@@ -67,7 +68,7 @@ public final class RttEstimator
 
         final long limitNs = MAX_SAMPLE_TIMEOUTS * timeoutNs() + ackDelayNs;
         outlierNs = sampleNs > limitNs ? nowNs : outlierNs;
-        final long latestNs = Math.max(1, Math.min(sampleNs, limitNs));
+        latestNs = Math.max(1, Math.min(sampleNs, limitNs));
         if (!hasSample())
         {
             periodMinNs = latestNs;
@@ -103,6 +104,12 @@ public final class RttEstimator
     public long smoothedNs()
     {
         return smoothedNs;
+    }
+
+    /** Returns the queueing delay that both the average and the latest sample show. */
+    long queueingNs()
+    {
+        return Math.max(0, Math.min(smoothedNs, latestNs) - minNs());
     }
 
     /** Returns how long to wait for a response that the peer sends without a deliberate delay. */

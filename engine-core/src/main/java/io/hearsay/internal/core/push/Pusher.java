@@ -10,6 +10,7 @@ import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.log.SendWindow;
 import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.StragglerPacer;
 import io.hearsay.internal.core.pull.Advertiser;
 import io.hearsay.internal.core.reliability.OutboundStream;
 import io.hearsay.internal.core.reliability.OutboundStreams;
@@ -36,6 +37,7 @@ public final class Pusher
     private final SlowMemberMonitor monitor;
     private final RelayControl relayControl;
     private final BroadcastSigner signer;
+    private final StragglerPacer stragglers;
 
     /** The stream after the last one that has sent, so that streams take turns in a window that they share. */
     private int next;
@@ -59,6 +61,7 @@ public final class Pusher
         this.monitor = monitor;
         this.relayControl = relayControl;
         this.signer = signer;
+        stragglers = relayControl.stragglers();
     }
 
     private int onCycle()
@@ -101,10 +104,15 @@ public final class Pusher
         {
             final boolean canSend = relayControl.canSend();
             timer.arm(canSend ? CycleClock.NEVER : relayControl.pacedUntilNs(CycleClock.NEVER));
-            return canSend;
+            return canSend && isPacerDue();
         }
 
         final long sent = stream.origin().sendWindow().sent();
+        final boolean isBroadcast = !stream.origin().isPointToPoint();
+        if (isBroadcast)
+        {
+            relayControl.beginPacing();
+        }
         for (int i = 0; i < stream.members().size(); i++)
         {
             final Peer member = stream.members().get(i);
@@ -120,19 +128,34 @@ public final class Pusher
             {
                 timer.arm(member.path().pacedUntilNs(CycleClock.NEVER, clock.nowNs()));
                 monitor.onLimited(member, member.path().pushWindow() == 0);
-                if (!stream.origin().isPointToPoint())
+                if (isBroadcast)
                 {
                     relayControl.checkBacklog();
                     holdResponses(stream, member);
                 }
                 return false;
             }
+            else if (isBroadcast)
+            {
+                stragglers.onSkipped(member, state, clock.nowNs());
+            }
+        }
+        if (isBroadcast && !isPacerDue())
+        {
+            return false;
         }
         for (int i = 0; i < stream.members().size(); i++)
         {
-            stream.members().get(i).path().onPushed(!stream.origin().isPointToPoint());
+            stream.members().get(i).path().onPushed(isBroadcast);
         }
         return true;
+    }
+
+    private boolean isPacerDue()
+    {
+        final boolean isDue = stragglers.dueNs() <= clock.nowNs();
+        timer.arm(isDue ? CycleClock.NEVER : stragglers.dueNs());
+        return isDue;
     }
 
     /** Pushes precede responses in each cycle, so they have to compete only if several members are pulling. */
@@ -177,6 +200,10 @@ public final class Pusher
             sent += added;
         }
         window.onSent(sent, writer.entriesLength());
+        if (!origin.isPointToPoint())
+        {
+            stragglers.onSent(writer.length(), clock.nowNs());
+        }
         if (isRelayed(origin))
         {
             relayControl.send(sent, writer.length());

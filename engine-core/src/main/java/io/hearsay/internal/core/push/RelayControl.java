@@ -12,6 +12,7 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.peer.RelayWindow;
+import io.hearsay.internal.core.peer.StragglerPacer;
 import io.hearsay.internal.core.reliability.BroadcastStream;
 import io.hearsay.internal.core.reliability.SlowMemberMonitor;
 
@@ -46,6 +47,7 @@ public final class RelayControl
     private final Relay relay;
     private final SlowMemberMonitor monitor;
     private final RelayWindow window = new RelayWindow();
+    private final StragglerPacer stragglers = new StragglerPacer();
 
     private Origin origin;
     private long backlogEndNs;
@@ -108,6 +110,23 @@ public final class RelayControl
     boolean awaitsAcks()
     {
         return !window.isEmpty();
+    }
+
+    StragglerPacer stragglers()
+    {
+        return stragglers;
+    }
+
+    /** Begins to determine the stragglers for the next direct or relayed broadcast. */
+    void beginPacing()
+    {
+        stragglers.begin();
+        if (stream.slowest() != null)
+        {
+            // The footprint of the unsent messages exceeds their length by the headers of their records.
+            final long backlog = origin.sendWindow().retainedFootprint() - 2 * origin.sendWindow().unsentLength();
+            stragglers.onBacklog(stream.slowest(), backlog, clock.nowNs());
+        }
     }
 
     long deliveryNs()
@@ -200,6 +219,7 @@ public final class RelayControl
         long delivered = sent;
         Peer slowest = null;
         receiveWindow = Long.MAX_VALUE;
+        beginPacing();
         for (int i = 0; i < stream.members().size(); i++)
         {
             final Peer member = stream.members().get(i);
@@ -209,6 +229,7 @@ public final class RelayControl
             progress.onPush(isBehind, sent);
             if (!state.isAwaited() || isBehind && (!hasBacklog() || progress.isGaining(sent)))
             {
+                stragglers.onSkipped(member, state, nowNs);
                 continue;
             }
 
