@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -209,7 +210,17 @@ class HearsayLifecycleTest extends HearsayFixture
     @Test
     void shouldNotPinClassLoaderThroughCallingThread() throws Exception
     {
-        awaitCollected(joinAndCloseInSeparateLoader());
+        final WeakReference<Object> loader = joinAndCloseInSeparateLoader();
+        Await.until(() -> !TestEngines.hasThreads(), "the last thread to end");
+
+        // JDK 17 retains the record whose generated methods were linked last, until those of another one are linked.
+        record Successor(String name)
+        {
+        }
+        final Successor successor = new Successor("");
+        Objects.hash(successor, successor.toString(), successor.equals(loader));
+
+        awaitCollected(loader);
     }
 
     private WeakReference<Object> joinAndCloseInSeparateLoader() throws Exception

@@ -43,6 +43,7 @@ final class RotatingCluster implements Agent, AutoCloseable
     private final Path parent;
     private final AgentInvoker invoker = new AgentInvoker(error -> faults.add(error.toString()), null, this);
     private int launched;
+    private boolean expectsRejections;
 
     RotatingCluster(final Path parent)
     {
@@ -155,6 +156,7 @@ final class RotatingCluster implements Agent, AutoCloseable
                 return condition.getAsBoolean();
             },
             description);
+        faults.removeIf(fault -> expectsRejections && fault.contains("Rejected packet from"));
         assertEquals(List.of(), faults);
     }
 
@@ -174,6 +176,15 @@ final class RotatingCluster implements Agent, AutoCloseable
         final Node node = new Node(options);
         nodes.add(node);
         nodes.forEach(peer -> peer.engine.discover());
+        return node;
+    }
+
+    /** Starts a node that the others reject. Whether they report that before the test ends depends on timing. */
+    Node launchRejected(final UnaryOperator<GossipEngine.Context> options)
+    {
+        expectsRejections = true;
+        final Node node = launch(options);
+        node.isPaused = true;
         return node;
     }
 

@@ -101,8 +101,7 @@ class RotationTest
         }
         assertNoRejections();
 
-        final RotatingCluster.Node outdated = cluster.launch(context -> context.keyFile(oldKey));
-        outdated.isPaused = true;
+        final RotatingCluster.Node outdated = cluster.launchRejected(context -> context.keyFile(oldKey));
         cluster.await(
             () -> cluster.nodes().stream().allMatch(
                 node -> node == outdated || node.count(CounterDescriptor.REJECTED_UNKNOWN_KEY) > 0) &&
@@ -135,8 +134,7 @@ class RotationTest
         cluster.awaitKeys(keys -> keys.size() == 1 && keys.get(0).algorithm().label().equals(next));
         assertNoRejections();
 
-        final RotatingCluster.Node outdated = cluster.launch(context -> context.keyFile(key));
-        outdated.isPaused = true;
+        final RotatingCluster.Node outdated = cluster.launchRejected(context -> context.keyFile(key));
         cluster.await(
             () -> cluster.nodes().stream().allMatch(
                 node -> node == outdated || node.count(CounterDescriptor.REJECTED_UNKNOWN_KEY) > 0),
