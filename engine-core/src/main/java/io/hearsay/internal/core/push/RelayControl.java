@@ -229,7 +229,10 @@ public final class RelayControl
             progress.onPush(isBehind, sent);
             if (!state.isAwaited() || isBehind && (!hasBacklog() || progress.isGaining(sent)))
             {
-                stragglers.onSkipped(member, state, nowNs);
+                if (progress.received() < window.delivered()) // The relays may reach it better than this node does.
+                {
+                    stragglers.onSkipped(member, state, nowNs);
+                }
                 continue;
             }
 

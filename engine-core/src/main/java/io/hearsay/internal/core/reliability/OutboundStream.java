@@ -240,8 +240,10 @@ public abstract class OutboundStream
             final int record = store.index().get(origin.index(), settled + 1);
             final long overdue = record >= 0 || watermark > settled ?
                 settled : Math.min(progressing, overdueEvicted(timeoutNs));
+            // Evicted messages settle together, but a loss must not fail the ones after it.
+            final long acked = skipped > settled ? Math.min(skipped, watermark) : watermark;
             final long last = record >= 0 ? RecordDescriptor.last(buffer, record) :
-                endOfEvicted(settled, watermark > settled ? watermark : Math.max(overdue, settled + 1));
+                endOfEvicted(settled, watermark > settled ? acked : Math.max(overdue, settled + 1));
             final boolean isExpired = record < 0 ? last <= overdue : last <= progressing && ageNs(record) >= timeoutNs;
             if (last > watermark && !isExpired ||
                 isReliable(record, settled) && !onSettled(last, last <= watermark && settled >= skipped))
