@@ -650,6 +650,7 @@ final class Conductor implements ConductorLoop.Work
         if (durableTopics.hasDurableTopics())
         {
             pollUntil(() -> isCaughtUp && mailboxes.isIdle() || timer.hasExpired(), CALLBACK_GRACE_NS);
+            pollUntil(() -> durableTopics.tryStop(closer), timer);
             durableTopics.stop();
             pollUntil(() -> !durableTopics.isCalling(closer), timer);
             durableTopics.store();

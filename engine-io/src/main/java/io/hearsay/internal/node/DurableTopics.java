@@ -308,6 +308,29 @@ final class DurableTopics
         return isChanged;
     }
 
+    /**
+     * Stops the topics whose listeners are at the same position, and returns true if that applies to all. A topic
+     * resumes at its slowest listener, so the others would receive messages again.
+     *
+     * @param closer the thread that is closing the node. A listener on that thread cannot catch up.
+     */
+    boolean tryStop(final Thread closer)
+    {
+        final List<Durable> stoppable = durables.stream().filter(durable -> isStoppable(durable, closer)).toList();
+        advance();
+        stoppable.forEach(durable -> durable.progress.stop());
+        return stoppable.size() == durables.size();
+    }
+
+    private boolean isStoppable(final Durable durable, final Thread closer)
+    {
+        final List<Durable> topic =
+            durables.stream().filter(other -> other.subscription.name.equals(durable.subscription.name)).toList();
+        return topic.size() == 1 || durable.progress.isStopped() ||
+            topic.stream().noneMatch(other -> other.subscription.mailbox.isBusy()) ||
+            topic.stream().anyMatch(other -> other.progress.isCallingOn(closer));
+    }
+
     /** Leaves the remaining messages to the next process. */
     void stop()
     {

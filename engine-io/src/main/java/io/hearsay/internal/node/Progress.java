@@ -129,6 +129,11 @@ final class Progress
         return caller != null && caller != excluded;
     }
 
+    synchronized boolean isCallingOn(final Thread thread)
+    {
+        return caller != null && caller == thread;
+    }
+
     /** Returns true if the progress has changed since the previous call. */
     synchronized boolean pollChange()
     {

@@ -124,7 +124,8 @@ record CompletionChecker(History history, Consumer<Violation> report)
         final boolean hasTimedOut = period.lengthNs() >= history.requestTimeoutNs() - Timeouts.TOLERANCE_NS;
         final boolean isAbandoned = server.stopNs() <= period.endNs() && server.hasExceededCloseTimeout();
         return isNewForLeavingNode || isAbandoned || history.isUnreachable(node, server, period, Timeouts.SECOND_NS) ||
-            history.faults.at(server, HANDLER_FAULTS, period).anyMatch(fault -> fault.target().equals(request.key()) &&
+            history.faults.at(server, HANDLER_FAULTS, period.extend(Timeouts.SECOND_NS / 1_000, 0)).anyMatch(fault ->
+                fault.target().equals(request.key()) &&
             (hasTimedOut || fault.kind() == Fault.Kind.THROWING_CALLBACK ||
                 request.failure().contains("handler is overloaded") &&
                 fault.period().lengthNs() >= history.requestTimeoutNs() / 2)) ||

@@ -5,6 +5,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -37,6 +38,18 @@ class SwarmTest
     @ParameterizedTest
     @MethodSource("longSeeds")
     void shouldKeepGuaranteesWithMoreSeeds(final long seed)
+    {
+        Outcome.ofSeed(seed).assertNoViolations();
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "{1}")
+    @CsvSource({
+        "305050, a stream ran ahead of a congested member",
+        "500474, a restart repeated messages for the faster of two listeners",
+        "500607, a loss failed the receipts of later evicted messages",
+        "500947, a member that the relays reached was treated as a straggler"})
+    void shouldKeepGuaranteesWithSeedsThatHaveFoundDefects(final long seed, final String defect)
     {
         Outcome.ofSeed(seed).assertNoViolations();
     }
