@@ -99,7 +99,16 @@ record GapChecker(History history, Consumer<Violation> report)
             (isSlow || publisher.hasExceededCloseTimeout() || !outages.isEmpty()) &&
             publisher.stopNs() <= period.endNs() ||
             outages.stream().anyMatch(outage -> history.load().mayEvict(publisher, outage.span(period))) ||
-            mayEvictBeforeFirstContact(node, publisher, period);
+            mayEvictBeforeFirstContact(node, publisher, period) ||
+            publisher.stopNs() <= period.endNs() && hasLeftBeforeVerifyingNewId(node, publisher);
+    }
+
+    /** A publisher serves a node's new ID only after a probe has verified it, which a lossy network delays. */
+    private boolean hasLeftBeforeVerifyingNewId(final NodeHistory node, final NodeHistory publisher)
+    {
+        final Interval stop = Interval.at(publisher.stopNs());
+        final long delayNs = history.faults.delayNs(fault -> fault.affects(node, publisher), stop);
+        return history.faults.has(node, Fault.Kind.CLOCK_STEP, stop.extend(delayNs, 0));
     }
 
     /** A publisher retains nothing for a member that it does not know yet, and a poor network delays their contact. */

@@ -73,6 +73,7 @@ public final class NodeHistory
     public final List<Sighting> sightings = new ArrayList<>();
     /** The times at which a listener received a message that the authorization rules forbid. */
     public final List<Long> unauthorizedDeliveries = new ArrayList<>();
+    public final List<String> addresses = new ArrayList<>();
     final List<Subscriber> subscribers = new ArrayList<>();
     final List<Operation> publications = new ArrayList<>();
 

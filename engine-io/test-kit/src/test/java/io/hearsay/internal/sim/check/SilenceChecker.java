@@ -69,6 +69,10 @@ record SilenceChecker(History history, Consumer<Violation> report)
         reasons.put("not get enough CPU time", () -> history.schedulingDelayNs() > 0);
         reasons.put(SLOW_MEMBER.pattern(), () -> slowMember(text).filter(member ->
             isLimitedBy(node, member, text, period)).isPresent());
+        // A member whose record has not arrived yet is identified by its address.
+        reasons.put("slowed down by member \\d", () -> history.nodes.stream().anyMatch(member ->
+            member.addresses.stream().anyMatch(address -> text.contains("member " + address)) &&
+                isLimitedBy(node, member, text, period)));
         reasons.put("No other node|closed before other nodes acknowledged", () ->
             history.nodes.stream().anyMatch(member -> member != node && isImpaired(node, member, period)));
         reasons.put("No other node responded|Starting a new cluster", () ->

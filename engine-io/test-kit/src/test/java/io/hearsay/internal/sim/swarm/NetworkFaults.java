@@ -62,6 +62,7 @@ final class NetworkFaults
     void attach(final String address, final NodeHistory node)
     {
         nodeByAddress.put(address, node);
+        node.addresses.add(address);
         network.limitHost(address, HOST_RATE);
     }
 
