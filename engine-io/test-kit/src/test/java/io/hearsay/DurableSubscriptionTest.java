@@ -244,8 +244,9 @@ class DurableSubscriptionTest extends SimulatedFixture
         assertFalse(processed.get(300 - first).isRedelivered());
     }
 
-    @Test
-    void shouldResumeATopicAtItsSlowestListener()
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldResumeATopicAtItsSlowestListener(final boolean exceedsCloseTimeout)
     {
         final Hearsay publisher = startPublisher();
         final List<Message<String>> fast = new ArrayList<>();
@@ -254,7 +255,7 @@ class DurableSubscriptionTest extends SimulatedFixture
             created.topic(TOPIC).subscribe(fast::add);
             created.topic(TOPIC).subscribe(this::process);
         };
-        listenerTime = ofMillis(20);
+        listenerTime = ofMillis(exceedsCloseTimeout ? 55 : 20);
         start(subscribe);
         assertTrue(node.awaitInitialSync(LONG));
         publish(publisher, 0, 100);
@@ -266,7 +267,7 @@ class DurableSubscriptionTest extends SimulatedFixture
         node.close();
 
         assertEquals(range(0, 100), numbers());
-        assertFalse(fast.isEmpty());
+        assertEquals(exceedsCloseTimeout, !fast.isEmpty());
         assertTrue(fast.stream().allMatch(Message::isRedelivered));
     }
 

@@ -650,7 +650,8 @@ final class Conductor implements ConductorLoop.Work
         if (durableTopics.hasDurableTopics())
         {
             pollUntil(() -> isCaughtUp && mailboxes.isIdle() || timer.hasExpired(), CALLBACK_GRACE_NS);
-            pollUntil(() -> durableTopics.tryStop(closer), timer);
+            // The other half of the timeout is for the last calls and the queued messages.
+            pollUntil(() -> durableTopics.tryStop(closer) || timer.isHalfUsed(), timer);
             durableTopics.stop();
             pollUntil(() -> !durableTopics.isCalling(closer), timer);
             durableTopics.store();

@@ -16,12 +16,14 @@ final class ShutdownTimer
     private final Host host;
     private final Wait wait;
     private final long startNs;
+    private final long timeoutNs;
     private long remainingNs;
     private long checkedNs;
 
     ShutdownTimer(final Host host, final long timeoutNs)
     {
         this.host = host;
+        this.timeoutNs = timeoutNs;
         wait = new Wait(host, null, null);
         startNs = host.nanoTime();
         checkedNs = startNs;
@@ -35,6 +37,11 @@ final class ShutdownTimer
         remainingNs -= Math.min(MAX_STEP_NS, nowNs - checkedNs);
         checkedNs = nowNs;
         return remainingNs <= 0;
+    }
+
+    boolean isHalfUsed()
+    {
+        return remainingNs <= timeoutNs / 2;
     }
 
     void pause()
