@@ -37,7 +37,7 @@ class GossipEngineTest
     Path parent;
 
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
-    private final List<GossipEngine> engines = new ArrayList<>();
+    private final List<GossipEngine> engines = new CopyOnWriteArrayList<>();
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[1_024]);
     private final List<String> received = new CopyOnWriteArrayList<>();
 
@@ -107,6 +107,7 @@ class GossipEngineTest
             clients.add(GossipClient.connect(launch(context).directory()));
         }
 
+        assertTrue(engines.get(0).awaitMembers(3, Await.TIMEOUT_NS));
         offer(clients.get(0), "hello");
         await(() -> received.size() == 2, () -> clients.forEach(this::poll));
 
