@@ -183,6 +183,7 @@ record GapChecker(History history, Consumer<Violation> report)
         if (peer.stopNs() <= gapNs || peer.startNs() > waiting.startNs() && peer != message.node() ||
             history.storedNs(peer, message) > (peer == message.node() ? gapNs : declaredNs) ||
             history.faults.any(Fault.Kind.FULL_ORIGIN_TABLE, waiting) ||
+            hasLostSeed(node, waiting) && node.presenceOf(peer).stream().noneMatch(waiting::overlaps) ||
             history.faults.has(peer, Fault.Kind.CLOCK_STEP, waiting) ||
             history.faults.has(node, Fault.Kind.CLOCK_STEP, waiting) ||
             history.faults.hasOutage(node, peer, new Interval(declaredNs, gapNs), Timeouts.GAP_NS))

@@ -207,8 +207,8 @@ public final class History
      */
     Interval before(final NodeHistory node, final long callbackNs, final long durationNs)
     {
-        final long delayedNs = faults
-            .at(node, Fault.SLOW_READERS, Interval.at(callbackNs).extend(Timeouts.TOLERANCE_NS, 0))
+        final Interval recent = new Interval(node.beforeRunning(callbackNs, Timeouts.TOLERANCE_NS), callbackNs);
+        final long delayedNs = faults.at(node, Fault.SLOW_READERS, recent)
             .mapToLong(fault -> fault.period().startNs()).filter(startNs -> startNs < callbackNs).min()
             .orElse(callbackNs);
         final long reportedNs = faults

@@ -39,6 +39,9 @@ record StartPositionChecker(History history, Consumer<Violation> report)
         subscriber.messages()
             .filter(message -> node.journalPredecessor() == null && message.isConfirmed() &&
             message.endNs() < node.startNs() && message.node().startNs() < node.startNs() - MAX_DELAY_NS)
+            // A journal does not record the age of a stream, so the whole stream of another partition may be new.
+            .filter(message -> !(message.node().hasJournal() && message.node().presenceOf(node).isEmpty() &&
+                message.node().stopNs() > node.startNs() + Timeouts.PEER_NS))
             .forEach(message -> report.accept(new Violation(Rule.STARTED_TOO_EARLY, node, message,
                 "reached a process that started at " + History.format(node.startNs()))));
     }
