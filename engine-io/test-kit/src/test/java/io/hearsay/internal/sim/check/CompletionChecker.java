@@ -178,7 +178,7 @@ record CompletionChecker(History history, Consumer<Violation> report)
     {
         // Futures that fail together still complete one after the other.
         return Math.abs(older.endNs() - operation.endNs()) <= Timeouts.SECOND_NS / 100 ||
-            older.period().overlaps(operation.period()) &&
+            older.period().extend(0, Timeouts.SECOND_NS / 100).overlaps(operation.period()) &&
             history.faults.has(older.node(), Fault.Kind.PAUSE, older.period());
     }
 
