@@ -12,8 +12,8 @@ public abstract class Liveness<P extends Liveness<P>>
     private long probedNs;
     private short unackedProbes;
 
-    /** The evidence against the peer since its last packet. */
     private boolean isSuspected;
+    /** The number of reports against the peer since its last packet. */
     private byte reportCount;
     private boolean wasNeighbor;
     /**
@@ -52,8 +52,13 @@ public abstract class Liveness<P extends Liveness<P>>
         lastSeenNs = nowNs;
         unackedProbes = 0;
         waitedUs = 0;
-        isSuspected = false;
         reportCount = 0;
+    }
+
+    /** Ends the monitoring of a peer that is not a neighbor. */
+    public final void clearSuspicion()
+    {
+        isSuspected = false;
     }
 
     final boolean isSuspected()

@@ -64,6 +64,11 @@ public final class ProbeReceiver
         {
             onProbe(packet);
         }
+        else if (packet.peer != null && packet.peer.address() == packet.address)
+        {
+            // A probe is not enough, because the peer may only be verifying this node's new address, which can fail.
+            packet.peer.clearSuspicion();
+        }
     }
 
     private void onProbe(final Packet packet)

@@ -259,8 +259,9 @@ class StartAndStopTest
         verify(cluster ->
         {
             cluster.start(48).run(ofSeconds(5));
+            cluster.network().link(SimulatedLink.LAN.withLoss(0.2));
             cluster.move(7);
-            cluster.run(ofSeconds(20));
+            cluster.run(ofSeconds(30));
         });
     }
 
