@@ -110,7 +110,11 @@ public final class Advertiser
         writer.seal();
         for (int i = 0; i < count; i++)
         {
-            counters.add(CounterDescriptor.TRIGGERED_SYNCS_SENT, writer.sendTo(targets[i]) ? 1 : 0);
+            // No window limits these packets, so they could keep an overloaded peer from ever draining its socket.
+            if (peers.at(targets[i]).path().isResponsive() && writer.sendTo(targets[i]))
+            {
+                counters.increment(CounterDescriptor.TRIGGERED_SYNCS_SENT);
+            }
         }
 
         return count;
