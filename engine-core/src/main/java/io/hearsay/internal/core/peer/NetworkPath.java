@@ -224,7 +224,10 @@ public final class NetworkPath
 
     private boolean canSend(final int window, final long nowNs)
     {
-        return isResponsive && inFlight < congestion.window() && pacer.isDue(nowNs) && packets.freeCount() > 0 &&
+        // As in RFC 9002, missing bytes occupy the window until they are declared lost, which takes another ACK.
+        final long missing = suspectedNs == 0 || inFlight == 0 ? 0 : suspected - lost;
+        return isResponsive && inFlight + missing < congestion.window() &&
+            pacer.isDue(nowNs) && packets.freeCount() > 0 &&
             (inFlight == 0 ? 0 : inFlight + packetCount * DATAGRAM_OVERHEAD) < window;
     }
 
