@@ -47,7 +47,9 @@ record HealthChecker(History history, Consumer<Violation> report)
     private void checkDiagnosis(final Fault fault)
     {
         final NodeHistory member = fault.nodes().iterator().next();
-        final String cause = fault.kind() == Fault.Kind.SLOW_LINK ? "network link" : "CPU time";
+        // A real process can be short of processor time as well, whatever fault is injected.
+        final String linkCause = history.schedulingDelayNs() > 0 ? "(network link|CPU time)" : "network link";
+        final String cause = fault.kind() == Fault.Kind.SLOW_LINK ? linkCause : "CPU time";
         history.load().backlogs(fault.period()).filter(backlog -> backlog.node() != member).forEach(backlog ->
         {
             final Interval limited = new Interval(
