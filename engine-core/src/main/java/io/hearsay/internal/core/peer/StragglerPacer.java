@@ -18,6 +18,7 @@ public final class StragglerPacer
     private static final long BURST_LENGTH = 8 * 1024;
 
     private final Pacer pacer = new Pacer();
+    private Peer slowest;
     private long lengthPerRtt;
     /** The RTT of the slowest straggler, or 0 if there is none. */
     private long rttNs;
@@ -61,6 +62,12 @@ public final class StragglerPacer
         return rttNs == 0 ? Long.MIN_VALUE : Math.max(0, pacer.dueNs()) - BURST_LENGTH * rttNs / lengthPerRtt;
     }
 
+    /** Returns the member that determines {@link #dueNs()}. */
+    public Peer slowest()
+    {
+        return slowest;
+    }
+
     /** Charges a packet at the rate of the slowest straggler, if there is one. */
     public void onSent(final int length, final long nowNs)
     {
@@ -80,6 +87,7 @@ public final class StragglerPacer
             nowNs - member.broadcastProgress().stalledSinceNs() < MAX_STALL_NS &&
             (rttNs == 0 || (double)length / rtt.smoothedNs() < (double)lengthPerRtt / rttNs))
         {
+            slowest = member;
             lengthPerRtt = length;
             rttNs = rtt.smoothedNs();
         }

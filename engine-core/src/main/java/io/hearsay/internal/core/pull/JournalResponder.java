@@ -46,6 +46,12 @@ final class JournalResponder implements MessageJournal.ReadHandler
      */
     private static final long READ_TIMEOUT_NS = GAP_TIMEOUT_NS / 4;
 
+    /**
+     * The time after which a read that is waiting for its peer ends early. Reads complete in order, so a slow peer
+     * would otherwise delay all other peers and streams. The remaining messages are read again in a later turn.
+     */
+    private static final long TIME_SLICE_NS = 50 * CycleClock.MS_NS;
+
     private final CycleClock clock;
     private final MessageJournal journal;
     private final PacketSender sender;
@@ -276,9 +282,15 @@ final class JournalResponder implements MessageJournal.ReadHandler
         long from = Math.max(read.first, batchFirst) + read.passedCount;
         while (from <= to)
         {
+            read.sliceEndNs = read.foundCount == 0 ? clock.nowNs() + TIME_SLICE_NS : read.sliceEndNs;
             if (inPacket != read && !begin(read))
             {
-                return false;
+                if (clock.nowNs() < read.sliceEndNs)
+                {
+                    return false;
+                }
+                read.last = from - 1;
+                break;
             }
             final int added = writer.add(buffer, offset, from, to);
             if (added == 0)
@@ -351,7 +363,12 @@ final class JournalResponder implements MessageJournal.ReadHandler
     private boolean begin(final Read read)
     {
         flush();
-        if (packetsLeft == 0 || !sender.isReady(clock.nowNs()) || !writer.canSend(read.response.peer))
+        if (!writer.canSend(read.response.peer))
+        {
+            read.response.peer.path().onResponseWaiting(clock.nowNs());
+            return false;
+        }
+        if (packetsLeft == 0 || !sender.isReady(clock.nowNs()))
         {
             return false;
         }
@@ -385,6 +402,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
     private static final class Read
     {
         private long startedNs;
+        private long sliceEndNs;
         /**
          * The response in which the messages will be sent to the requesting peer once they are loaded from the journal.
          * Null if the messages are no longer needed.

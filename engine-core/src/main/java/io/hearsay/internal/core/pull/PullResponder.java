@@ -155,7 +155,9 @@ public final class PullResponder
             close(response);
             return true;
         }
-        if (response.readToken != JournalResponder.NONE)
+        // Point-to-point messages are always in the log, and must not wait for a disk or for reads for other peers.
+        final boolean isReading = response.readToken != JournalResponder.NONE;
+        if (isReading && response.lowest(peer.id()) < 0)
         {
             return false;
         }
@@ -171,7 +173,7 @@ public final class PullResponder
             sendStatus(peer, originOf(peer, id), from);
             return true;
         }
-        final long id = response.nextStream();
+        final long id = isReading ? peer.id() : response.nextStream();
         final Origin origin = originOf(peer, id);
         responseWriter.begin(peer);
         final long last = assemble(response, id, origin);

@@ -124,7 +124,7 @@ public final class Pusher
                 writer.addTarget(member);
             }
             else if (state.isAwaited() &&
-                (state != MemberState.CATCHING_UP || !stream.progressOf(member).isGaining(sent)))
+                (state != MemberState.CATCHING_UP || isBroadcast && !stream.progressOf(member).isGaining(sent)))
             {
                 timer.arm(member.path().pacedUntilNs(CycleClock.NEVER, clock.nowNs()));
                 monitor.onLimited(member, member.path().pushWindow() == 0);
@@ -154,7 +154,11 @@ public final class Pusher
     private boolean isPacerDue()
     {
         final boolean isDue = stragglers.dueNs() <= clock.nowNs();
-        timer.arm(isDue ? CycleClock.NEVER : stragglers.dueNs());
+        if (!isDue)
+        {
+            timer.arm(stragglers.dueNs());
+            monitor.onLimited(stragglers.slowest(), false);
+        }
         return isDue;
     }
 

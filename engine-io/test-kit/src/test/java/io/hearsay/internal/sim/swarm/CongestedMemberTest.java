@@ -1,12 +1,18 @@
 package io.hearsay.internal.sim.swarm;
 
+import io.hearsay.internal.sim.check.History;
+import io.hearsay.internal.sim.check.Operation;
+import io.hearsay.internal.sim.check.Responder;
 import io.hearsay.internal.simnet.LinkRate;
 import io.hearsay.internal.simnet.SimulatedLink;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 /** A member on a slow and lossy link seems unresponsive at times, but bulk messages must not queue up for it. */
 class CongestedMemberTest
@@ -30,6 +36,51 @@ class CongestedMemberTest
                 cluster.node(0).put("key", 100);
                 cluster.run(ofMillis(500));
             }
+        }).assertNoViolations();
+    }
+
+    @Test
+    void shouldCatchUpFromAJournalThatAlsoServesASlowMember()
+    {
+        Outcome.of("two members catch up", 1, cluster ->
+        {
+            cluster.option("logLength", 1 << 20).useJournals(3).start(3);
+            cluster.stop(1);
+            cluster.stop(2);
+            cluster.run(ofSeconds(1));
+            cluster.node(0).publish(300, 20_000);
+            cluster.run(ofSeconds(2));
+            cluster.restart(1);
+            cluster.network().limitBandwidth(1, new LinkRate(400_000, 20_000), ofSeconds(20));
+            cluster.run(ofSeconds(1));
+            cluster.restart(2);
+            cluster.run(ofSeconds(5));
+            assertNotEquals(History.NEVER, cluster.node(2).node().readyNs());
+        }).assertNoViolations();
+    }
+
+    /** The broadcasts that node 1 holds behind its backlog close its push window, but requests are not behind it. */
+    @Test
+    void shouldServeRequestsWhileTheDestinationCatchesUp()
+    {
+        Outcome.of("requests during catch-up", 1, cluster ->
+        {
+            cluster.option("logLength", 1 << 20).useJournals(2).start(2).stop(1);
+            cluster.run(ofSeconds(1));
+            cluster.node(0).publish(400, 20_000);
+            cluster.run(ofSeconds(2));
+            cluster.restart(1);
+            cluster.network().limitBandwidth(1, new LinkRate(4_000_000, 20_000), ofSeconds(20));
+            cluster.run(ofSeconds(1));
+            cluster.node(0).publish(20, 20_000);
+            for (int i = 0; i < 30; i++)
+            {
+                cluster.node(0).request(cluster.node(1), Responder.ECHO, 100);
+                cluster.run(ofMillis(200));
+            }
+            cluster.run(ofSeconds(1));
+            assertEquals(30, cluster.history().operations.stream()
+                .filter(operation -> operation.type() == Operation.Type.REQUEST && operation.isConfirmed()).count());
         }).assertNoViolations();
     }
 }
