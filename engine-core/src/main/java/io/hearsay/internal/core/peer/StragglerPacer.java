@@ -79,8 +79,9 @@ public final class StragglerPacer
 
     private void limit(final Peer member, final int slowdown, final long nowNs)
     {
-        // A window at its minimum can be several times what the link carries, so it counts as one datagram.
-        final long excess = Math.max(0, member.path().congestionWindow() - Cubic.MIN_WINDOW);
+        // A window that is minimal or was lost can be several times what the link carries, and counts as one datagram.
+        final long window = member.isLosingPushes() ? 0 : member.path().congestionWindow();
+        final long excess = Math.max(0, window - Cubic.MIN_WINDOW);
         final long length = (excess + Cubic.DATAGRAM_LENGTH) / slowdown;
         final RttEstimator rtt = member.path().rtt();
         if (rtt.hasSample() && !member.isBelowMinimumMtu() &&

@@ -30,8 +30,8 @@ class CongestedMemberTest
             {
                 cluster.node(i).publish(240 / publisherCount, 20_000);
             }
-            cluster.run(ofSeconds(7)); // The windows from before the slowdown have to cross the slow link first.
-            for (int i = 0; i < 26; i++)
+            cluster.run(ofSeconds(3)); // The windows from before the slowdown have to cross the slow link first.
+            for (int i = 0; i < 34; i++)
             {
                 cluster.node(0).put("key", 100);
                 cluster.run(ofMillis(500));
