@@ -20,8 +20,8 @@ public enum MemberState
     OVERDUE,
 
     /**
-     * The member is too far behind to store all pushes, and pulls the others. Broadcasts leave it out while it advances
-     * twice as fast as their stream. Point-to-point messages always do, because they are not behind the backlog.
+     * The member is too far behind to store all pushes, and pulls the others. The stream may leave it out while the
+     * member advances twice as fast as the stream.
      */
     CATCHING_UP,
 

@@ -39,7 +39,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
      * Maximum number of messages per journal read. The journal processes one read at a time, so a long read would delay
      * the reads for other peers.
      */
-    private static final int MAX_SEQUENCES = 1_024;
+    static final int MAX_SEQUENCES = 1_024;
     /**
      * The timeout for journal reads. A peer that requests missing messages declares them lost after the gap timeout.
      * Reads must time out sooner, so that the peer has time to retry.
@@ -49,8 +49,11 @@ final class JournalResponder implements MessageJournal.ReadHandler
     /**
      * The time after which a read that is waiting for its peer ends early. Reads complete in order, so a slow peer
      * would otherwise delay all other peers and streams. The remaining messages are read again in a later turn.
+     * The time counts from the first message, so that every read makes progress.
      */
     private static final long TIME_SLICE_NS = 50 * CycleClock.MS_NS;
+    /** Limits a read to a multiple of the previous one, so that little is read in vain for a slow peer. */
+    private static final int READ_GROWTH = 8;
 
     private final CycleClock clock;
     private final MessageJournal journal;
@@ -95,7 +98,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
      */
     void startRead(final PendingResponse response, final long origin, final long first, final long endOfStored)
     {
-        final long last = Math.min(endOfStored, first + MAX_SEQUENCES - 1);
+        final long last = Math.min(endOfStored, first + response.readLimit - 1);
         if (isStalled && clock.nowNs() - triedNs < READ_TIMEOUT_NS)
         {
             skipRange(response, origin, first, last);
@@ -327,10 +330,11 @@ final class JournalResponder implements MessageJournal.ReadHandler
         final PendingResponse response = read.response;
         if (response != null)
         {
-            final long missingCount = read.last - read.first + 1 - read.foundCount;
+            final long count = read.last - read.first + 1;
+            response.readLimit = Math.min(MAX_SEQUENCES, READ_GROWTH * count);
             response.readToken = NONE;
             response.remove(read.origin, read.first, read.last);
-            if (missingCount > 0)
+            if (read.foundCount < count)
             {
                 response.skip(read.origin, read.first, read.last);
             }

@@ -21,6 +21,8 @@ final class PendingResponse
 
     /** The journal read for which the response is waiting. */
     long readToken = JournalResponder.NONE;
+    /** The maximum number of messages in the next journal read. */
+    long readLimit;
 
     /** True if the journal was too busy to start a read, which has to be retried. */
     boolean isRejected;
@@ -41,6 +43,7 @@ final class PendingResponse
         peer = requester;
         isRejected = false;
         sentLength = 0;
+        readLimit = JournalResponder.MAX_SEQUENCES;
         count = 0;
         missingFrom = 0;
     }

@@ -10,6 +10,7 @@ import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.log.SendWindow;
 import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.StragglerPacer;
 import io.hearsay.internal.core.pull.Advertiser;
 import io.hearsay.internal.core.reliability.OutboundStream;
@@ -27,6 +28,7 @@ import io.hearsay.internal.core.security.BroadcastSigner;
 public final class Pusher
 {
     private static final int MAX_PACKETS_PER_CYCLE = 32;
+    private static final int MAX_UNPUSHED_MESSAGES = 64;
 
     private final CycleClock clock;
     private final Timer timer;
@@ -123,8 +125,7 @@ public final class Pusher
             {
                 writer.addTarget(member);
             }
-            else if (state.isAwaited() &&
-                (state != MemberState.CATCHING_UP || isBroadcast && !stream.progressOf(member).isGaining(sent)))
+            else if (state.isAwaited() && (state != MemberState.CATCHING_UP || !mayLeaveToPull(stream, member)))
             {
                 timer.arm(member.path().pacedUntilNs(CycleClock.NEVER, clock.nowNs()));
                 monitor.onLimited(member, member.path().pushWindow() == 0);
@@ -149,6 +150,15 @@ public final class Pusher
             stream.members().get(i).path().onPushed(isBroadcast);
         }
         return true;
+    }
+
+    /** All streams share a member's push window, so a backlog of broadcasts must not stop its requests. */
+    private static boolean mayLeaveToPull(final OutboundStream stream, final Peer member)
+    {
+        final long sent = stream.origin().sendWindow().sent();
+        final PeerProgress progress = stream.progressOf(member);
+        return progress.isGaining(sent) ||
+            stream.origin().isPointToPoint() && sent - progress.position() < MAX_UNPUSHED_MESSAGES;
     }
 
     private boolean isPacerDue()
