@@ -87,8 +87,8 @@ public final class SubscriptionOptions
      * between. Such a subscription always begins at the given time, so it is not durable. If the node has no journal,
      * subscribing or starting the node throws an {@link IllegalStateException}.
      *
-     * @param time the earliest time at which this node received a message. If the journal does not reach back that
-     *     far, the replay begins with its oldest message.
+     * @param time the earliest time at which this node received a message, accurate to a millisecond. If the journal
+     *     does not reach back that far, the replay begins with its oldest message.
      * @return the modified options.
      */
     public SubscriptionOptions replaySince(final Instant time)

@@ -331,6 +331,7 @@ class DurableSubscriptionTest extends SimulatedFixture
         publish(publisher, 0, 10);
         simulation.run(ofSeconds(1));
         final Instant time = Instant.ofEpochMilli(process.time());
+        simulation.run(ofMillis(1)); // The engine's clock is accurate only to a millisecond.
 
         for (int i = 10; i < 400; i++)
         {
