@@ -27,9 +27,9 @@ public final class PathMtu
 
     /**
      * Number of lost probes after which a path's MTU is considered to be below the protocol's required minimum. The
-     * number is high so that random packet loss does not cause a false error report.
+     * number is high because a full queue also drops most long probes, while it admits the short control probes.
      */
-    private static final int MAX_BASE_MISSES = 12;
+    private static final int MAX_BASE_MISSES = 32;
     private static final long NOT_SENT = -1;
 
     private final int max;

@@ -32,7 +32,7 @@ class PathMtuTest
 
         assertEquals(mtu, path.length());
         assertTrue(path.isReduced());
-        final int baseProbes = mtu < 1_152 ? 12 : 0;
+        final int baseProbes = mtu < 1_152 ? 32 : 0;
         assertTrue(probes <= 3 * 11 + baseProbes, "probes: " + probes);
         assertEquals((mtu == 508 ? 3 : 4) + baseProbes, search(mtu), "nothing changed");
     }
