@@ -24,6 +24,7 @@ public final class NetworkPath
     private static final int MAX_CONTROL_PACKETS = 4;
     private static final int QUEUEING_VALIDITY_FACTOR = 64;
     private static final int RESPONSES_PER_PUSH = 2;
+    private static final int RANDOM_LOSS_LENGTH = 8 * Cubic.DATAGRAM_LENGTH;
 
     /** A suspended path forgets older packets, because its peer may remain a member without ever acknowledging. */
     private static final long MAX_QUEUEING_NS = 5_000_000_000L;
@@ -225,7 +226,8 @@ public final class NetworkPath
     private boolean canSend(final int window, final long nowNs)
     {
         // As in RFC 9002, missing bytes occupy the window until they are declared lost, which takes another ACK.
-        final long missing = suspectedNs == 0 || inFlight == 0 ? 0 : suspected - lost;
+        // A few datagrams are exempt, because that delay would reduce the throughput under random loss.
+        final long missing = suspectedNs == 0 || inFlight == 0 ? 0 : Math.max(0, suspected - lost - RANDOM_LOSS_LENGTH);
         return isResponsive && inFlight + missing < congestion.window() &&
             pacer.isDue(nowNs) && packets.freeCount() > 0 &&
             (inFlight == 0 ? 0 : inFlight + packetCount * DATAGRAM_OVERHEAD) < window;
