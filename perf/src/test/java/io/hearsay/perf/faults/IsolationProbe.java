@@ -22,13 +22,12 @@ import io.hearsay.Receipt;
 import io.hearsay.cache.NearCache;
 import io.hearsay.engine.GossipEngine;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
 /**
  * The part of a {@link Workload} that generates bulk traffic, and measures how much it delays small messages, table
- * writes, cache invalidations and requests. Each of them carries the time at which it was started.
+ * writes, cache invalidations and requests.
  */
 final class IsolationProbe
 {
@@ -36,12 +35,11 @@ final class IsolationProbe
     private static final Duration REQUEST_TIMEOUT = ofSeconds(2);
     private static final String CACHE = "probe";
 
-    /** The bytes of an invalidation that precede its key. */
-    private static final int INVALIDATION_HEADER_LENGTH = 9;
-
     private final Hearsay hearsay;
     private final Map<String, Queue<Long>> delaysNs = new ConcurrentSkipListMap<>();
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
+    private final Queue<Long> invalidationStartsNs = new ArrayDeque<>();
+    private final Queue<Long> invalidationEndsNs = new ArrayDeque<>();
     private final AtomicLong bulkCount = new AtomicLong();
     private volatile Duration listenerDelay = Duration.ZERO;
 
@@ -100,10 +98,14 @@ final class IsolationProbe
             bulkCount.incrementAndGet();
             RealTime.pass(listenerDelay);
         });
-        hearsay.topic("small").subscribe(message -> record("message", message.value()));
+        hearsay.topic("small").subscribe(message ->
+        {
+            record("message", message.value());
+            recordInvalidation(invalidationStartsNs, Long.parseLong(message.value()));
+        });
         hearsay.table("probe").watch(change -> record("put", change.newValue()));
-        hearsay.topic("hearsay.cache." + CACHE, Codec.bytes()).subscribe(message -> record("invalidation", new String(
-            message.value(), INVALIDATION_HEADER_LENGTH, message.value().length - INVALIDATION_HEADER_LENGTH, UTF_8)));
+        hearsay.topic("hearsay.cache." + CACHE, Codec.bytes())
+            .subscribe(message -> recordInvalidation(invalidationEndsNs, RealTime.nowNs()));
         hearsay.endpoint("probe").serveSync(Message::value);
         hearsay.onGap(gap -> failures.add(gap.toString()));
     }
@@ -139,6 +141,17 @@ final class IsolationProbe
             failures.add(failure.toString());
             return null;
         });
+    }
+
+    /** An invalidation carries only a fingerprint, so it takes its start time from the corresponding message. */
+    private synchronized void recordInvalidation(final Queue<Long> timesNs, final long timeNs)
+    {
+        timesNs.add(timeNs);
+        if (!invalidationStartsNs.isEmpty() && !invalidationEndsNs.isEmpty())
+        {
+            delaysNs.computeIfAbsent("invalidation", ignore -> new ConcurrentLinkedQueue<>())
+                .add(invalidationEndsNs.remove() - invalidationStartsNs.remove());
+        }
     }
 
     private void record(final String kind, final String startNs)
