@@ -23,6 +23,13 @@ public final class Faults
         return faults.size();
     }
 
+    /** Returns the largest difference between a clock error and any other clock in a period. */
+    public long maxSkewNs(final long errorNs, final Interval period)
+    {
+        return during(EnumSet.of(Fault.Kind.WRONG_CLOCK), period)
+            .mapToLong(fault -> Math.abs(fault.amountNs() - errorNs)).reduce(Math.abs(errorNs), Math::max);
+    }
+
     /** Returns the faults of some kinds that were active at any time in a period. */
     Stream<Fault> during(final Set<Fault.Kind> kinds, final Interval period)
     {

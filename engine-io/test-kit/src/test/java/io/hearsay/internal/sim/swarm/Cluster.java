@@ -278,7 +278,7 @@ final class Cluster implements AutoCloseable
         final Application process = node(slot);
         final Interval period = step("the clock of " + process + " is wrong by " + skew, duration);
         history.faults.add(new Fault(Fault.Kind.WRONG_CLOCK, Set.of(process.node()), period, skew.toNanos(), ""));
-        if (skew.abs().compareTo(MAX_CLOCK_SKEW) > 0)
+        if (history.faults.maxSkewNs(skew.toNanos(), period) > MAX_CLOCK_SKEW.toNanos())
         {
             history.faults.add(new Fault(Fault.Kind.EXCESSIVE_SKEW, Set.of(process.node()), period));
         }
