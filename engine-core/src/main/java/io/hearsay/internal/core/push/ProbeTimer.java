@@ -30,6 +30,8 @@ public final class ProbeTimer
 {
     private static final int MEMBERS_PER_SCAN = 64;
     private static final long NOT_WAITING = Long.MAX_VALUE;
+    /** An outage ends the retention for a member, so random loss must not plausibly defeat all probes before it. */
+    private static final long MAX_BACKOFF_NS = ACK_TIMEOUT_NS / 10;
 
     private final CycleClock clock;
     private final Timer timer;
@@ -134,8 +136,13 @@ public final class ProbeTimer
 
     private long overdueNs(final Peer member, final long waitingSinceNs)
     {
-        return waitingSinceNs == NOT_WAITING ?
-            CycleClock.NEVER : member.overdueNs(waitingSinceNs, timeoutNs(member), ACK_TIMEOUT_NS);
+        if (waitingSinceNs == NOT_WAITING)
+        {
+            return CycleClock.NEVER;
+        }
+
+        final boolean mayTimeOut = member.path().isResponsive() && member.path().inFlight() > 0;
+        return member.overdueNs(waitingSinceNs, timeoutNs(member), mayTimeOut ? MAX_BACKOFF_NS : ACK_TIMEOUT_NS);
     }
 
     private long timeoutNs(final Peer member)

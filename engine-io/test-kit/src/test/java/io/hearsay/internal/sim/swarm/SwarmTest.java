@@ -46,6 +46,7 @@ class SwarmTest
     @ParameterizedTest(name = "{1}")
     @CsvSource({
         "305050, a stream ran ahead of a congested member",
+        "720467, six lost probes suspended a healthy member",
         "604823, advertisements flooded a starved member",
         "500474, a restart repeated messages for the faster of two listeners",
         "500607, a loss failed the receipts of later evicted messages",
