@@ -80,8 +80,10 @@ public record Fault(Kind kind, Set<NodeHistory> nodes, Interval period, long amo
     static final Set<Kind> SLOW_READERS = EnumSet.of(Kind.SLOW_LISTENER, Kind.BLOCKED_READER, Kind.WAITING_CALLBACK);
     static final Set<Kind> DISK_FAULTS = EnumSet.of(Kind.FULL_DISK, Kind.HUNG_DISK);
 
+    static final int QUEUED_FLOWS = 4;
+
     /** The bytes that may precede a small message: a few flows, each without a backlog. */
-    private static final int SHORT_QUEUE_LENGTH = 4 * Load.BACKLOG_LENGTH;
+    private static final int SHORT_QUEUE_LENGTH = QUEUED_FLOWS * Load.BACKLOG_LENGTH;
 
     public Fault(final Kind kind, final Set<NodeHistory> nodes, final Interval period)
     {

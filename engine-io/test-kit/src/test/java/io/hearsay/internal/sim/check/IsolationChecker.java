@@ -92,7 +92,7 @@ record IsolationChecker(History history, Consumer<Violation> report)
     {
         final long excessNs = period.lengthNs() - LIMIT_NS - history.schedulingDelayNs();
         return excessNs > 0 && excessNs > history.faults.delayNs(isOnPath, period) + fanOutNs(operation, period) +
-            missedTurnsNs(period, isOnPath) &&
+            missedTurnsNs(period, isOnPath) + competitionNs(operation, period, isOnPath) &&
             !history.load().hasBacklog(operation, period) &&
             // The completion of a future is observed by a dependent stage.
             !(period.equals(operation.period()) &&
@@ -146,6 +146,15 @@ record IsolationChecker(History history, Consumer<Violation> report)
             .filter(node -> period.overlaps(node.startNs(), node.endNs())).count() - 1;
         return Math.max(0, peerCount - 1) * history.faults.delayNs(
             fault -> fault.kind() == Fault.Kind.SLOW_LINK && fault.affects(operation.node()), period);
+    }
+
+    /** Each other publisher with a backlog adds one flow to the queue of a slow link. */
+    private long competitionNs(final Operation operation, final Interval period, final Predicate<Fault> isOnPath)
+    {
+        final long count = history.load().backlogs(period)
+            .map(Load.Backlog::node).filter(node -> node != operation.node()).distinct().count();
+        return count * history.faults.delayNs(isOnPath.and(fault -> fault.kind() == Fault.Kind.SLOW_LINK), period) /
+            Fault.QUEUED_FLOWS;
     }
 
     private boolean areHealthy(final NodeHistory sender, final NodeHistory receiver, final Interval period)
