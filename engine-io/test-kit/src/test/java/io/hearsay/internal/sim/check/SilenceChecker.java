@@ -2,6 +2,7 @@ package io.hearsay.internal.sim.check;
 
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -146,8 +147,17 @@ record SilenceChecker(History history, Consumer<Violation> report)
         {
             return true; // A real link has a limited rate even without a fault.
         }
-        return history.nodes.stream()
+        return text.contains("network link") && isLimitedByRoundTrips(node, period) || history.nodes.stream()
             .anyMatch(other -> other != node && (member == node || other == member) && isImpaired(node, other, period));
+    }
+
+    /** A backlog that exceeds the log advances by one window per round trip, even if no member is impaired. */
+    private boolean isLimitedByRoundTrips(final NodeHistory node, final Interval period)
+    {
+        return history.load().mayEvict(node, period) &&
+            history.load().backlogs(period).anyMatch(backlog -> backlog.node() == node) &&
+            history.faults.during(EnumSet.allOf(Fault.Kind.class), period).map(Fault::kind).toList()
+                .equals(List.of(Fault.Kind.POOR_NETWORK));
     }
 
     private boolean isImpaired(final NodeHistory node, final NodeHistory member, final Interval period)
