@@ -272,6 +272,7 @@ final class JournalMaintenance implements Agent
     {
         try
         {
+            members.flush();
             while (writer.write() > 0 || tables.write() > 0)
             {
                 phase = phase + 2;
@@ -281,7 +282,6 @@ final class JournalMaintenance implements Agent
             {
                 writer.sync();
             }
-            members.flush();
             positions.flush();
             catalog.index();
         }

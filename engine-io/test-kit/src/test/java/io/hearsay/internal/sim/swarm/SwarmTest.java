@@ -47,6 +47,7 @@ class SwarmTest
     @CsvSource({
         "305050, a stream ran ahead of a congested member",
         "720467, six lost probes suspended a healthy member",
+        "732928, a journal closed with messages but without their sender",
         "604823, advertisements flooded a starved member",
         "500474, a restart repeated messages for the faster of two listeners",
         "500607, a loss failed the receipts of later evicted messages",
