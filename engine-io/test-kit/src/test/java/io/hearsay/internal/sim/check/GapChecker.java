@@ -128,7 +128,11 @@ record GapChecker(History history, Consumer<Violation> report)
      */
     private boolean hasLostSeed(final NodeHistory node, final Interval period)
     {
-        final Interval joining = Interval.at(node.startNs()).extend(0, Timeouts.SECOND_NS);
+        final Interval start = Interval.at(node.startNs());
+        final long delayNs = history.faults.delayNs(fault -> fault.kind() == Fault.Kind.POOR_NETWORK, start);
+        final long contactNs = node.seed() == null ? node.startNs() : node.presenceOf(node.seed()).stream()
+            .mapToLong(Interval::startNs).reduce(node.startNs() + delayNs, Math::min);
+        final Interval joining = new Interval(node.startNs(), contactNs + Timeouts.SECOND_NS);
         // On a lossy network, the seed can leave before the introductions have been repeated.
         return node.seed() != null && history.faults.outages(node, node.seed(), joining).stream()
             .reduce(joining, Interval::span).extend(0, AFTERMATH_NS).covers(period.endNs(), period.endNs()) &&

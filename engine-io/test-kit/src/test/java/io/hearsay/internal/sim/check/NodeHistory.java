@@ -46,9 +46,9 @@ public final class NodeHistory
     }
 
     /** The values of the options <code>logLength</code> and <code>tableLength</code>, in bytes. */
-    public record Sizes(long logLength, long tableLength)
+    public record Sizes(long logLength, long tableLength, long mailboxLength)
     {
-        public static final Sizes DEFAULT = new Sizes(16 << 20, 64 << 20);
+        public static final Sizes DEFAULT = new Sizes(16 << 20, 64 << 20, 32 << 20);
     }
 
     /**

@@ -70,9 +70,9 @@ record SilenceChecker(History history, Consumer<Violation> report)
         reasons.put("not get enough CPU time", () -> history.schedulingDelayNs() > 0);
         reasons.put(SLOW_MEMBER.pattern(), () -> slowMember(text).filter(member ->
             isLimitedBy(node, member, text, period)).isPresent());
-        // A member whose record has not arrived yet is identified by its address.
-        reasons.put("slowed down by member \\d", () -> history.nodes.stream().anyMatch(member ->
-            member.addresses.stream().anyMatch(address -> text.contains("member " + address)) &&
+        // A member whose record has not arrived yet is identified by its address and its certificate.
+        reasons.put("slowed down by member (\\d|spiffe:)", () -> history.nodes.stream().anyMatch(member ->
+            member.addresses.stream().anyMatch(address -> text.contains(" " + address)) &&
                 isLimitedBy(node, member, text, period)));
         reasons.put("No other node|closed before other nodes acknowledged", () ->
             history.nodes.stream().anyMatch(member -> member != node && isImpaired(node, member, period)));
@@ -175,6 +175,8 @@ record SilenceChecker(History history, Consumer<Violation> report)
         final Interval period = history.before(node, clear.startNs(), 0).span(clear.extend(0, Timeouts.EVENT_DELAY_NS));
         return node.listener().gaps().stream().anyMatch(gap -> period.covers(gap.timeNs(), gap.timeNs())) ||
             history.faults.has(node, Fault.Kind.PAUSE, period) || history.faults.hasStalledReader(node, period) ||
+            history.faults.has(node, Fault.Kind.BLOCKED_READER, clear) &&
+            history.load().mayFillMailboxes(node, clear) ||
             history.nodes.stream().anyMatch(member -> history.maySeemFailed(node, member, period) ||
             hasLeftDuringJoin(node, member, clear));
     }

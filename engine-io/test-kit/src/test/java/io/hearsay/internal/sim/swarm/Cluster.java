@@ -509,7 +509,8 @@ final class Cluster implements AutoCloseable
         final NodeHistory node = history.addNode(name, nowNs(), new NodeHistory.Setup(
             seed == null ? null : seed.node(), hasJournal(slot),
             hasJournal(slot) && slot < size() ? node(slot).node() : null,
-            new NodeHistory.Sizes(valueOf(EngineOption.LOG_LENGTH), valueOf(EngineOption.TABLE_LENGTH))));
+            new NodeHistory.Sizes(valueOf(EngineOption.LOG_LENGTH), valueOf(EngineOption.TABLE_LENGTH),
+            8 * valueOf(EngineOption.DELIVERY_RING_LENGTH))));
         node.subscribe("the listener", Subscriber.Mode.LISTENERS, nowNs());
         network.attach(address, node);
         onNewNodeId(node);
