@@ -155,8 +155,10 @@ record CompletionChecker(History history, Consumer<Violation> report)
 
         // An operation is rejected only if its own flow is full, and an accepted operation fails only by a timeout.
         final boolean hasBacklog = history.load().hasBacklog(operation, period);
+        final boolean hasTimedOut = period.lengthNs() >= Timeouts.DELIVERY_NS - Timeouts.TOLERANCE_NS;
+        // A pause can also use up the time of a call that waits for its topic's rate.
         final boolean hasWaited = operation.isRejected() ?
-            hasBacklog : period.lengthNs() >= Timeouts.DELIVERY_NS - Timeouts.TOLERANCE_NS;
+            hasBacklog || hasTimedOut && history.faults.has(node, Fault.Kind.PAUSE, period) : hasTimedOut;
         return hasWaited && (history.faults.hasSlowReaderOf(operation.flow(), period) ||
             hasBacklog && history.faults.limitsThroughput(fault -> true, period) ||
             history.faults.delayNs(fault -> true, period) >= Timeouts.PEER_NS ||
