@@ -263,12 +263,13 @@ class WakeUpTest
         assertFalse(client.awaitDelivery(NEVER_NS) && client.poll(ignore, 10) == 0 && client.awaitDelivery(NEVER_NS));
         assertTrue(Thread.interrupted());
 
-        CompletableFuture.runAsync(client::close);
+        final CompletableFuture<Void> closing = CompletableFuture.runAsync(client::close);
         while (client.awaitDelivery(NEVER_NS))
         {
             client.poll(ignore, 10);
         }
         assertTrue(client.isClosed());
+        closing.join();
     }
 
     @Test
