@@ -201,8 +201,12 @@ public final class Members
     {
         final String identity = security.identity(id);
         final MemberEntry remembered = MemberEntry.read(journal == null ? null : journal.rememberedMember(id));
-        return identity == null || remembered != MemberEntry.UNKNOWN ?
-            remembered : MemberEntry.UNKNOWN.with(MemberEntry.IDENTITY, identity);
+        if (remembered != MemberEntry.UNKNOWN)
+        {
+            // The node may be long gone, and listed only as the sender of old messages, so it must get no requests.
+            return remembered.with(MemberEntry.ENDPOINTS, "");
+        }
+        return identity == null ? MemberEntry.UNKNOWN : MemberEntry.UNKNOWN.with(MemberEntry.IDENTITY, identity);
     }
 
     /** Returns the name and address of a member for the log. */
