@@ -52,7 +52,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
      * The time counts from the first message, so that every read makes progress.
      */
     private static final long TIME_SLICE_NS = 50 * CycleClock.MS_NS;
-    /** Limits a read to a multiple of the previous one, so that little is read in vain for a slow peer. */
+    /** Limits a read to a multiple of the previous one, so that few messages are discarded for a slow peer. */
     private static final int READ_GROWTH = 8;
 
     private final CycleClock clock;

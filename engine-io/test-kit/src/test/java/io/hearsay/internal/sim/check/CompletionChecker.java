@@ -130,17 +130,9 @@ record CompletionChecker(History history, Consumer<Violation> report)
                 request.failure().contains("handler is overloaded") &&
                 fault.period().lengthNs() >= history.requestTimeoutNs() / 2)) ||
             history.faults.isStarved(node, period) || history.faults.isStarved(server, period) ||
-            hasTimedOut && (hasFullLog(node, period) || hasFullLog(server, period)) ||
+            hasTimedOut && (node.hasFullLog(period) || server.hasFullLog(period)) ||
             hasTimedOut && (delayNs >= Timeouts.SECOND_NS || history.load().hasBacklog(request, period) &&
             history.faults.limitsThroughput(fault -> fault.affects(node, server), period));
-    }
-
-    /** A polling client has no mailbox, so it closes its node's receive window until the stall rule applies. */
-    private boolean hasFullLog(final NodeHistory node, final Interval period)
-    {
-        return node.errors.stream().anyMatch(warning ->
-            warning.error().toString().contains("A client has kept the log full") &&
-                Interval.at(warning.timeNs()).extend(Timeouts.STALL_NS, 0).overlaps(period));
     }
 
     private boolean mayReceiptFail(final Operation operation)

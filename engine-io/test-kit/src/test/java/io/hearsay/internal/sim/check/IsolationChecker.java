@@ -68,7 +68,7 @@ record IsolationChecker(History history, Consumer<Violation> report)
         final Interval period = operation.period();
         final NodeHistory node = operation.node();
         // A member that has crashed delays receipts until it is declared failed.
-        if (isLate(operation, period, fault -> true) && areHealthy(node, node, period) &&
+        if (isLate(operation, period, fault -> true) && areHealthy(node, node, period) && !node.hasFullLog(period) &&
             history.nodes.stream().noneMatch(member ->
             history.isUnreachable(node, member, period, 0) || history.faults.isStarved(member, period) ||
             member != node && period.overlaps(member.startNs(), member.endNs()) &&

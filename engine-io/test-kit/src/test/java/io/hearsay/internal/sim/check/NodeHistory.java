@@ -291,6 +291,14 @@ public final class NodeHistory
         return Math.max(0, timeNs);
     }
 
+    /** A polling client has no mailbox, so it keeps its node's log full until the stall rule applies. */
+    boolean hasFullLog(final Interval period)
+    {
+        return errors.stream().anyMatch(warning ->
+            warning.error().toString().contains("A client has kept the log full") &&
+            Interval.at(warning.timeNs()).extend(Timeouts.STALL_NS, 0).overlaps(period));
+    }
+
     @Override
     public String toString()
     {
