@@ -145,7 +145,7 @@ class IsolationCheck
             "/dev/shm | tail -1 | tr -d ' ')k /dev/shm && exit; done; exit 1");
         load(600, 16_000);
         assertTrue(RealTime.await(() -> c.number("counter journal-skipped") > 0, FaultRun.TIMEOUT));
-        RealTime.pass(ofSeconds(3));
+        RealTime.pass(DURATION);
         assertIsolated();
     }
 
