@@ -140,6 +140,12 @@ public final class RelayWindow
         }
     }
 
+    /** Falls back to the initial window, because the current one was measured without a member on a congested path. */
+    public void restart()
+    {
+        window = Math.min(window, INITIAL_WINDOW);
+    }
+
     /** Discards the packets in flight, because their stream has been replaced. */
     public void clear()
     {

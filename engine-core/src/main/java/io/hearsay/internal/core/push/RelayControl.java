@@ -236,6 +236,11 @@ public final class RelayControl
                 continue;
             }
 
+            if (isBehind && member.path().isCongested())
+            {
+                window.restart();
+            }
+
             final int allowed = isBehind ? 0 : member.path().pushWindow();
             if (allowed < receiveWindow)
             {

@@ -13,24 +13,34 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A member on a slow and lossy link seems unresponsive at times, but bulk messages must not queue up for it. */
 class CongestedMemberTest
 {
     @ParameterizedTest
-    @CsvSource({"4, 1, 3, 0.05, 8000", "5, 2, 3, 0.05, 10000", "4, 1, 1, 0.2, 50000", "7, 1, 1, 0.1, 8000"})
+    @CsvSource({"4, 1, 3, 0.05, 8000, 2", "5, 2, 3, 0.05, 10000, 4", "4, 1, 1, 0.2, 50000, 1", "7, 1, 1, 0.1, 8000, 1"})
     void shouldConfirmTableWritesBesideBulkMessages(
-        final int nodeCount, final int zoneCount, final int publisherCount, final double loss, final int queueLength)
+        final int nodeCount,
+        final int zoneCount,
+        final int publisherCount,
+        final double loss,
+        final int queueLength,
+        final long seed)
     {
-        Outcome.of("congested member", 1, cluster ->
+        Outcome.of("congested member", seed, cluster ->
         {
             cluster.zones(zoneCount).start(nodeCount).network().link(SimulatedLink.LAN.withLoss(loss));
-            cluster.network().limitBandwidth(3, new LinkRate(1_200_000, queueLength), ofSeconds(20));
+            cluster.network().limitBandwidth(3, new LinkRate(1_200_000, queueLength), ofSeconds(25));
             for (int i = 0; i < publisherCount; i++)
             {
                 cluster.node(i).publish(240 / publisherCount, 20_000);
             }
-            cluster.run(ofSeconds(3)); // The windows from before the slowdown have to cross the slow link first.
+            // The windows from before the slowdown hold about five messages, which have to cross the slow link first.
+            cluster.run(ofSeconds(3));
+            assertTrue(cluster.runUntil(() -> cluster.history().operations.stream().filter(operation ->
+                operation.node() == cluster.node(0).node() && operation.length() == 20_000 &&
+                operation.isConfirmed()).count() >= 5));
             for (int i = 0; i < 34; i++)
             {
                 cluster.node(0).put("key", 100);
