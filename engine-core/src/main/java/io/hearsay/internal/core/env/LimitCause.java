@@ -6,7 +6,8 @@ public enum LimitCause
     NONE("none", ""),
     LISTENER("listener", "Its listener cannot keep up. Speed it up, or let it skip messages"),
     READER("reader", "Its listeners, clients or journal do not read fast enough. Its log names them"),
-    LINK("link", "Its network link is too slow for the traffic. Check that link, or publish less"),
+    LINK("link", "Its network link is too slow for the traffic. Check that link, publish less, or increase " +
+        "hearsay.logLength if the link has a long round-trip time"),
     CPU("cpu", "It does not get enough CPU time. Check its CPU limit, load and garbage collection"),
     SILENT("silent", "It has stopped acknowledging. Check whether it is paused, unreachable or has crashed");
 

@@ -101,7 +101,8 @@ record IsolationChecker(History history, Consumer<Violation> report)
 
     /**
      * Returns true if a backlog has entered the sender's stream during an outage, so that it precedes all later
-     * messages. The outage is that of the receiver, that of all peers, or a path that drops only the long datagrams.
+     * messages. The outage is that of the receiver, that of all peers, or a path that drops only the long datagrams. A
+     * new node starts at the oldest unconfirmed message, so it inherits the backlog of an earlier outage of any member.
      */
     private boolean isBehindOutage(final NodeHistory sender, final NodeHistory receiver, final Interval period)
     {
@@ -114,7 +115,9 @@ record IsolationChecker(History history, Consumer<Violation> report)
         return history.load().backlogs(pending).filter(backlog -> backlog.node() == sender).anyMatch(backlog ->
         {
             final Interval past = pending.span(Interval.at(backlog.period().startNs()));
-            return history.faults.any(Fault.Kind.LOW_MTU, past) || history.nodes.stream()
+            final boolean isInherited = pending.startNs() < receiver.startNs() && history.nodes.stream().anyMatch(
+                node -> history.isUnreachable(sender, node, new Interval(past.startNs(), receiver.startNs()), 0));
+            return isInherited || history.faults.any(Fault.Kind.LOW_MTU, past) || history.nodes.stream()
                 .filter(node -> node != sender && (node == receiver || receiver == sender))
                 .filter(node -> past.overlaps(node.startNs(), node.endNs()))
                 .allMatch(node -> history.isUnreachable(sender, node, past, 0));

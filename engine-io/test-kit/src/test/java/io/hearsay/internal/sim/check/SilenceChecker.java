@@ -156,7 +156,7 @@ record SilenceChecker(History history, Consumer<Violation> report)
     {
         return history.load().mayEvict(node, period) &&
             history.load().backlogs(period).anyMatch(backlog -> backlog.node() == node) &&
-            history.faults.during(EnumSet.allOf(Fault.Kind.class), period).map(Fault::kind).toList()
+            history.faults.during(Fault.SLOWDOWNS, period).map(Fault::kind).toList()
                 .equals(List.of(Fault.Kind.POOR_NETWORK));
     }
 
