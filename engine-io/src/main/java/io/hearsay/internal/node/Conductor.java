@@ -650,9 +650,10 @@ final class Conductor implements ConductorLoop.Work
         if (durableTopics.hasDurableTopics())
         {
             pollUntil(() -> isCaughtUp && mailboxes.isIdle() || timer.hasExpired(), CALLBACK_GRACE_NS);
-            // The other half of the timeout is for the last calls and the queued messages.
-            pollUntil(() -> durableTopics.tryStop(closer) || timer.isHalfUsed(), timer);
+            durableTopics.beginStop();
+            pollUntil(() -> durableTopics.tryStop(closer), timer);
             durableTopics.stop();
+            timer.extendTo(CALLBACK_GRACE_NS); // The last calls and the queued messages still need time.
             pollUntil(() -> !durableTopics.isCalling(closer), timer);
             durableTopics.store();
         }

@@ -61,6 +61,9 @@ final class DurableTopics
     private Replay.Source source;
     private long startMs;
     private long storeNs;
+
+    /** The mark at which the closing node stopped queueing broadcasts for durable listeners. */
+    private long finalMark = JournalMark.UNKNOWN;
     private boolean hasCaughtUp;
     private volatile boolean isResuming;
 
@@ -207,7 +210,7 @@ final class DurableTopics
             if (stored == null)
             {
                 final MessageGap gap =
-                    new MessageGap(0, 0, GapCause.NOT_IN_JOURNAL, Set.of(durable.subscription.name.toString()));
+                    new MessageGap(0, 0, GapCause.NOT_IN_JOURNAL, Set.of(durable.subscription.name.toString()), false);
                 durable.subscription.onGap(gap);
                 replayGaps.add(gap);
             }
@@ -237,7 +240,18 @@ final class DurableTopics
     /** Returns a position before which the journal has no message that the node has yet to receive. */
     long mark()
     {
-        return Math.max(client.journalMark().position(), journal.openedPosition());
+        return isStopping() ? finalMark : Math.max(client.journalMark().position(), journal.openedPosition());
+    }
+
+    /** Leaves further broadcasts to the next process, so that the listeners of a topic can reach the same position. */
+    void beginStop()
+    {
+        finalMark = mark();
+    }
+
+    boolean isStopping()
+    {
+        return finalMark != JournalMark.UNKNOWN;
     }
 
     /** Returns true if the previous process may have received a message that is not in its journal. */

@@ -17,6 +17,7 @@ import io.hearsay.Member;
 import io.hearsay.MemberUnreachableException;
 import io.hearsay.Subscription;
 import io.hearsay.engine.GapHandler;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.node.Registrations.Registration;
 import org.agrona.ErrorHandler;
 
@@ -116,8 +117,8 @@ final class GapListeners implements GapHandler
         }
         else
         {
-            final MessageGap gap =
-                new MessageGap(origin, Math.max(0, last - first + 1), cause, Set.of());
+            final boolean isReplayable = cause == GapCause.LOST && !BatchFlyweight.isPointToPoint(first);
+            final MessageGap gap = new MessageGap(origin, Math.max(0, last - first + 1), cause, Set.of(), isReplayable);
             subscriptions.accept(gap);
             onGap(gap, true);
         }

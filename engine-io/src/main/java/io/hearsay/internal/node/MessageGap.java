@@ -7,8 +7,12 @@ import java.util.TreeSet;
 import io.hearsay.Gap;
 import io.hearsay.GapCause;
 
-/** Implements {@link Gap}. */
-record MessageGap(long nodeId, long count, GapCause cause, Set<String> topics) implements Gap
+/**
+ * Implements {@link Gap}.
+ *
+ * @param isReplayable true if a replay of the journal reports this gap, so that it can be left to the next process.
+ */
+record MessageGap(long nodeId, long count, GapCause cause, Set<String> topics, boolean isReplayable) implements Gap
 {
     private static final int MAX_TOPICS = 64;
 
@@ -22,7 +26,8 @@ record MessageGap(long nodeId, long count, GapCause cause, Set<String> topics) i
             nodeId == other.nodeId ? nodeId : 0,
             count == 0 || other.count == 0 ? 0 : Math.max(0, count + other.count),
             cause,
-            areKnown ? Collections.unmodifiableSet(union) : Set.of());
+            areKnown ? Collections.unmodifiableSet(union) : Set.of(),
+            isReplayable && other.isReplayable);
     }
 
     @Override

@@ -39,9 +39,10 @@ final class ShutdownTimer
         return remainingNs <= 0;
     }
 
-    boolean isHalfUsed()
+    /** Leaves at least the given time, but no more than the whole timeout. */
+    void extendTo(final long minNs)
     {
-        return remainingNs <= timeoutNs / 2;
+        remainingNs = Math.max(remainingNs, Math.min(minNs, timeoutNs));
     }
 
     void pause()

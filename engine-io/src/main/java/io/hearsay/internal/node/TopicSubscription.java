@@ -98,7 +98,7 @@ final class TopicSubscription
         return replay;
     }
 
-    /** Returns true if the listener is not to be called again. */
+    /** Returns true if the listener is not to be called with further broadcasts. */
     boolean isStopped()
     {
         return registration.isEnded() || context.mailboxes.isClosed() || progress != null && progress.isStopped();
@@ -145,7 +145,7 @@ final class TopicSubscription
 
     void callGapListener(final MessageGap gap)
     {
-        if (options.gapListener() != null && !isStopped())
+        if (options.gapListener() != null && !(gap.isReplayable() ? isStopped() : registration.isEnded()))
         {
             options.gapListener().accept(gap);
         }
@@ -165,7 +165,7 @@ final class TopicSubscription
         final long publisherId = header.nodeId();
         final long sequence = header.lastSequence();
         final boolean isDurable = progress != null && !header.isPointToPoint();
-        if (isDurable && (progress.isStopped() || progress.wasProcessed(publisherId, sequence)))
+        if (isDurable && (journal.isStopping() || progress.wasProcessed(publisherId, sequence)))
         {
             return false;
         }
@@ -310,7 +310,7 @@ final class TopicSubscription
 
     private void onSkipped(final int count, final List<MessageGap> earlier)
     {
-        final MessageGap gap = new MessageGap(0, count, GapCause.SLOW_CONSUMER, Set.of(name.toString()));
+        final MessageGap gap = new MessageGap(0, count, GapCause.SLOW_CONSUMER, Set.of(name.toString()), false);
         context.gaps.onGap(gap, !options.skipsWhenSlow());
         onGap(earlier.stream().reduce(gap, MessageGap::merge));
     }

@@ -10,6 +10,7 @@ import io.hearsay.Member;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.sim.check.History;
 import io.hearsay.internal.sim.check.Operation;
+import io.hearsay.internal.sim.check.Subscriber;
 import io.hearsay.internal.simnet.SimulatedLink;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -249,6 +250,39 @@ class StartAndStopTest
             bulk.stop();
             cluster.run(ofSeconds(5));
             cluster.redeploy(1, ofMillis(100));
+        });
+    }
+
+    @Test
+    void shouldNotRepeatMessagesIfASecondListenerCatchesUpLateInTheClose()
+    {
+        verify(cluster ->
+        {
+            cluster.useJournal(0).start(1).node(0).block(Application.Callback.SECOND_LISTENER, ofSeconds(4));
+            cluster.node(0).publish(10, 100);
+            cluster.run(ofMillis(100));
+            cluster.redeploy(0, ofMillis(100));
+        });
+    }
+
+    @Test
+    void shouldCloseInTimeIfOneOfTwoListenersCannotKeepUp()
+    {
+        verify(cluster ->
+        {
+            final Application closing = cluster.useJournal(1).start(2).node(1);
+            cluster.slowListener(1, Subscriber.EVENTS, ofMillis(30), ofSeconds(10));
+            for (int i = 0; i < 400; i++)
+            {
+                cluster.schedule(ofMillis(20L * i), () -> cluster.node(0).publish(1, 100));
+            }
+            cluster.run(ofMillis(500));
+
+            cluster.stop(1);
+            cluster.run(ofSeconds(3));
+
+            assertTrue(closing.hasEnded());
+            cluster.restart(1);
         });
     }
 

@@ -49,6 +49,7 @@ class SwarmTest
         "720467, six lost probes suspended a healthy member",
         "732928, a journal closed with messages but without their sender",
         "737858, a request went to a member that only the journal remembered",
+        "739540, a closing durable subscription dropped the gap of a point-to-point stream",
         "604823, advertisements flooded a starved member",
         "500474, a restart repeated messages for the faster of two listeners",
         "500607, a loss failed the receipts of later evicted messages",
