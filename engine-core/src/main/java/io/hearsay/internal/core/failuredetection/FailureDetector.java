@@ -293,7 +293,7 @@ public final class FailureDetector<P extends Liveness<P>>
         final long reportAfterUs = WAITS_BEFORE_REPORT * maxWaitNs / US_NS;
         final boolean wasReportDue = peer.waitedUs() >= reportAfterUs;
         peer.restartProbeTimer(nowNs);
-        peer.addWait((int)(Math.min(waitedNs, maxWaitNs) / US_NS / localHealth.multiplier()));
+        peer.addWait((int)(Math.min(waitedNs, maxWaitNs) / US_NS / localHealth.multiplier(waitedNs)));
         peer.wasNeighbor(queue == suspect);
         if (peer.waitedUs() >= (suspectAfterNs - retryIntervalNs) / US_NS)
         {

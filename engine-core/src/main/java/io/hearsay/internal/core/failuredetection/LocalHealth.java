@@ -11,6 +11,9 @@ final class LocalHealth
 {
     static final int MAX_MULTIPLIER = 4;
 
+    /** With the default timeouts, a higher value would let receipts expire before a crashed member is excluded. */
+    private static final int MAX_RUNNING_MULTIPLIER = 2;
+
     private final long pauseNs;
     private final long recoveryNs;
     private long cycleNs;
@@ -50,9 +53,9 @@ final class LocalHealth
         return cycleNs + pauseNs / 2;
     }
 
-    /** Returns the factor by which the suspicion period is extended. */
-    int multiplier()
+    /** Returns the factor by which a wait for an ACK is discounted. It is lower if no pause interrupted the wait. */
+    int multiplier(final long waitedNs)
     {
-        return multiplier;
+        return waitedNs >= pauseNs ? multiplier : Math.min(multiplier, MAX_RUNNING_MULTIPLIER);
     }
 }

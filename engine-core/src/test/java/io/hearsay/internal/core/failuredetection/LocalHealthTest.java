@@ -21,7 +21,7 @@ class LocalHealthTest
     {
         cycles(100, PAUSE_NS);
 
-        assertEquals(1, health.multiplier());
+        assertEquals(1, health.multiplier(PAUSE_NS));
     }
 
     @Test
@@ -29,13 +29,13 @@ class LocalHealthTest
     {
         cycles(1, 1);
         cycles(1, PAUSE_NS + 1);
-        assertEquals(2, health.multiplier());
+        assertEquals(2, health.multiplier(PAUSE_NS));
         cycles(10, HOUR_NS);
 
         for (int expected = LocalHealth.MAX_MULTIPLIER; expected >= 0; expected--)
         {
             cycles(9, RECOVERY_NS / 10);
-            assertEquals(Math.max(1, expected), health.multiplier());
+            assertEquals(Math.max(1, expected), health.multiplier(PAUSE_NS));
             cycles(1, RECOVERY_NS / 10);
         }
     }
