@@ -233,12 +233,13 @@ public final class BroadcastStream extends OutboundStream
         counters.add(CounterDescriptor.DELIVERY_TIMEOUTS, isConfirmed ? 0 : count);
         if (!isConfirmed && !isAcked)
         {
-            if (isolatedCount == 0)
+            final long lostCount = isOnTopic(settled() + 1, BatchFlyweight.MEMBER_TOPIC) ? 0 : count;
+            if (isolatedCount == 0 && lostCount > 0)
             {
                 errorHandler.onError(new IllegalStateException(NO_ACK_ERROR));
             }
             hasStoppedWaiting = true;
-            isolatedCount += count;
+            isolatedCount += lostCount;
             lastIsolated = last;
         }
         return true;
@@ -246,9 +247,15 @@ public final class BroadcastStream extends OutboundStream
 
     private boolean mayBeTableWrite(final long sequence)
     {
+        return store.index().get(origin().index(), sequence) < 0 || isOnTopic(sequence, BatchFlyweight.TABLE_TOPIC);
+    }
+
+    /** Returns true if a message is still in the log and has the given topic. */
+    private boolean isOnTopic(final long sequence, final int topic)
+    {
         final int record = store.index().get(origin().index(), sequence);
-        return record < 0 || BatchFlyweight.topic(store.log().buffer(), record + RecordDescriptor.BODY_OFFSET) ==
-            BatchFlyweight.TABLE_TOPIC;
+        return record >= 0 &&
+            BatchFlyweight.topic(store.log().buffer(), record + RecordDescriptor.BODY_OFFSET) == topic;
     }
 
     private void recordFailure(final long last)
