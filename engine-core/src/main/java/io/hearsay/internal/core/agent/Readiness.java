@@ -120,6 +120,7 @@ final class Readiness
             return 0;
         }
         isReady = true;
+        members.onReady();
         sender.isResumed(false);
         table.announceInitialSync();
         return 1;

@@ -60,6 +60,7 @@ public final class MemberList implements MemberSource
     private final ArrayDeque<MemberChange> backlog = new ArrayDeque<>();
     private ObjLongConsumer<Peer> recordRequester = (peer, id) -> {};
     private long checkNs;
+    private boolean isReady;
     private boolean isLeaving;
 
     MemberList(
@@ -82,6 +83,12 @@ public final class MemberList implements MemberSource
     void recordRequester(final ObjLongConsumer<Peer> requester)
     {
         recordRequester = requester;
+    }
+
+    /** Records the end of this node's initial sync. */
+    public void onReady()
+    {
+        isReady = true;
     }
 
     /** A node that shuts down marks each peer that has acknowledged its departure as left, which is not an event. */
@@ -175,7 +182,9 @@ public final class MemberList implements MemberSource
         // or if the record decides whether the publisher is still a member.
         final boolean awaitsEntry =
             recordOf(member.id) == MemberEntry.UNKNOWN && (!origin.isComplete() || isHistorical(member.id));
-        member.entryDeadlineNs = awaitsEntry ? firstMessageNs + ACK_TIMEOUT_NS : 0;
+        // The wait delays all deliveries, so only a node that is not ready yet can afford a long one.
+        final long waitNs = isReady || peers.find(member.id) == null ? 0 : peerTimeoutNs / 2;
+        member.entryDeadlineNs = awaitsEntry ? firstMessageNs + Math.max(ACK_TIMEOUT_NS, waitNs) : 0;
         member.source = source;
         presumed.add(member);
         checkNs = 0;
@@ -259,7 +268,7 @@ public final class MemberList implements MemberSource
         if (member.latest.isPresent() && recordOf(id) != MemberEntry.UNKNOWN)
         {
             update(id, DeliveryDescriptor.MEMBER_UPDATED);
-            // No event ends the wait if the record equals the entry that the journal has remembered.
+            // No event ends the wait if the record adds nothing to the entry that the journal has remembered.
             member.entryDeadlineNs = backlog.isEmpty() ? 0 : member.entryDeadlineNs;
         }
         if (awaitsEntry(member))

@@ -134,6 +134,12 @@ public final class MemberSync
         return !hasMatched || members.hasUnreachedMember() || members.list().hasPresumedMember();
     }
 
+    /** Records the end of this node's initial sync. */
+    public void onReady()
+    {
+        members.list().onReady();
+    }
+
     /** Requests the records that a peer's sync has shown to be missing. */
     public void onSyncRead(final Peer peer)
     {
