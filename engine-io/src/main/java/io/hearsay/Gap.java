@@ -21,7 +21,7 @@ public interface Gap
      * Returns an upper bound for the number of lost application messages. The bound can be too high, because it may
      * count each fragment of a large message separately and may include updates to replicated tables.
      *
-     * @return the upper bound, or 0 if it is unknown.
+     * @return the upper bound, or 0 if it is unknown, such as after the publisher has left or failed.
      */
     long count();
 

@@ -136,7 +136,7 @@ final class Conductor implements ConductorLoop.Work
         mailboxes = new Mailboxes(callbacks, budget, errors::onCallbackError);
         registrations = new Registrations(host, mailboxes, completions, client::wakePoller);
         members = new MemberListeners(registrations, memberMap);
-        gaps = new GapListeners(registrations, this::onGap, errors, nowNs);
+        gaps = new GapListeners(registrations, this::onGap, members::isPresent, errors, nowNs);
         states = new StateListeners(registrations);
         rates = new TopicRates(host, client);
         durableTopics = new DurableTopics(host, client, members, gaps, errors);

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 import io.hearsay.Gap;
 import io.hearsay.GapCause;
@@ -34,6 +35,7 @@ final class GapListeners implements GapHandler
 
     private final Registrations registrations;
     private final Consumer<MessageGap> subscriptions;
+    private final LongPredicate isPresent;
     private final ErrorHandler errors;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final Map<GapCause, MessageGap> unreported = new EnumMap<>(GapCause.class);
@@ -79,11 +81,13 @@ final class GapListeners implements GapHandler
     GapListeners(
         final Registrations registrations,
         final Consumer<MessageGap> subscriptions,
+        final LongPredicate isPresent,
         final ErrorHandler errors,
         final long nowNs)
     {
         this.subscriptions = subscriptions;
         this.registrations = registrations;
+        this.isPresent = isPresent;
         this.errors = errors;
         reportDeadlineNs = nowNs;
     }
@@ -118,7 +122,8 @@ final class GapListeners implements GapHandler
         else
         {
             final boolean isReplayable = cause == GapCause.LOST && !BatchFlyweight.isPointToPoint(first);
-            final MessageGap gap = new MessageGap(origin, Math.max(0, last - first + 1), cause, Set.of(), isReplayable);
+            final long lostCount = MessageGap.countOf(first, last, cause, isPresent.test(origin));
+            final MessageGap gap = new MessageGap(origin, lostCount, cause, Set.of(), isReplayable);
             subscriptions.accept(gap);
             onGap(gap, true);
         }

@@ -104,6 +104,11 @@ final class MemberListeners implements MemberHandler
         return new ArrayList<>(members.present());
     }
 
+    boolean isPresent(final long nodeId)
+    {
+        return members.present().stream().anyMatch(member -> member.nodeId() == nodeId);
+    }
+
     @Override
     public void onMember(final Member.Event event, final Member member)
     {

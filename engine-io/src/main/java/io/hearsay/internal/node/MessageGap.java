@@ -16,6 +16,15 @@ record MessageGap(long nodeId, long count, GapCause cause, Set<String> topics, b
 {
     private static final int MAX_TOPICS = 64;
 
+    /**
+     * Returns the count for an inclusive range. It is unknown if the publisher has gone, because that publisher may
+     * have accepted further messages of which no other node has learned.
+     */
+    static long countOf(final long first, final long last, final GapCause cause, final boolean isPublisherPresent)
+    {
+        return cause == GapCause.LOST && !isPublisherPresent ? 0 : Math.max(0, last - first + 1);
+    }
+
     /** Returns one notification, with this gap's cause, that covers the lost messages of both gaps. */
     MessageGap merge(final MessageGap other)
     {

@@ -258,8 +258,8 @@ final class Replay implements Runnable, AutoCloseable
 
     private void onGap(final long publisherId, final long first, final long last, final GapCause cause)
     {
-        final MessageGap gap = new MessageGap(
-            publisherId, Math.max(0, last - first + 1), cause, Set.of(subscription.name.toString()), true);
+        final long count = MessageGap.countOf(first, last, cause, source.senders.apply(publisherId).isPresent());
+        final MessageGap gap = new MessageGap(publisherId, count, cause, Set.of(subscription.name.toString()), true);
         calls.add(() ->
         {
             if (spilled == null || cause != GapCause.LOST) // The node has reported a loss when it occurred.

@@ -98,7 +98,7 @@ class ListenerBacklogTest
     @Test
     void shouldMergeGapsForListenerAndErrorHandler()
     {
-        final GapListeners gaps = new GapListeners(registrations, gap -> {}, errors::add, 0);
+        final GapListeners gaps = new GapListeners(registrations, gap -> {}, id -> true, errors::add, 0);
         gaps.add(gap -> events.add(gap.nodeId() + ":" + gap.count()));
         gaps.onGap(7, 1, 1, GapCause.LOST);
         gaps.onTimer(0);

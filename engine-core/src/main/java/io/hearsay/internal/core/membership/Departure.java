@@ -247,7 +247,7 @@ public final class Departure
         int sent = 0;
         for (; nextAddress < peers.addressLimit() && sent < ADDRESSES_PER_CYCLE; nextAddress++)
         {
-            if (peers.isCandidate(nextAddress))
+            if (peers.isCandidate(nextAddress) || mayBePaused(peers.at(nextAddress)))
             {
                 if (!sender.isReady(clock.nowNs()))
                 {
@@ -265,7 +265,13 @@ public final class Departure
         return sent;
     }
 
-    /** Abandoned messages count as one more message, which peers report as a gap because nobody has it. */
+    /** A failed peer is notified once. If it is only paused, it later finds out that it has missed messages. */
+    private boolean mayBePaused(final Peer peer)
+    {
+        return phase == NOTIFYING && roundCount == 1 && peer != null && peer.isVerified() && !peer.hasDeparted();
+    }
+
+    /** Abandoned messages count as one more message, which peers report as a gap because no node has it. */
     private long finalSequence()
     {
         return streams.broadcast().origin().window.highest() + (hasAbandoned ? 1 : 0);

@@ -2,7 +2,9 @@ package io.hearsay.internal.sim.swarm;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -283,6 +285,81 @@ class StartAndStopTest
 
             assertTrue(closing.hasEnded());
             cluster.restart(1);
+        });
+    }
+
+    @Test
+    void shouldReportAGapOfUnknownLengthIfTheOnlyPeerLeavesDuringALongPause()
+    {
+        verify(cluster ->
+        {
+            final List<Long> counts = new ArrayList<>();
+            cluster.start(2).node(1).hearsay().onGap(gap -> counts.add(gap.count()));
+            cluster.pause(1, ofSeconds(8));
+            cluster.run(ofSeconds(6));
+            cluster.node(0).publish(100, 100);
+            cluster.run(ofMillis(10));
+
+            cluster.stop(0);
+            cluster.run(ofSeconds(20));
+
+            assertEquals(List.of(0L), counts);
+        });
+    }
+
+    @Test
+    void shouldConfirmWithoutACrashedMemberAfterLocalPauses()
+    {
+        verify(cluster ->
+        {
+            cluster.start(3);
+            for (int i = 0; i < 4; i++)
+            {
+                cluster.pause(0, ofSeconds(1));
+                cluster.run(ofMillis(1_200));
+            }
+
+            cluster.kill(2);
+            cluster.node(0).publish(1, 100);
+            cluster.run(ofSeconds(3));
+            cluster.pause(0, ofMillis(600));
+            cluster.run(ofSeconds(10));
+
+            assertTrue(cluster.history().operations.stream().allMatch(Operation::isConfirmed));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {50, 150, 250})
+    void shouldNameTheSendersOfAStartingNodeWhoseRequestsAreDelayed(final int contactUs)
+    {
+        verify(cluster ->
+        {
+            final Set<String> names = new HashSet<>();
+            Traffic.bulk(cluster.start(1), 0, 10_000, 100);
+            cluster.run(ofSeconds(1));
+            cluster.scaleUp().hearsay().topic(Subscriber.BULK).subscribe(message -> names.add(message.sender().name()));
+            cluster.run(Duration.ofNanos(1_000L * contactUs));
+            cluster.network().partitionOutbound(ofMillis(700), 1);
+
+            cluster.run(ofSeconds(3));
+
+            assertEquals(Set.of("n0"), names);
+        });
+    }
+
+    @Test
+    void shouldNotWarnOfLostMessagesIfTheApplicationHasPublishedNone()
+    {
+        verify(cluster ->
+        {
+            final Application isolated = cluster.start(1).scaleUp();
+            cluster.network().partition(ofSeconds(20), 1);
+
+            cluster.run(ofSeconds(19));
+
+            assertEquals(List.of(), isolated.node().errors.stream().map(report -> report.error().getMessage())
+                .filter(text -> text.contains("may be lost")).toList());
         });
     }
 
