@@ -41,13 +41,25 @@ record ReadinessChecker(History history, Consumer<Violation> report)
             if (write.type() == Operation.Type.PUT && write.isConfirmed() && write.endNs() < node.startNs() &&
                 !history.load().mayFillTable(node.readyNs()) && !mayBeReplaced(write, node.readyNs()) &&
                 history.faults.during(Fault.OUTAGES, period).findAny().isEmpty() &&
-                node.seed().stopNs() > node.readyNs())
+                node.seed().stopNs() > node.readyNs() && !hasJoinedOtherSide(node, startup))
             {
                 report.accept(new Violation(Rule.READY_WITHOUT_TABLE, node, node.seed(), write, startup,
                     "was missing when the node became RUNNING at " + History.format(node.readyNs())));
                 return;
             }
         }
+    }
+
+    /**
+     * Crashes can split a cluster into sides that have never met. A node that reuses an address can then get the tables
+     * of the other side before its seed has responded.
+     */
+    private boolean hasJoinedOtherSide(final NodeHistory node, final Interval startup)
+    {
+        return node.presenceOf(node.seed()).stream().noneMatch(startup::overlaps) && history.nodes.stream()
+            .filter(member -> member.readyNs() < node.startNs())
+            .filter(member -> node.presenceOf(member).stream().anyMatch(startup::overlaps))
+            .anyMatch(member -> node.seed().presenceOf(member).stream().allMatch(p -> p.startNs() > node.startNs()));
     }
 
     private boolean mayBeReplaced(final Operation write, final long untilNs)
