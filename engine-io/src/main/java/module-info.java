@@ -34,15 +34,6 @@ module io.hearsay
     exports io.hearsay.internal.metrics to io.hearsay.cli, io.hearsay.spring;
     exports io.hearsay.internal.net to io.hearsay.cli;
     exports io.hearsay.internal.node to io.hearsay.hibernate, io.hearsay.spring;
-    exports io.hearsay.internal.provider to io.hearsay.aeron, io.hearsay.test;
     exports io.hearsay.internal.shm to io.hearsay.cli, io.hearsay.test;
     exports io.hearsay.internal.status to io.hearsay.cli, io.hearsay.spring;
-
-    uses io.hearsay.internal.provider.CacheFactory;
-    uses io.hearsay.internal.provider.NodeFactory;
-    uses io.hearsay.internal.options.EngineFactory;
-
-    provides io.hearsay.internal.provider.CacheFactory with io.hearsay.internal.cache.DefaultCacheFactory;
-    provides io.hearsay.internal.provider.NodeFactory with io.hearsay.internal.node.DefaultFactory;
-    provides io.hearsay.internal.options.EngineFactory with io.hearsay.internal.node.DefaultFactory;
 }

@@ -6,8 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-import io.hearsay.internal.provider.NodeFactory;
-import io.hearsay.internal.provider.Providers;
+import io.hearsay.internal.node.NodeBuilder;
 
 /**
  * A cluster node. Build it, register its listeners, and then start it:
@@ -60,7 +59,7 @@ public interface Hearsay extends AutoCloseable
      */
     static HearsayBuilder builder()
     {
-        return Providers.<NodeFactory<HearsayBuilder>>get(NodeFactory.class).newBuilder();
+        return new NodeBuilder();
     }
 
     /**

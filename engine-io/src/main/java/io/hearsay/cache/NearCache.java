@@ -8,8 +8,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hearsay.Hearsay;
 import io.hearsay.NodeClosedException;
 import io.hearsay.Topic;
-import io.hearsay.internal.provider.CacheFactory;
-import io.hearsay.internal.provider.Providers;
+import io.hearsay.internal.cache.InvalidatedCache;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,12 +53,9 @@ public interface NearCache<K, V> extends AutoCloseable
      * @return the cache.
      * @throws NodeClosedException if the node is closed.
      */
-    @SuppressWarnings("unchecked")
     static <K, V> NearCache<K, V> create(final Hearsay node, final String name, final Caffeine<Object, Object> builder)
     {
-        final CacheFactory<Hearsay, Caffeine<Object, Object>, NearCache<?, ?>> factory =
-            Providers.get(CacheFactory.class);
-        return (NearCache<K, V>)factory.newCache(node, name, builder);
+        return new InvalidatedCache<>(node, name, builder.build(), key -> key);
     }
 
     /**

@@ -5,10 +5,10 @@ import java.util.List;
 
 import io.hearsay.GapCause;
 import io.hearsay.Member;
+import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
-import io.hearsay.internal.options.EngineFactory;
-import io.hearsay.internal.provider.Providers;
+import io.hearsay.internal.host.Host;
 import org.agrona.DirectBuffer;
 
 /**
@@ -109,8 +109,7 @@ public interface GossipClient extends AutoCloseable
      */
     static GossipClient connect(final Path directory, final ClientContext context)
     {
-        return Providers.<EngineFactory<?, GossipClient, ClientContext, ?>>get(EngineFactory.class)
-            .connect(directory, context);
+        return EngineClient.connect(directory, context, Host.CURRENT.get());
     }
 
     /**

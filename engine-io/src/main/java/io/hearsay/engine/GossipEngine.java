@@ -14,9 +14,10 @@ import io.hearsay.internal.core.env.EngineOption;
 import io.hearsay.internal.core.env.EngineProperty;
 import io.hearsay.internal.core.wire.MemberTags;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.options.EngineFactory;
-import io.hearsay.internal.options.EngineOptions;
-import io.hearsay.internal.provider.Providers;
+import io.hearsay.internal.launch.EngineInputs;
+import io.hearsay.internal.launch.EngineLauncher;
+import io.hearsay.internal.node.Node;
+import io.hearsay.internal.node.NodeBuilder;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
@@ -44,7 +45,7 @@ public interface GossipEngine extends AutoCloseable
      */
     static GossipEngine launch(final Context context)
     {
-        return factory().launch(context.inputs);
+        return new EngineLauncher(context.inputs, null, resources -> {}).launch();
     }
 
     /**
@@ -56,7 +57,7 @@ public interface GossipEngine extends AutoCloseable
      */
     static GossipEngine of(final Hearsay node)
     {
-        return factory().engineOf(node);
+        return Node.of(node).engine();
     }
 
     /**
@@ -69,13 +70,8 @@ public interface GossipEngine extends AutoCloseable
      */
     static HearsayBuilder configure(final HearsayBuilder builder, final Consumer<Context> customizer)
     {
-        customizer.accept(new Context(factory().optionsOf(builder)));
+        customizer.accept(new Context(NodeBuilder.of(builder).engineOptions()));
         return builder;
-    }
-
-    private static EngineFactory<GossipEngine, ?, ?, ?> factory()
-    {
-        return Providers.get(EngineFactory.class);
     }
 
     /**
@@ -223,7 +219,7 @@ public interface GossipEngine extends AutoCloseable
      */
     final class Context
     {
-        private final EngineOptions inputs;
+        private final EngineInputs inputs;
 
         /**
          * Creates a context from the <code>hearsay.*</code> system properties and the default values.
@@ -233,11 +229,11 @@ public interface GossipEngine extends AutoCloseable
          */
         public Context()
         {
-            this(factory().newOptions(Host.CURRENT.get()::property));
+            this(new EngineInputs(Host.CURRENT.get()::property));
             EngineProperty.requireKnown(System.getProperties().stringPropertyNames());
         }
 
-        Context(final EngineOptions inputs)
+        Context(final EngineInputs inputs)
         {
             this.inputs = inputs;
         }
@@ -565,7 +561,7 @@ public interface GossipEngine extends AutoCloseable
             return this;
         }
 
-        EngineOptions inputs()
+        EngineInputs inputs()
         {
             return inputs;
         }

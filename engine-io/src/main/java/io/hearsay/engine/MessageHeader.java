@@ -1,8 +1,7 @@
 package io.hearsay.engine;
 
 import io.hearsay.Member;
-import io.hearsay.internal.options.EngineFactory;
-import io.hearsay.internal.provider.Providers;
+import io.hearsay.internal.client.DeliveredHeader;
 
 /**
  * The metadata of a message delivered by {@link GossipClient#poll}. The client reuses the header, so it is valid only
@@ -20,8 +19,7 @@ public interface MessageHeader
      */
     static MessageHeader of(final long nodeId, final long sequence, final int topic)
     {
-        return Providers.<EngineFactory<?, ?, ?, MessageHeader>>get(EngineFactory.class)
-            .newHeader(nodeId, sequence, topic);
+        return new DeliveredHeader(nodeId, sequence, topic);
     }
 
     /**

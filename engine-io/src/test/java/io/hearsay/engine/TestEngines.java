@@ -60,7 +60,7 @@ public final class TestEngines
     /** Returns the options that a context has stored. */
     public static EngineInputs inputs(final GossipEngine.Context context)
     {
-        return (EngineInputs)context.inputs();
+        return context.inputs();
     }
 
     /** Returns a builder for a node on the loopback interface, without encryption or seed addresses. */

@@ -10,13 +10,12 @@ import java.util.function.Supplier;
 
 import io.aeron.Aeron;
 import io.hearsay.engine.ClientContext;
-import io.hearsay.internal.aeron.provider.BridgeFactory;
+import io.hearsay.internal.aeron.DefaultAeronBridge;
 import io.hearsay.internal.aeron.provider.BridgeOptions;
 import io.hearsay.internal.aeron.provider.LoopMarker;
 import io.hearsay.internal.aeron.provider.StreamAddress;
 import io.hearsay.internal.aeron.provider.StreamMapping;
 import io.hearsay.internal.host.ErrorLogger;
-import io.hearsay.internal.provider.Providers;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 
@@ -46,7 +45,7 @@ public interface AeronBridge extends Agent, AutoCloseable
     static AeronBridge connect(final Context context)
     {
         context.validate();
-        return Providers.<BridgeFactory<AeronBridge>>get(BridgeFactory.class).connect(context.options());
+        return new DefaultAeronBridge(context.options());
     }
 
     /**

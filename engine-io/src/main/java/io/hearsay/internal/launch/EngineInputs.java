@@ -30,7 +30,6 @@ import io.hearsay.internal.host.Host;
 import io.hearsay.internal.journal.JournalContext;
 import io.hearsay.internal.journal.SyncPolicy;
 import io.hearsay.internal.keys.NodeCredentials;
-import io.hearsay.internal.options.EngineOptions;
 import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.shm.JvmFlags;
 import org.agrona.ErrorHandler;
@@ -45,7 +44,7 @@ import org.agrona.concurrent.YieldingIdleStrategy;
  * Holds and validates the options and dependencies of an engine. Each option is initialized from its system property
  * and can be overridden by a setter.
  */
-public final class EngineInputs implements EngineOptions
+public final class EngineInputs
 {
     private static final Pattern NODE_NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,99}");
     private static final long MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(1);
@@ -95,7 +94,7 @@ public final class EngineInputs implements EngineOptions
         }
     }
 
-    @Override
+    /** Sets an option from a string in the same format as its system property. */
     public void set(final String key, final String text)
     {
         EngineProperty.requireKnown(key);
@@ -105,7 +104,7 @@ public final class EngineInputs implements EngineOptions
             .filter(option -> option.key().equals(key)).forEach(option -> texts.put(option, text));
     }
 
-    @Override
+    /** Sets a numeric option. Lengths are in bytes and durations are in nanoseconds. */
     public void set(final String key, final long value)
     {
         EngineProperty.requireKnown(key);
@@ -116,62 +115,52 @@ public final class EngineInputs implements EngineOptions
             value);
     }
 
-    @Override
     public void discovery(final Discovery source)
     {
         customDiscovery = Objects.requireNonNull(source, "discovery");
     }
 
-    @Override
     public void passphrase(final char[] passphrase)
     {
         secret.passphrase = passphrase.clone();
     }
 
-    @Override
     public void passphraseFile(final Path file)
     {
         secret.passphraseFile = file;
     }
 
-    @Override
     public void key(final byte[] key)
     {
         secret.key = ClusterKey.take(key.clone());
     }
 
-    @Override
     public void keyFile(final Path... files)
     {
         secret.keyFiles = List.of(files);
     }
 
-    @Override
     public void insecure(final boolean isInsecure)
     {
         secret.isInsecure = isInsecure;
         set(EngineProperty.INSECURE.key(), String.valueOf(isInsecure));
     }
 
-    @Override
     public void idleStrategy(final IdleStrategy strategy)
     {
         idleStrategy = Objects.requireNonNull(strategy, "idleStrategy");
     }
 
-    @Override
     public void threadFactory(final ThreadFactory factory)
     {
         threadFactory = Objects.requireNonNull(factory, "threadFactory");
     }
 
-    @Override
     public void errorHandler(final ErrorHandler handler)
     {
         errorHandler = Objects.requireNonNull(handler, "errorHandler");
     }
 
-    @Override
     public void externalAgent(final boolean isExternal)
     {
         isExternalAgent = isExternal;
@@ -208,7 +197,7 @@ public final class EngineInputs implements EngineOptions
         return texts.getOrDefault(option, option.defaultValue());
     }
 
-    @Override
+    /** Applies defaults and validates all options. Repeated calls have no effect. */
     public void conclude()
     {
         if (isConcluded)

@@ -157,7 +157,7 @@ public final class Node implements Hearsay
             .awaitInitialSync(TimeUnit.NANOSECONDS.convert(timeout));
     }
 
-    GossipEngine engine()
+    public GossipEngine engine()
     {
         final GossipEngine engine = conductor.engine();
         if (engine == null)

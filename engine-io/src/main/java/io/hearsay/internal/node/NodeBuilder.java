@@ -28,13 +28,23 @@ public final class NodeBuilder implements HearsayBuilder
     private boolean hasEngineOptions;
     private boolean isUsed;
 
-    NodeBuilder()
+    public NodeBuilder()
     {
         EngineProperty.requireKnown(System.getProperties().stringPropertyNames());
     }
 
+    /** Returns the implementation of a builder. */
+    public static NodeBuilder of(final HearsayBuilder builder)
+    {
+        if (builder instanceof NodeBuilder nodeBuilder)
+        {
+            return nodeBuilder;
+        }
+        throw new IllegalArgumentException("The builder must come from Hearsay.builder(), not from a proxy or a mock.");
+    }
+
     /** Returns the options of the engine to a caller that is about to change them. */
-    EngineInputs engineOptions()
+    public EngineInputs engineOptions()
     {
         requireUnused();
         hasEngineOptions = true;

@@ -7,8 +7,7 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 import io.hearsay.Hearsay;
-import io.hearsay.internal.provider.Providers;
-import io.hearsay.internal.sim.provider.ScenarioRunner;
+import io.hearsay.internal.sim.DefaultTestCluster;
 
 /**
  * Runs real {@link Hearsay} nodes on a simulated network in virtual time. All random decisions are derived from a seed,
@@ -81,7 +80,7 @@ public interface TestCluster
      */
     static void test(final LongStream seeds, final Scenario scenario)
     {
-        Providers.<ScenarioRunner<Scenario>>get(ScenarioRunner.class).run(seeds, scenario);
+        DefaultTestCluster.test(seeds, scenario);
     }
 
     /**

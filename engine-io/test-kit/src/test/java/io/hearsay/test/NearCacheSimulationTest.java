@@ -18,7 +18,7 @@ import io.hearsay.cache.NearCache;
 import io.hearsay.internal.core.testing.Seeded;
 import org.junit.jupiter.api.Test;
 
-import static io.hearsay.internal.sim.DefaultScenarioRunner.testSeed;
+import static io.hearsay.internal.sim.DefaultTestCluster.testSeed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 

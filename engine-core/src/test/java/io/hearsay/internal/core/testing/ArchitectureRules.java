@@ -8,12 +8,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 import com.tngtech.archunit.ArchConfiguration;
+import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -38,6 +40,10 @@ public final class ArchitectureRules
     private static final String CAFFEINE = "com.github.benmanes.caffeine.cache";
     private static final String AGRONA = "org.agrona..";
     private static final String USER_ID = "com.sun.security.auth.module..";
+
+    /** The cycle rules ignore references from public types to implementations, which static factories need. */
+    private static final DescribedPredicate<JavaClass> PUBLIC_TYPE = resideInAnyPackage(API.toArray(String[]::new));
+    private static final DescribedPredicate<JavaClass> IMPLEMENTATION = resideInAnyPackage("io.hearsay.internal..");
 
     private ArchitectureRules()
     {
@@ -134,7 +140,8 @@ public final class ArchitectureRules
     /** Checks that there are no dependency cycles between packages. */
     public static void checkCycles(final JavaClasses classes)
     {
-        slices().matching("io.hearsay.(**)").should().beFreeOfCycles().allowEmptyShould(true).check(classes);
+        slices().matching("io.(**)").should().beFreeOfCycles()
+            .ignoreDependency(PUBLIC_TYPE, IMPLEMENTATION).check(classes);
     }
 
     /**
@@ -148,6 +155,7 @@ public final class ArchitectureRules
             type.getDirectDependenciesFromSelf().stream()
                 .map((dependency) -> dependency.getTargetClass().getBaseComponentType())
                 .filter((used) -> classes.contain(used.getName()))
+                .filter((used) -> !(PUBLIC_TYPE.test(type) && IMPLEMENTATION.test(used)))
                 .forEach((used) ->
                     uses.computeIfAbsent(outermost(type), (name) -> new TreeSet<>()).add(outermost(used)));
         }

@@ -15,7 +15,7 @@ import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.SystemNanoClock;
 
 /** Runs the bridge's duty cycle. If the bridge is closed during a cycle, the agent thread releases its resources. */
-final class DefaultAeronBridge implements AeronBridge
+public final class DefaultAeronBridge implements AeronBridge
 {
     private static final int IDLE = 0;
     private static final int WORKING = 1;
@@ -36,7 +36,7 @@ final class DefaultAeronBridge implements AeronBridge
     private long checkDeadlineNs = SystemNanoClock.INSTANCE.nanoTime();
     private boolean isGossipClosed;
 
-    DefaultAeronBridge(final BridgeOptions options)
+    public DefaultAeronBridge(final BridgeOptions options)
     {
         errorHandler = errors(options);
         isManualKeepAlive = options.client().isManualKeepAlive();

@@ -11,12 +11,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.PrimitiveIterator;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.hearsay.Hearsay;
@@ -55,6 +57,37 @@ public final class DefaultTestCluster implements TestCluster
     void checkConfiguredNames()
     {
         configuredNames.forEach(this::host);
+    }
+
+    /** Runs a scenario once per seed, or only with the seed that the system property selects. */
+    public static void test(final LongStream seeds, final Scenario scenario)
+    {
+        final String only = System.getProperty(SEED, "");
+        require(only.matches("(-?\\d+)?"), "Invalid " + SEED + "=" + only + ": expected a whole number.");
+        final PrimitiveIterator.OfLong iterator =
+            (only.isEmpty() ? seeds : LongStream.of(Long.parseLong(only))).iterator();
+        require(iterator.hasNext(), "The stream of seeds is empty. Pass at least one seed.");
+        while (iterator.hasNext())
+        {
+            testSeed(iterator.nextLong(), scenario);
+        }
+    }
+
+    /** Runs a scenario with the given seed, regardless of the system property. */
+    public static void testSeed(final long seed, final Scenario scenario)
+    {
+        try (Simulation simulation = Simulation.inline(seed))
+        {
+            final DefaultTestCluster cluster = new DefaultTestCluster(simulation);
+            scenario.run(cluster);
+            simulation.rethrowFailure();
+            cluster.checkConfiguredNames();
+        }
+        catch (final Throwable ex)
+        {
+            throw new AssertionError(
+                ex + System.lineSeparator() + "Run this test again with -D" + SEED + "=" + seed, ex);
+        }
     }
 
     @Override

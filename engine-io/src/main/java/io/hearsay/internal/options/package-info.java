@@ -1,2 +1,0 @@
-/** The interfaces through which the polling API configures and creates engines and clients. */
-package io.hearsay.internal.options;
