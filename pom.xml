@@ -94,8 +94,6 @@
         <jackson-jr.version>2.21.2</jackson-jr.version>
         <jnats.version>2.26.4</jnats.version>
         <jgroups.version>5.5.7.Final</jgroups.version>
-        <!-- The parent POM of newer versions is not published. -->
-        <scalecube-cluster.version>2.7.7</scalecube-cluster.version>
 
         <checkstyle.version>12.3.1</checkstyle.version>
         <checkstyle-plugin.version>3.6.0</checkstyle-plugin.version>
@@ -211,16 +209,6 @@
                 <groupId>org.jgroups</groupId>
                 <artifactId>jgroups</artifactId>
                 <version>${jgroups.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>io.scalecube</groupId>
-                <artifactId>scalecube-cluster</artifactId>
-                <version>${scalecube-cluster.version}</version>
-            </dependency>
-            <dependency>
-                <groupId>io.scalecube</groupId>
-                <artifactId>scalecube-transport-netty</artifactId>
-                <version>${scalecube-cluster.version}</version>
             </dependency>
 
             <dependency>

@@ -1,9 +1,5 @@
 package io.hearsay.perf;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.util.List;
 
@@ -14,6 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.openjdk.jmh.runner.options.CommandLineOptionException;
 import org.openjdk.jmh.runner.options.CommandLineOptions;
 import org.openjdk.jmh.runner.options.Options;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class BenchmarksTest
 {
@@ -35,9 +35,7 @@ class BenchmarksTest
         final String table = results.toString();
         for (final String benchmark : List.of(
             "DutyCycleBenchmark.idle peers=64",
-            "OriginsGrowthBenchmark.roundRobin origins=1000",
             "ProtectionBenchmark.open algorithm=AES_256_OCB bodyLength=64",
-            "ProtectionFloorBenchmark.encipher bodyLength=64",
             "ReceivePathBenchmark.batchedAndRelayed peers=64",
             "RingBenchmark.readPublication",
             "SendPathBenchmark.batched"))

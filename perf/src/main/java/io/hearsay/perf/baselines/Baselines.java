@@ -1,8 +1,9 @@
 package io.hearsay.perf.baselines;
 
-import io.hearsay.Hearsay;
 import java.util.List;
 import java.util.Map;
+
+import io.hearsay.Hearsay;
 
 /**
  * Creates the messaging systems that the benchmarks compare.
@@ -16,7 +17,6 @@ public final class Baselines
         HEARSAY, List.of("OCB 8192", "NONE 8192", "OCB 1408", "NONE 1408"),
         "aeron-mdc", List.of("MTU 8192", "MTU 1408"),
         "jgroups", List.of("UDP"),
-        "scalecube", List.of("100 ms", "1 ms"),
         NIO, List.of("8192", "1408"));
 
     private Baselines()
@@ -44,7 +44,6 @@ public final class Baselines
             case HEARSAY -> new HearsayProduct(spec, layout, deliveryHandler);
             case "aeron-mdc" -> new AeronProduct(spec, layout, deliveryHandler);
             case "jgroups" -> new JGroupsProduct(spec, layout, deliveryHandler);
-            case "scalecube" -> new ScalecubeProduct(spec, layout, deliveryHandler);
             case NIO -> new NioProduct(spec, layout, deliveryHandler);
             default -> throw new IllegalArgumentException(
                 "Unknown system " + spec.system() + ". Use one of " + VARIANTS.keySet() + ".");

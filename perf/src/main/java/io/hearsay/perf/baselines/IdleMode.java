@@ -11,7 +11,7 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
- * Selects the idle strategy of the benchmark threads. It does not affect the internal threads of JGroups and scalecube,
+ * Selects the idle strategy of the benchmark threads. It does not affect the internal threads of JGroups,
  * which block when idle.
  */
 public enum IdleMode

@@ -10,7 +10,7 @@ import java.util.Arrays;
  * <li>For Aeron, it is a media driver and its client conductor. {@link #PUBLISHER_OTHERS} uses two drivers,
  * {@link #EACH} and {@link #PROCESS_EACH} use one per node, and otherwise all nodes share one driver.</li>
  * <li>For NIO, it is the socket reader. The application writes to the sockets directly.</li>
- * <li>JGroups and scalecube use internal threads, so the placement affects only their applications.</li>
+ * <li>JGroups uses internal threads, so the placement affects only its applications.</li>
  * </ul>
  */
 public enum Placement

@@ -13,7 +13,7 @@ import io.hearsay.perf.baselines.Placement;
  * Compares Hearsay with other messaging systems under the same load, in interleaved rounds and separate JVMs. Lists are
  * comma-separated. The options and their defaults are:
  * <ul>
- * <li><code>systems</code> (hearsay,aeron-mdc,jgroups,scalecube,nio): the systems to compare;</li>
+ * <li><code>systems</code> (hearsay,aeron-mdc,jgroups,nio): the systems to compare;</li>
  * <li><code>variants</code> (all): the system configurations, such as <code>OCB 8192 journal</code>;</li>
  * <li><code>nodes</code> (3): the cluster sizes;</li>
  * <li><code>publishers</code> (1): the number of publishing nodes;</li>
@@ -22,7 +22,7 @@ import io.hearsay.perf.baselines.Placement;
  * <li><code>rounds</code> (1): the number of repetitions;</li>
  * <li><code>seconds</code> (2): the measurement time per rate;</li>
  * <li><code>warmup</code> (5): seconds of load before measuring, mostly in bursts at maximum throughput;</li>
- * <li><code>processes</code> (one): <code>each</code> runs one process per node, which scalecube does not support;</li>
+ * <li><code>processes</code> (one): <code>each</code> runs one process per node;</li>
  * <li><code>placement</code> (app|engines): the threading within one process; also all, publisher|others or each;</li>
  * <li><code>idle</code> (spinning, or yielding with one process per node): the idle strategy; also backoff;</li>
  * <li><code>capacity</code> (2^26): the maximum number of messages per publisher and measurement;</li>
@@ -62,7 +62,7 @@ public final class HeadToHeadRig implements Rig
         {
             for (final int size : options.numbers("sizes", "64"))
             {
-                for (final String system : options.texts("systems", "hearsay,aeron-mdc,jgroups,scalecube,nio"))
+                for (final String system : options.texts("systems", "hearsay,aeron-mdc,jgroups,nio"))
                 {
                     variants(options, system).forEach(
                         (variant) -> specs.add(spec(options, system, variant, nodes, size)));

@@ -1,6 +1,5 @@
 package io.hearsay.perf.rig;
 
-import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 
@@ -13,8 +12,7 @@ import io.hearsay.perf.baselines.Placement;
  * Measures unloaded latency with a ping-pong between two single-threaded processes. The reported latencies are one-way.
  * The options and their defaults are:
  * <ul>
- * <li><code>systems</code> (hearsay,aeron-mdc,nio): cyclone-dds is also available if <code>ddsperf</code> is
- * installed;</li>
+ * <li><code>systems</code> (hearsay,aeron-mdc,nio): the systems to compare;</li>
  * <li><code>size</code> (64): the message length in bytes;</li>
  * <li><code>variants</code> (each system's first variant): <code>OCB 8192 thread</code> uses a dedicated engine
  * thread;</li>
@@ -44,11 +42,6 @@ public final class RoundTripRig implements Rig
         {
             for (final String system : options.texts("systems", "hearsay,aeron-mdc,nio"))
             {
-                if (system.equals(CycloneDds.NAME))
-                {
-                    measureCycloneDds(size, options.number("seconds", 1), results, out);
-                    continue;
-                }
                 for (final String variant : options.texts("variants", "").isEmpty() ?
                     Baselines.variants(system).subList(0, 1) : HeadToHeadRig.variants(options, system))
                 {
@@ -57,21 +50,6 @@ public final class RoundTripRig implements Rig
                     plan.run(spec, round, results, out);
                 }
             }
-        }
-    }
-
-    private static void measureCycloneDds(
-        final int size, final int seconds, final Results results, final PrintStream out)
-    {
-        try
-        {
-            final Row row = CycloneDds.measure(size, seconds);
-            results.add(row);
-            out.println(row);
-        }
-        catch (final IOException ex)
-        {
-            out.println("Skipping " + CycloneDds.NAME + " because ddsperf could not be run: " + ex.getMessage());
         }
     }
 }

@@ -33,8 +33,7 @@ class LoadDriverTest
         "aeron-mdc, MTU 8192, publisher|others, 1, 64",
         "nio, 8192, app|engines, 1, 64",
         "nio, 1408, all, 2, 1024",
-        "jgroups, UDP, app|engines, 1, 64",
-        "scalecube, 1 ms, app|engines, 1, 64"})
+        "jgroups, UDP, app|engines, 1, 64"})
     void shouldAccountForEveryMessage(
         final String system, final String variant, final String placement, final int publishers, final int size)
     {

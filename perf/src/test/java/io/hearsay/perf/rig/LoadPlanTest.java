@@ -70,7 +70,6 @@ class LoadPlanTest
     @Tag("long")
     @ParameterizedTest
     @CsvSource({
-        "scalecube, 1 ms, 1, scalecube benchmark needs one process",
         "carrier-pigeon, grey, 1, Unknown system carrier-pigeon",
         "nio, 8192, 1073741824, Process 0: The child JVM exited unexpectedly"})
     void shouldReportAClusterThatFails(
