@@ -3,11 +3,12 @@ package io.hearsay.perf.defaults;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.StringJoiner;
 
 /**
  * A compiled version of the library.
@@ -29,35 +30,47 @@ public record Build(String label, List<String> flags)
         return new Build("working tree " + commitId("HEAD") + (isModified ? " (modified)" : ""), List.of());
     }
 
-    /** Builds a commit in an empty directory. Does not modify the git repository or install any artifact. */
-    static Build ofCommit(final String revision, final Path directory) throws IOException
+    /**
+     * Builds a commit in an empty directory. Its jar replaces the working tree's library on the class path, so a class
+     * that the commit does not have causes an error instead of being loaded from the working tree.
+     */
+    public static Build ofCommit(final String revision, final Path directory) throws IOException
     {
-        final String commit = build(revision, directory, "-Pdemo", "engine-io", "compile");
-
-        // The commit's classes come first, so they hide those of the working tree.
-        final String classes = Stream.of("engine-core", "engine-crypto", "engine-io")
-            .map(module -> directory.resolve(module).resolve("target").resolve("classes") + File.pathSeparator)
-            .collect(Collectors.joining());
-        return new Build("baseline " + commit, List.of("-cp", classes + System.getProperty("java.class.path")));
+        final String commit = packageCommit(revision, directory);
+        return new Build("baseline " + commit, List.of(
+            "-cp", replaceLibrary(System.getProperty("java.class.path"), directory.resolve(JAR))));
     }
 
-    /** Like {@link #ofCommit}, but builds the commit's {@link #JAR}. Returns the abbreviated ID of the commit. */
+    /**
+     * Builds a commit's {@link #JAR} in an empty directory, and returns the abbreviated ID of the commit. Does not
+     * modify the git repository or install any artifact.
+     */
     public static String packageCommit(final String revision, final Path directory) throws IOException
-    {
-        return build(revision, directory, "-Dquick", "engine-io/cli", "package");
-    }
-
-    private static String build(
-        final String revision, final Path directory, final String profile, final String module, final String phase)
-        throws IOException
     {
         final String commit = commitId(revision);
         execute(WORKING_TREE, "git", "clone", "--quiet", "--shared", "--no-checkout", ".", directory.toString());
         execute(directory, "git", "checkout", "--quiet", "--detach", commit);
         execute(
-            directory, File.separatorChar == '\\' ? "mvn.cmd" : "mvn", "-B", "-q", profile, "-pl", module, "-am",
-            phase);
+            directory, File.separatorChar == '\\' ? "mvn.cmd" : "mvn", "-B", "-q", "-Dquick", "-pl", ":hearsay-cli",
+            "-am", "package");
         return commit;
+    }
+
+    /** Returns a class path that has the jar in place of the library's modules. Test fixtures are not modules. */
+    static String replaceLibrary(final String classPath, final Path jar) throws IOException
+    {
+        final StringJoiner result = new StringJoiner(File.pathSeparator).add(jar.toRealPath().toString());
+        for (final String entry : classPath.split(File.pathSeparator))
+        {
+            try (URLClassLoader loader = new URLClassLoader(new URL[]{Path.of(entry).toUri().toURL()}, null))
+            {
+                if (loader.findResource("module-info.class") == null || loader.findResource("io/hearsay/") == null)
+                {
+                    result.add(entry);
+                }
+            }
+        }
+        return result.toString();
     }
 
     private static String commitId(final String revision) throws IOException

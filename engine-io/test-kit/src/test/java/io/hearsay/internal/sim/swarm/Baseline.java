@@ -12,7 +12,7 @@ import org.agrona.IoUtil;
 /** The swarm of another commit, which is built and run in the background in a temporary clone of this repository. */
 final class Baseline implements AutoCloseable
 {
-    private static final String SOURCE = "engine-io/test-kit/src/test/java/io/hearsay/internal/sim/swarm/Totals.java";
+    private static final String SOURCE = "*/swarm/Totals.java";
 
     private final String commit;
     private final Path directory;
@@ -22,14 +22,16 @@ final class Baseline implements AutoCloseable
     {
         commit = git("\"" + revision + "\" is not a commit of this repository. Check swarm.baseline.",
             "rev-parse", "--verify", "--short", revision + "^{commit}");
-        git("The swarm of " + commit + " does not print totals. Choose a commit that contains " + SOURCE + ".",
-            "cat-file", "-e", commit + ":" + SOURCE);
+        final String source = git(
+            "The swarm of " + commit + " does not print totals. Choose a commit that contains " + SOURCE + ".",
+            "grep", "--files-with-matches", "Totals", commit, "--", SOURCE);
+        final String module = source.substring(source.indexOf(':') + 1, source.indexOf("/src/"));
         directory = Files.createTempDirectory("hearsay-baseline-");
         final Path clone = directory.resolve("clone");
         git("Cannot clone the repository.", "clone", "--quiet", "--shared", "--no-checkout", ".", clone.toString());
         git("Cannot check out " + commit + ".", "-C", clone.toString(), "checkout", "--quiet", "--detach", commit);
         final ProcessBuilder builder = new ProcessBuilder(
-            File.separatorChar == '\\' ? "mvn.cmd" : "mvn", "-B", "-q", "-Pswarm", "-pl", "engine-io/test-kit", "-am",
+            File.separatorChar == '\\' ? "mvn.cmd" : "mvn", "-B", "-q", "-Pswarm", "-pl", module, "-am",
             "-Dswarm.seed=" + firstSeed, "-Dswarm.count=" + count,
             "-Dswarm.certificates=" + RandomScenario.FORCES_CERTIFICATES);
         process = builder.directory(clone.toFile()).redirectErrorStream(true).redirectOutput(output().toFile()).start();
