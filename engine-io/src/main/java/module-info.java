@@ -36,4 +36,7 @@ module io.hearsay
     exports io.hearsay.internal.node to io.hearsay.hibernate, io.hearsay.spring;
     exports io.hearsay.internal.shm to io.hearsay.cli, io.hearsay.test;
     exports io.hearsay.internal.status to io.hearsay.cli, io.hearsay.spring;
+
+    uses io.hearsay.internal.launch.MonitoringService;
+    provides io.hearsay.internal.launch.MonitoringService with io.hearsay.internal.metrics.HttpMonitoring;
 }

@@ -275,7 +275,7 @@ public interface HearsayBuilder
 
     /**
      * Serves the status page, health probes and Prometheus metrics over HTTP. This requires
-     * <code>io.prometheus:prometheus-metrics-exporter-common</code>.
+     * <code>io.hearsay:hearsay-monitoring</code>.
      *
      * @param address the local address and TCP port, such as <code>127.0.0.1:9100</code>.
      * @return this builder.

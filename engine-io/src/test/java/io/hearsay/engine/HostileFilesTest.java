@@ -18,6 +18,7 @@ import io.hearsay.internal.shm.ClientInfo;
 import io.hearsay.internal.shm.CommandDescriptor;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.InvalidFileException;
+import io.hearsay.internal.shm.Mappings;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -69,7 +70,7 @@ class HostileFilesTest
         invoker.close();
         engine.close();
         assertFalse(Files.exists(parent.resolve("engine")));
-        TestEngines.assertNoMapping(parent);
+        Mappings.assertNoMapping(parent);
     }
 
     private void step()

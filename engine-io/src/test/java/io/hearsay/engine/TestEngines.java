@@ -19,12 +19,12 @@ import io.hearsay.internal.journal.SkipCause;
 import io.hearsay.internal.launch.EmbeddedEngine;
 import io.hearsay.internal.launch.EngineInputs;
 import io.hearsay.internal.launch.TestInputs;
+import io.hearsay.internal.shm.Mappings;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /**
  * Common options and resource leak checks for tests that launch real engines.
@@ -134,27 +134,13 @@ public final class TestEngines
         }
         // Closing an engine does not wait for its discovery threads.
         Await.until(() -> !hasThreads(), "the last thread to end");
-        assertNoMapping(parent);
+        Mappings.assertNoMapping(parent);
     }
 
     /** Returns true if any engine or client thread is running in this process. */
     public static boolean hasThreads()
     {
         return Thread.getAllStackTraces().keySet().stream().anyMatch((t) -> t.getName().startsWith("hearsay"));
-    }
-
-    /** Fails if this process still maps a file under the given directory. */
-    public static void assertNoMapping(final Path directory)
-    {
-        try
-        {
-            assertFalse(
-                Files.readString(Path.of("/proc/self/maps")).contains(directory.toString()), "A file is still mapped");
-        }
-        catch (final IOException ex)
-        {
-            throw new UncheckedIOException(ex);
-        }
     }
 
     /** Waits until the files of a journal have a number of messages. The counter also includes the queued ones. */

@@ -21,6 +21,7 @@ import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.env.EngineOption;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.shm.Mappings;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
 
@@ -328,6 +329,6 @@ final class BridgeFixture implements AutoCloseable
         engineInvokers.forEach(AgentInvoker::close);
         assertEquals(List.of(), errors);
         assertEquals(List.of(), driverErrors);
-        TestEngines.assertNoMapping(directory);
+        Mappings.assertNoMapping(directory);
     }
 }

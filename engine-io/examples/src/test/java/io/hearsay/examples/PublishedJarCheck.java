@@ -1,7 +1,5 @@
 package io.hearsay.examples;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 /**
  * Builds the standalone project in {@code engine-io/src/it/service} against the packaged jars. The project uses a
  * temporary Maven repository that mirrors the repository of this build, so it needs no network access.
@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class PublishedJarCheck
 {
+    private static final Path ROOT = Path.of("..", "..");
     private static final String VERSION = "-Dversion=";
 
     @TempDir
@@ -33,14 +34,14 @@ class PublishedJarCheck
         final List<String> versions = List.of(System.getProperty("maven.versions").trim().split("\\s+"));
         final String version = versions.stream().filter((property) -> property.startsWith(VERSION)).findAny()
             .orElseThrow().substring(VERSION.length());
-        publish(Documents.ROOT, "hearsay-parent", version);
-        publish(Documents.ROOT.resolve("engine-core"), "hearsay-core", version);
-        publish(Documents.ROOT.resolve("engine-crypto"), "hearsay-crypto", version);
-        publish(Documents.ROOT.resolve("engine-io"), "hearsay", version);
-        publish(Documents.ROOT.resolve("engine-io/bom"), "hearsay-bom", version);
+        publish(ROOT, "hearsay-parent", version);
+        publish(ROOT.resolve("engine-core"), "hearsay-core", version);
+        publish(ROOT.resolve("engine-crypto"), "hearsay-crypto", version);
+        publish(ROOT.resolve("engine-io"), "hearsay", version);
+        publish(ROOT.resolve("engine-io/bom"), "hearsay-bom", version);
 
         final Path project = directory.resolve("service");
-        copy(Documents.ROOT.resolve("engine-io/src/it/service"), project);
+        copy(ROOT.resolve("engine-io/src/it/service"), project);
         final Path settings = Files.writeString(directory.resolve("settings.xml"), """
             <settings><mirrors><mirror>
                 <id>build</id><mirrorOf>*</mirrorOf><url>%s</url>
@@ -59,7 +60,7 @@ class PublishedJarCheck
         final Process maven = builder.start();
         try
         {
-            assertEquals(0, maven.waitFor(), () -> Documents.read(output));
+            assertEquals(0, maven.waitFor(), Files.readString(output));
         }
         finally
         {

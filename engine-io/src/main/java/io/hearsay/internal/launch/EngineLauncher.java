@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
+import java.util.ServiceLoader;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -35,7 +36,6 @@ import io.hearsay.internal.host.Host;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.keys.KeyRotation;
 import io.hearsay.internal.keys.NodeCredentials;
-import io.hearsay.internal.metrics.MetricsServer;
 import io.hearsay.internal.net.AdvertisedAddress;
 import io.hearsay.internal.net.LocalAddress;
 import io.hearsay.internal.net.UdpTransport;
@@ -205,16 +205,15 @@ public final class EngineLauncher
     private AutoCloseable serveMetrics(final EngineResources resources)
     {
         final String address = inputs.get(EngineProperty.METRICS);
-        try
+        if (address.isEmpty() || inputs.host != Host.REAL)
         {
-            return address.isEmpty() || inputs.host != Host.REAL ? null : MetricsServer.start(
-                LocalAddress.parseBind(address), resources.directory().path(), inputs.host, resources.errors());
+            return null;
         }
-        catch (final NoClassDefFoundError ex)
-        {
-            throw new IllegalStateException(EngineProperty.METRICS.key() +
-                " requires io.prometheus:prometheus-metrics-exporter-common on the class path.", ex);
-        }
+        return ServiceLoader.load(MonitoringService.class, MonitoringService.class.getClassLoader()).findFirst()
+            .orElseThrow(() -> new IllegalStateException(EngineProperty.METRICS.key() +
+                " requires io.hearsay:hearsay-monitoring. Add that dependency, and keep its file in " +
+                "META-INF/services if you repackage it."))
+            .start(LocalAddress.parseBind(address), resources.directory().path(), inputs.host, resources.errors());
     }
 
     private static <T> Consumer<T> thenWake(final Consumer<T> input, final Wakeups wakeups)

@@ -61,6 +61,7 @@ final class Conductor implements ConductorLoop.Work
     final Operations operations;
     final Registrations registrations;
     final Subscriptions subscriptions;
+    final Watchers watchers;
     final TableCache tableCache;
     final Responders responders;
     final Requester requester;
@@ -142,11 +143,12 @@ final class Conductor implements ConductorLoop.Work
         durableTopics = new DurableTopics(host, client, members, gaps, errors);
         subscriptions = new Subscriptions(
             registrations, new TopicSubscription.Context(mailboxes, rates, gaps, errors), durableTopics);
+        watchers = new Watchers(registrations);
         tableCache = new TableCache(client, options.settings().get(EngineOption.TABLE_LENGTH), nowNs);
         diagnosis = new Diagnosis(client, memberMap, rates);
         operations = new Operations(
-            options, client, completions, new FutureLimit(completions, this::isCallbackThread), rates, diagnosis,
-            errors);
+            host, options.maxBlockNs(), options.settings().get(EngineOption.DELIVERY_TIMEOUT), client, completions,
+            new FutureLimit(completions, this::isCallbackThread), rates, diagnosis, errors);
         directory = new EndpointDirectory(host, client, operations, completions, memberMap);
         responders = new Responders(host, client, operations, registrations, directory, mailboxes);
         requester = new Requester(host, client, operations, completions, directory, members);
@@ -379,7 +381,7 @@ final class Conductor implements ConductorLoop.Work
     @Override
     public int optionalEvents()
     {
-        return (subscriptions.hasWatchers() || !isSynced ? ClientEvents.TABLE : 0) |
+        return (!watchers.isEmpty() || !isSynced ? ClientEvents.TABLE : 0) |
             (operations.hasBacklog() ? ClientEvents.SPACE : 0);
     }
 
@@ -490,7 +492,7 @@ final class Conductor implements ConductorLoop.Work
             isCaughtUp = work < limit;
             isQueueFull = limit == 0;
             client.readAheadLength((int)Math.max(0, Math.min(Integer.MAX_VALUE, mailboxes.excess())));
-            work += subscriptions.pollTables();
+            work += watchers.poll();
         }
         catch (final Throwable ex)
         {
@@ -667,6 +669,7 @@ final class Conductor implements ConductorLoop.Work
     private void stopWorkers()
     {
         subscriptions.clear();
+        watchers.clear();
         tableCache.clear();
         responders.clear();
         members.clear();

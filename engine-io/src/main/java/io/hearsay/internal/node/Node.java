@@ -78,7 +78,7 @@ public final class Node implements Hearsay
     public <V> Table<V> table(final String name, final Codec<V> codec)
     {
         return new NodeTable<>(
-            name, codec, client, conductor.operations, conductor.subscriptions, conductor.tableCache);
+            name, codec, client, conductor.operations, conductor.watchers, conductor.tableCache);
     }
 
     @Override

@@ -34,7 +34,7 @@ final class NodeTable<V> implements Table<V>
     private final Encoding<V> encoding;
     private final EngineClient client;
     private final Operations operations;
-    private final Subscriptions subscriptions;
+    private final Watchers watchers;
     private final TableReads<V> reads;
     private final Map<String, V> view;
 
@@ -52,14 +52,14 @@ final class NodeTable<V> implements Table<V>
         final Codec<V> codec,
         final EngineClient client,
         final Operations operations,
-        final Subscriptions subscriptions,
+        final Watchers watchers,
         final TableCache cache)
     {
         TableLimits.requireValidName(name);
         this.name = name;
         this.client = client;
         this.operations = operations;
-        this.subscriptions = subscriptions;
+        this.watchers = watchers;
         encoding = new Encoding<>(codec, () -> "a value of table \"" + name + "\"");
         reads = new TableReads<>(name, encoding, client, cache);
         view = new TableMap<>(
@@ -169,7 +169,7 @@ final class NodeTable<V> implements Table<V>
     private Subscription add(final Consumer<? super Change<V>> listener, final Executor executor)
     {
         Objects.requireNonNull(listener, "listener");
-        return subscriptions.watch(name, () -> client.reservedTable(name), encoding, executor, listener);
+        return watchers.watch(name, () -> client.reservedTable(name), encoding, executor, listener);
     }
 
     private static long offerPut(final SharedTable table, final DirectBuffer key, final DirectBuffer value)

@@ -22,7 +22,6 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.OfferResult;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.EngineClient;
-import io.hearsay.internal.core.env.EngineOption;
 import io.hearsay.internal.core.env.ProtocolParameters;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Wait;
@@ -128,7 +127,9 @@ final class Operations
     }
 
     Operations(
-        final NodeOptions options,
+        final Host host,
+        final long maxBlockNs,
+        final long deliveryTimeoutNs,
         final EngineClient client,
         final CallbackPool completions,
         final FutureLimit futureLimit,
@@ -142,10 +143,9 @@ final class Operations
         this.rates = rates;
         this.diagnosis = diagnosis;
         this.errors = errors;
-        host = options.host();
-        maxBlockNs = options.maxBlockNs();
-        receiptTimeoutNs = options.settings().get(EngineOption.DELIVERY_TIMEOUT) +
-            ProtocolParameters.GAP_TIMEOUT_NS + QUEUEING_TIMEOUT_NS;
+        this.host = host;
+        this.maxBlockNs = maxBlockNs;
+        receiptTimeoutNs = deliveryTimeoutNs + ProtocolParameters.GAP_TIMEOUT_NS + QUEUEING_TIMEOUT_NS;
         reportDeadlineNs = host.nanoTime();
         topics = new FairQueue(host, new ClientRing(client, TOPIC_RING), client::wakePoller);
         destinations = new FairQueue(host, new ClientRing(client, POINT_TO_POINT_RING), client::wakePoller);

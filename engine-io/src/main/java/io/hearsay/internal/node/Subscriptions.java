@@ -4,38 +4,30 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-import io.hearsay.Change;
 import io.hearsay.Subscription;
 import io.hearsay.SubscriptionOptions;
 import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
-import io.hearsay.engine.SharedTable;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.DeliveredHeader;
 import io.hearsay.internal.node.Registrations.Registration;
 import org.agrona.DirectBuffer;
 
 /**
- * Copies messages and table changes from shared memory and submits them to their listeners. Any thread may add and
- * remove listeners. Only the {@link Conductor} thread may call the other methods.
+ * Copies messages from shared memory and submits them to their listeners. Any thread may add and remove listeners.
+ * Only the conductor thread may call the other methods.
  */
 final class Subscriptions implements MessageHandler
 {
-    private static final int CHANGES_PER_BATCH = 256;
-
     private final Registrations registrations;
     private final TopicSubscription.Context context;
     private final DurableTopics journal;
 
     /** The subscribers by topic number. The lists are immutable, and can contain subscribers to different names. */
     private final Map<Integer, List<TopicSubscription>> subscribers = new ConcurrentHashMap<>();
-    private final List<TableSubscription<?>> watchers = new CopyOnWriteArrayList<>();
     private final List<TopicSubscription> backlogged = new ArrayList<>();
 
     Subscriptions(
@@ -56,20 +48,6 @@ final class Subscriptions implements MessageHandler
             name.number(), List.of(subscriber), (old, added) -> Stream.concat(old.stream(), added.stream()).toList()));
         return registration.onClose(() -> subscribers.computeIfPresent(name.number(), (number, old) ->
             old.equals(List.of(subscriber)) ? null : old.stream().filter(other -> other != subscriber).toList()));
-    }
-
-    <V> Subscription watch(
-        final String name,
-        final Supplier<SharedTable> table,
-        final Encoding<V> encoding,
-        final Executor executor,
-        final Consumer<? super Change<V>> listener)
-    {
-        final Registration registration =
-            registrations.create("a listener for table \"" + name + "\"", executor).deferReady();
-        final TableSubscription<V> watcher = new TableSubscription<>(registration, table, encoding, listener);
-        watchers.add(watcher);
-        return registration.onClose(() -> watchers.remove(watcher));
     }
 
     @Override
@@ -103,24 +81,6 @@ final class Subscriptions implements MessageHandler
         subscribers.values().forEach(list -> list.forEach(subscriber -> subscriber.onGap(gap)));
     }
 
-    int pollTables()
-    {
-        int work = 0;
-        if (!watchers.isEmpty())
-        {
-            for (final TableSubscription<?> watcher : watchers)
-            {
-                work += watcher.poll(CHANGES_PER_BATCH);
-            }
-        }
-        return work;
-    }
-
-    boolean hasWatchers()
-    {
-        return !watchers.isEmpty();
-    }
-
     boolean hasBacklog()
     {
         return !backlogged.isEmpty();
@@ -139,7 +99,6 @@ final class Subscriptions implements MessageHandler
     void clear()
     {
         subscribers.clear();
-        watchers.clear();
         backlogged.clear();
     }
 }

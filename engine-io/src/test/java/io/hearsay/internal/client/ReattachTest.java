@@ -12,13 +12,13 @@ import io.hearsay.engine.CloseReason;
 import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.MessageClaim;
-import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.env.EngineOption;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.engine.FakeEngine;
 import io.hearsay.internal.shm.EngineFileDescriptor;
+import io.hearsay.internal.shm.Mappings;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -76,7 +76,7 @@ class ReattachTest
     {
         closeEngine();
         assertFalse(Files.exists(directory), "The engine directory was not deleted");
-        TestEngines.assertNoMapping(parent);
+        Mappings.assertNoMapping(parent);
     }
 
     private ClientContext context()

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 
-import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.env.CounterDescriptor;
 import io.hearsay.internal.core.env.EngineOption;
 import io.hearsay.internal.core.spi.ClientPort;
@@ -17,6 +16,7 @@ import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.ClientInfo;
 import io.hearsay.internal.shm.CommandDescriptor;
+import io.hearsay.internal.shm.Mappings;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.errors.ErrorLogReader;
 import org.junit.jupiter.api.AfterEach;
@@ -56,7 +56,7 @@ class ClientRegistryTest
         registry.close();
         engine.agent.onClose();
         assertFalse(Files.exists(directory));
-        TestEngines.assertNoMapping(parent);
+        Mappings.assertNoMapping(parent);
     }
 
     private void command(final int typeId, final long clientId)

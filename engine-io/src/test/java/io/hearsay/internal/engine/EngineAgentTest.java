@@ -5,11 +5,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.ClientInfo;
 import io.hearsay.internal.shm.CommandDescriptor;
+import io.hearsay.internal.shm.Mappings;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +34,7 @@ class EngineAgentTest
 
         assertEquals(List.of(fault), engine.errors);
         assertFalse(Files.exists(directory));
-        TestEngines.assertNoMapping(parent);
+        Mappings.assertNoMapping(parent);
         assertEquals(0, engine.agent.released().getCount());
         new FakeEngine(directory).agent.onClose();
     }

@@ -2,7 +2,6 @@ package io.hearsay.internal.engine;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -10,19 +9,14 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-import io.hearsay.engine.GossipEngine;
-import io.hearsay.engine.TestEngines;
-import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.host.ErrorLogger;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.errors.ErrorLogReader;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class EngineErrorsTest
 {
@@ -107,20 +101,5 @@ class EngineErrorsTest
         errors.onError(new IOException("late"));
 
         assertEquals(List.of("no route to 10.0.0.5:7400", "late"), logged);
-    }
-
-    @Test
-    void shouldLogDiscoveryFailuresByDefault(@TempDir final Path directory)
-    {
-        try (GossipEngine engine = GossipEngine.launch(TestEngines.context(directory.resolve("engine"))
-            .discovery("file:" + directory.resolve("peers")).discovery(() -> List.of("limits"))))
-        {
-            engine.discover();
-            Await.until(() -> logged.size() == 2, "both errors");
-        }
-        assertTrue(logged.stream().anyMatch(text -> text.contains("peers cannot be read")), logged::toString);
-        assertTrue(
-            logged.stream().anyMatch(text -> text.startsWith("Ignoring invalid discovery address \"limits\": ")),
-            logged::toString);
     }
 }

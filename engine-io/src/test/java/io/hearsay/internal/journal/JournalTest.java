@@ -9,9 +9,9 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 
-import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.shm.Mappings;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,7 +45,7 @@ class JournalTest
     {
         fixture.close();
         assertEquals(List.of(), fixture.errors);
-        TestEngines.assertNoMapping(parent);
+        Mappings.assertNoMapping(parent);
         assertEquals(List.of(), fixture.names(".tmp"));
     }
 

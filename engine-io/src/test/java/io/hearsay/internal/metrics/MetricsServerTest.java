@@ -25,6 +25,7 @@ import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.env.CounterDescriptor;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.shm.EngineFileDescriptor;
+import io.hearsay.internal.shm.Mappings;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.AfterEach;
@@ -173,7 +174,7 @@ class MetricsServerTest
     @AfterEach
     void assertNothingLeft() throws IOException
     {
-        TestEngines.assertNoMapping(directory);
+        Mappings.assertNoMapping(directory);
         Await.until(
             () -> Thread.getAllStackTraces().keySet().stream().map(Thread::getName)
                 .noneMatch(name -> name.startsWith("hearsay")),
@@ -204,7 +205,7 @@ class MetricsServerTest
             final String dead = scrape(server);
             assertTrue(dead.contains("\nhearsay_up 0.0\n"), dead);
             assertTrue(dead.contains("\nhearsay_packets_sent_total 6.0\n"), dead);
-            TestEngines.assertNoMapping(directory);
+            Mappings.assertNoMapping(directory);
 
             try (EngineFileFixture engine = new EngineFileFixture(directory, 2))
             {

@@ -7,16 +7,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.CopyOnWriteArrayList;
 
-import io.hearsay.engine.GossipClient;
-import io.hearsay.engine.GossipEngine;
-import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.env.CounterDescriptor;
 import io.hearsay.internal.core.env.CounterScope;
 import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.env.LatencyDescriptor;
-import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.engine.CounterReader;
 import io.hearsay.internal.engine.EngineErrors;
 import io.hearsay.internal.shm.EngineFile;
@@ -152,41 +147,5 @@ class EngineStatusTest
                 }
             }
         }
-    }
-
-    @Test
-    void shouldReadStatusOfRunningEngine() throws IOException
-    {
-        final List<Throwable> errors = new CopyOnWriteArrayList<>();
-        final UnsafeBuffer message = new UnsafeBuffer(new byte[64]);
-        try (GossipEngine first = GossipEngine.launch(
-            TestEngines.context(directory.resolve("a")).nodeName("a").errorHandler(errors::add));
-            GossipEngine second = GossipEngine.launch(TestEngines.context(directory.resolve("b")).nodeName("b")
-                .errorHandler(errors::add).discovery(first.localAddress()));
-            GossipClient publisher = GossipClient.connect(first.directory());
-            GossipClient receiver = GossipClient.connect(second.directory());
-            EngineStatus status = EngineStatus.open(second.directory()))
-        {
-            assertEquals(second.localAddress(), status.address());
-            assertEquals(EngineState.RUNNING, status.state(status.activityMs()));
-            Await.until(
-                () ->
-                {
-                    publisher.offer(message, 0, 64);
-                    receiver.poll((payload, offset, length, header) -> {}, 100);
-                    final List<StatusRow> peers = status.rows(CounterScope.PEER);
-                    final List<StatusRow> clients = status.rows(CounterScope.CLIENT);
-                    return peers.size() == 1 && peers.get(0).is(CounterDescriptor.PEER_LIVE) &&
-                        clients.size() == 1 && clients.get(0).get(CounterDescriptor.CLIENT_DELIVERED) > 10 &&
-                        status.get(CounterDescriptor.DUTY_CYCLES) > 0 &&
-                        status.latency(LatencyDescriptor.PUBLISH_TO_DELIVER).count() > 0;
-                },
-                "the receiver's status to count the messages");
-            final StatusRow peer = status.rows(CounterScope.PEER).get(0);
-            assertEquals(first.localAddress(), peer.label());
-            assertEquals(first.nodeId(), peer.key());
-            assertEquals("pid " + ProcessHandle.current().pid(), status.rows(CounterScope.CLIENT).get(0).label());
-        }
-        assertEquals(List.of(), errors);
     }
 }

@@ -5,10 +5,12 @@ import io.hearsay.internal.core.clients.JournalCursor;
 import io.hearsay.internal.core.env.CounterDescriptor;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.log.LogBudget;
 import io.hearsay.internal.core.log.MessageLog;
+import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.OriginTable;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.MessageJournal;
@@ -42,20 +44,23 @@ final class Gauges
     private final TopicSampler topics;
 
     Gauges(
-        final NodeComponents node,
+        final Env env,
+        final MessageStore store,
+        final PeerTable peers,
+        final TableHealth tableHealth,
         final ClientSessions clients,
         final JournalCursor journalCursor,
         final StatusTables tables)
     {
-        clock = node.clock;
-        timer = node.env.timer(TimerId.STATUS).handler(this::onCycle).poller(this::pollTables);
-        log = node.store.log();
-        budget = node.store.budget();
-        origins = node.store.origins();
-        journal = node.store.journal();
-        peers = node.peers;
-        counters = node.counters;
-        tableHealth = node.tableHealth;
+        clock = env.clock();
+        timer = env.timer(TimerId.STATUS).handler(this::onCycle).poller(this::pollTables);
+        log = store.log();
+        budget = store.budget();
+        origins = store.origins();
+        journal = store.journal();
+        this.peers = peers;
+        counters = env.counters();
+        this.tableHealth = tableHealth;
         this.clients = clients;
         this.journalCursor = journalCursor;
         this.tables = tables;

@@ -130,7 +130,7 @@ public final class GossipAgent implements Agent
     {
         final StatusTables statusTables = new StatusTables(
             node.env, node.localNode, node.store.origins(), node.peers, node.sender, transport);
-        return new Gauges(node, clients, journalCursor, statusTables);
+        return new Gauges(node.env, node.store, node.peers, node.tableHealth, clients, journalCursor, statusTables);
     }
 
     /** Returns the steps of the duty cycle in execution order. {@link TimerId} lists the timers in each range. */

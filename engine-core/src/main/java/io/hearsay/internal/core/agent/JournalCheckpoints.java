@@ -3,6 +3,7 @@ package io.hearsay.internal.core.agent;
 import io.hearsay.internal.core.env.CounterDescriptor;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.membership.Members;
@@ -28,12 +29,13 @@ final class JournalCheckpoints
     private long memberDigest;
     private long recordCount;
 
-    JournalCheckpoints(final NodeComponents node, final Members members)
+    JournalCheckpoints(
+        final Env env, final MessageJournal journal, final TableReplica table, final Members members)
     {
-        timer = node.env.timer(TimerId.CHECKPOINT);
-        journal = node.store.journal();
-        counters = node.counters;
-        table = node.table;
+        timer = env.timer(TimerId.CHECKPOINT);
+        this.journal = journal;
+        counters = env.counters();
+        this.table = table;
         this.members = members;
         writer = journal == null || journal.tables() == null ? null : new CheckpointWriter(table, journal.tables());
         if (writer != null)

@@ -60,7 +60,9 @@ final class MembershipWiring
         pull.startPositions.hasLeft(members::hasLeft);
         addressBook = new AddressBook(node.env, node.localNode, node.peers, transport, members);
         seedRetry = new SeedRetry(node.env, node.peers, transport);
-        readiness = new Readiness(node, pull.requester, memberSync, new JournalCheckpoints(node, members));
+        readiness = new Readiness(
+            node.env, node.table, node.store.origins(), node.peers, node.sender, pull.requester, memberSync,
+            new JournalCheckpoints(node.env, node.store.journal(), node.table, members));
         if (probes.security instanceof CertificatePolicy certificates)
         {
             certificates.bind(node.env, node.peers, probes, members);

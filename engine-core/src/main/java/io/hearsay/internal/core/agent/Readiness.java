@@ -6,6 +6,7 @@ import io.hearsay.internal.core.env.CounterDescriptor;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.log.Origin;
@@ -55,22 +56,26 @@ final class Readiness
     private boolean isReady;
 
     Readiness(
-        final NodeComponents node,
+        final Env env,
+        final TableReplica table,
+        final OriginTable origins,
+        final PeerTable peers,
+        final PacketSender sender,
         final PullRequester requester,
         final MemberSync members,
         final JournalCheckpoints checkpoints)
     {
         this.members = members;
-        clock = node.clock;
-        timer = node.env.timer(TimerId.READINESS).handler(this::onCycle).poller(this::pollTable);
-        table = node.table;
-        origins = node.store.origins();
-        peers = node.peers;
-        sender = node.sender;
-        counters = node.counters;
+        clock = env.clock();
+        timer = env.timer(TimerId.READINESS).handler(this::onCycle).poller(this::pollTable);
+        this.table = table;
+        this.origins = origins;
+        this.peers = peers;
+        this.sender = sender;
+        counters = env.counters();
         this.requester = requester;
         this.checkpoints = checkpoints;
-        peerTimeoutNs = node.settings.get(EngineOption.PEER_TIMEOUT);
+        peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
     }
 
     /** Records that the node has resumed streams from its journal, and whether it had peers before its restart. */

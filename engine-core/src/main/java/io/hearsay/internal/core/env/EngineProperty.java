@@ -84,7 +84,7 @@ public enum EngineProperty
 
     METRICS("metrics", "",
         "Address and TCP port at which the node serves its status page, health probes and Prometheus metrics, such " +
-        "as 127.0.0.1:9100. Needs io.prometheus:prometheus-metrics-exporter-common."),
+        "as 127.0.0.1:9100. Needs io.hearsay:hearsay-monitoring."),
     WARM_UP("warmUp", "true",
         "Lets the first Hearsay node in a JVM run a private two-node cluster on the loopback interface for about a " +
         "second, so that the JIT compiler has compiled the message path before the application uses it."),

@@ -1,0 +1,89 @@
+package io.hearsay.engine;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
+
+import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.env.CounterScope;
+import io.hearsay.internal.core.env.LatencyDescriptor;
+import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.host.ErrorLogger;
+import io.hearsay.internal.status.EngineState;
+import io.hearsay.internal.status.EngineStatus;
+import io.hearsay.internal.status.StatusRow;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Tests the status and the log messages of a running engine. */
+@Timeout(60)
+class DiagnosticsTest
+{
+    @TempDir
+    Path directory;
+
+    @Test
+    void shouldReadStatusOfRunningEngine() throws IOException
+    {
+        final List<Throwable> errors = new CopyOnWriteArrayList<>();
+        final UnsafeBuffer message = new UnsafeBuffer(new byte[64]);
+        try (GossipEngine first = GossipEngine.launch(
+            TestEngines.context(directory.resolve("a")).nodeName("a").errorHandler(errors::add));
+            GossipEngine second = GossipEngine.launch(TestEngines.context(directory.resolve("b")).nodeName("b")
+                .errorHandler(errors::add).discovery(first.localAddress()));
+            GossipClient publisher = GossipClient.connect(first.directory());
+            GossipClient receiver = GossipClient.connect(second.directory());
+            EngineStatus status = EngineStatus.open(second.directory()))
+        {
+            assertEquals(second.localAddress(), status.address());
+            assertEquals(EngineState.RUNNING, status.state(status.activityMs()));
+            Await.until(
+                () ->
+                {
+                    publisher.offer(message, 0, 64);
+                    receiver.poll((payload, offset, length, header) -> {}, 100);
+                    final List<StatusRow> peers = status.rows(CounterScope.PEER);
+                    final List<StatusRow> clients = status.rows(CounterScope.CLIENT);
+                    return peers.size() == 1 && peers.get(0).is(CounterDescriptor.PEER_LIVE) &&
+                        clients.size() == 1 && clients.get(0).get(CounterDescriptor.CLIENT_DELIVERED) > 10 &&
+                        status.get(CounterDescriptor.DUTY_CYCLES) > 0 &&
+                        status.latency(LatencyDescriptor.PUBLISH_TO_DELIVER).count() > 0;
+                },
+                "the receiver's status to count the messages");
+            final StatusRow peer = status.rows(CounterScope.PEER).get(0);
+            assertEquals(first.localAddress(), peer.label());
+            assertEquals(first.nodeId(), peer.key());
+            assertEquals("pid " + ProcessHandle.current().pid(), status.rows(CounterScope.CLIENT).get(0).label());
+        }
+        assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void shouldLogDiscoveryFailuresByDefault()
+    {
+        final List<String> logged = new CopyOnWriteArrayList<>();
+        final Logger logger = Logger.getLogger(ErrorLogger.NAME);
+        logger.setFilter(record -> !logged.add(record.getMessage()));
+        try (GossipEngine engine = GossipEngine.launch(TestEngines.context(directory.resolve("engine"))
+            .discovery("file:" + directory.resolve("peers")).discovery(() -> List.of("limits"))))
+        {
+            engine.discover();
+            Await.until(() -> logged.size() == 2, "both errors");
+        }
+        finally
+        {
+            logger.setFilter(null);
+        }
+        assertTrue(logged.stream().anyMatch(text -> text.contains("peers cannot be read")), logged::toString);
+        assertTrue(
+            logged.stream().anyMatch(text -> text.startsWith("Ignoring invalid discovery address \"limits\": ")),
+            logged::toString);
+    }
+}
