@@ -11,63 +11,63 @@ import io.hearsay.engine.GossipEngine;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Base class for tests of the polling API in virtual time. */
-abstract class PollingFixture extends SimulatedFixture
+public abstract class PollingFixture extends SimulatedFixture
 {
-    static final int TOPIC = 1;
-    static final int OTHER_TOPIC = 2;
+    public static final int TOPIC = 1;
+    public static final int OTHER_TOPIC = 2;
     static final int LENGTH = 1_000;
     /** The number of messages that fill a {@linkplain #smallLog small log} and the rings of a client twice. */
-    static final int BACKLOG = 1_000;
+    public static final int BACKLOG = 1_000;
 
     private static final int RING_LENGTH = 64 * 1024;
     private static final int POLL_LIMIT = 64;
 
     /** A member event, with the number of messages that the client had received before it. */
-    record MemberChange(Member.Event event, int receivedBefore)
+    public record MemberChange(Member.Event event, int receivedBefore)
     {
     }
 
-    static GossipEngine.Context smallLog(final GossipEngine.Context context)
+    public static GossipEngine.Context smallLog(final GossipEngine.Context context)
     {
         return context.option("hearsay.logLength", "256k");
     }
 
-    static List<Integer> numbers(final int from, final int to)
+    public static List<Integer> numbers(final int from, final int to)
     {
         return IntStream.range(from, to).boxed().toList();
     }
 
-    final Client attach(final Hearsay node)
+    public final Client attach(final Hearsay node)
     {
         return attach(node, new ClientContext());
     }
 
-    final Client attach(final Hearsay node, final ClientContext context)
+    public final Client attach(final Hearsay node, final ClientContext context)
     {
         return new Client(node, context);
     }
 
     /** Kills the process of a node. */
-    final void kill(final Hearsay node)
+    public final void kill(final Hearsay node)
     {
         host(node.self().name()).kill();
         nodes.remove(node);
     }
 
-    final void close(final Hearsay node)
+    public final void close(final Hearsay node)
     {
         node.close();
         nodes.remove(node);
     }
 
     /** Drops all datagrams between two nodes until the network is healed. */
-    final void separate(final String name, final String other)
+    public final void separate(final String name, final String other)
     {
         simulation.network().partition(List.of(host(name).address()), List.of(host(other).address()));
     }
 
     /** Runs an action, and returns the virtual time that it took. */
-    final Duration time(final Runnable action)
+    public final Duration time(final Runnable action)
     {
         final long startNs = simulation.network().nowNs();
         action.run();
@@ -75,11 +75,11 @@ abstract class PollingFixture extends SimulatedFixture
     }
 
     /** A client with small rings that publishes consecutive numbers, and polls on a thread of its node. */
-    final class Client
+    public final class Client
     {
-        final GossipClient api;
-        final List<Integer> received = new ArrayList<>();
-        final List<GapCause> gaps = new ArrayList<>();
+        public final GossipClient api;
+        public final List<Integer> received = new ArrayList<>();
+        public final List<GapCause> gaps = new ArrayList<>();
 
         private final List<Long> changedIds = new ArrayList<>();
         private final List<MemberChange> changes = new ArrayList<>();
@@ -103,14 +103,14 @@ abstract class PollingFixture extends SimulatedFixture
         }
 
         /** Sets the number of the next message. */
-        Client from(final int number)
+        public Client from(final int number)
         {
             nextNumber = number;
             return this;
         }
 
         /** Offers the next message, and returns true if it was accepted. */
-        boolean offer(final int topic)
+        public boolean offer(final int topic)
         {
             message.putInt(0, nextNumber);
             final long result = api.offer(message, 0, LENGTH, topic);
@@ -123,7 +123,7 @@ abstract class PollingFixture extends SimulatedFixture
         }
 
         /** Offers messages, and waits while there is back pressure. */
-        Client publish(final int topic, final int count)
+        public Client publish(final int topic, final int count)
         {
             for (int i = 0; i < count; i++)
             {
@@ -132,36 +132,36 @@ abstract class PollingFixture extends SimulatedFixture
             return this;
         }
 
-        void awaitConfirmed()
+        public void awaitConfirmed()
         {
             await(() -> api.isConfirmed(position), "the receipt");
         }
 
-        void awaitReceived(final int count)
+        public void awaitReceived(final int count)
         {
             await(() -> received.size() >= count, count + " messages");
         }
 
-        Client stall()
+        public Client stall()
         {
             resumeNs = Long.MAX_VALUE;
             return this;
         }
 
-        void close()
+        public void close()
         {
             stall().api.close();
         }
 
         /** Resumes polling, with a pause after every 64 messages. */
-        Client pollEvery(final Duration interval)
+        public Client pollEvery(final Duration interval)
         {
             intervalNs = interval.toNanos();
             resumeNs = 0;
             return this;
         }
 
-        List<MemberChange> changesOf(final long nodeId)
+        public List<MemberChange> changesOf(final long nodeId)
         {
             return IntStream.range(0, changes.size()).filter(i -> changedIds.get(i) == nodeId)
                 .mapToObj(changes::get).filter(change -> change.event() != Member.Event.UPDATED).toList();

@@ -27,20 +27,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Base class for tests of the {@link Hearsay} API in virtual time. The first node is the only seed. Time advances
  * while the test waits, and any number of callbacks may block.
  */
-abstract class SimulatedFixture
+public abstract class SimulatedFixture
 {
-    static final Duration LONG = Duration.ofSeconds(30);
+    public static final Duration LONG = Duration.ofSeconds(30);
 
     /** This duration exceeds the limit of a wait, so a request that uses it cannot complete by timing out. */
-    static final Duration NEVER = Duration.ofDays(1);
+    public static final Duration NEVER = Duration.ofDays(1);
 
     private static final long MIN_STEP_NS = TimeUnit.MICROSECONDS.toNanos(500);
     private static final long MAX_STEP_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    final Simulation simulation = Simulation.withCoroutines(1);
-    final List<Hearsay> nodes = new ArrayList<>();
-    final Queue<String> events = new ArrayDeque<>();
-    final Queue<Throwable> errors = new ArrayDeque<>();
+    public final Simulation simulation = Simulation.withCoroutines(1);
+    public final List<Hearsay> nodes = new ArrayList<>();
+    public final Queue<String> events = new ArrayDeque<>();
+    public final Queue<Throwable> errors = new ArrayDeque<>();
 
     private final Map<String, SimulatedHost> hosts = new HashMap<>();
     private String seed = "";
@@ -60,13 +60,13 @@ abstract class SimulatedFixture
     }
 
     /** Returns the host with this name, and starts the host if necessary. */
-    final SimulatedHost host(final String name)
+    public final SimulatedHost host(final String name)
     {
         return host(name, Map.of());
     }
 
     /** Works like {@link #host(String)}, and gives a new host options that a test cannot set on the builder. */
-    final SimulatedHost host(final String name, final Map<String, String> options)
+    public final SimulatedHost host(final String name, final Map<String, String> options)
     {
         final SimulatedHost host =
             hosts.computeIfAbsent(name, key -> simulation.newHost(name, simulation.newAddress(), seed, options));
@@ -74,13 +74,13 @@ abstract class SimulatedFixture
         return host;
     }
 
-    final Hearsay join(final String name)
+    public final Hearsay join(final String name)
     {
         return join(name, context -> context);
     }
 
     /** Starts a node, and waits until all nodes have found each other and have the tables. */
-    final Hearsay join(final String name, final UnaryOperator<GossipEngine.Context> options)
+    public final Hearsay join(final String name, final UnaryOperator<GossipEngine.Context> options)
     {
         final Hearsay node = build(name, options).start();
         nodes.forEach(each -> assertTrue(each.awaitMembers(nodes.size(), LONG) && each.awaitInitialSync(LONG)));
@@ -88,33 +88,33 @@ abstract class SimulatedFixture
     }
 
     /** Creates a node without starting it. */
-    final Hearsay build(final String name, final UnaryOperator<GossipEngine.Context> options)
+    public final Hearsay build(final String name, final UnaryOperator<GossipEngine.Context> options)
     {
         return create(name, builder ->
             GossipEngine.configure(builder, context -> options.apply(context.errorHandler(errors::add))));
     }
 
     /** Creates a node on the host with this name. The node is closed after the test. */
-    final Hearsay create(final String name, final UnaryOperator<HearsayBuilder> options)
+    public final Hearsay create(final String name, final UnaryOperator<HearsayBuilder> options)
     {
         final Hearsay node = host(name).call(() -> options.apply(Hearsay.builder()).build());
         nodes.add(node);
         return node;
     }
 
-    static CompletableFuture<String> request(
+    public static CompletableFuture<String> request(
         final Hearsay node, final String member, final String endpoint, final String text, final Duration timeout)
     {
         return node.endpoint(endpoint).request(node.member(member).orElseThrow(), text, timeout);
     }
 
-    static GossipEngine.Context smallQueue(final GossipEngine.Context context)
+    public static GossipEngine.Context smallQueue(final GossipEngine.Context context)
     {
         return context.option("hearsay.deliveryRingLength", "64k");
     }
 
     /** Makes the engine's thread, but not the other threads of its node, block from {@link #freeze()} onward. */
-    final GossipEngine.Context freezable(final GossipEngine.Context context)
+    public final GossipEngine.Context freezable(final GossipEngine.Context context)
     {
         return TestEngines.onEngineCycle(context, () ->
         {
@@ -125,14 +125,14 @@ abstract class SimulatedFixture
         });
     }
 
-    final void freeze()
+    public final void freeze()
     {
         isFrozen = true;
         awaitBlocked();
     }
 
     /** Blocks the calling simulated thread until {@link #release()}. */
-    final String block()
+    public final String block()
     {
         blockedCount++;
         while (!isReleased)
@@ -142,23 +142,23 @@ abstract class SimulatedFixture
         return "released";
     }
 
-    final int blockedCount()
+    public final int blockedCount()
     {
         return blockedCount;
     }
 
-    final void awaitBlocked()
+    public final void awaitBlocked()
     {
         await(() -> blockedCount > 0, "a thread to block");
     }
 
-    final void release()
+    public final void release()
     {
         isReleased = true;
     }
 
     /** Advances virtual time until a condition holds, and fails if that takes longer than {@link #LONG}. */
-    final void await(final BooleanSupplier condition, final String description)
+    public final void await(final BooleanSupplier condition, final String description)
     {
         final long startNs = simulation.network().nowNs();
         while (!condition.getAsBoolean())
@@ -170,39 +170,39 @@ abstract class SimulatedFixture
     }
 
     /** Waits for the next element of a queue, and removes it. */
-    final <T> T take(final Queue<T> queue)
+    public final <T> T take(final Queue<T> queue)
     {
         await(() -> !queue.isEmpty(), "the next element");
         return queue.remove();
     }
 
-    static <T> T get(final CompletionStage<T> stage)
+    public static <T> T get(final CompletionStage<T> stage)
     {
         return stage.toCompletableFuture().join();
     }
 
-    static void assertFails(final String reason, final CompletionStage<?> stage)
+    public static void assertFails(final String reason, final CompletionStage<?> stage)
     {
         final String failure = get(stage.handle((value, error) -> "failure: " + error));
         assertTrue(failure.contains(reason), failure);
     }
 
-    static <E extends Throwable> E assertFails(final Class<E> type, final CompletionStage<?> stage)
+    public static <E extends Throwable> E assertFails(final Class<E> type, final CompletionStage<?> stage)
     {
         return assertInstanceOf(type, get(stage.handle((value, error) -> error)));
     }
 
-    final void awaitProblem(final Hearsay node, final String text)
+    public final void awaitProblem(final Hearsay node, final String text)
     {
         await(() -> node.health().problems().toString().contains(text), text);
     }
 
-    final void awaitHealthy(final Hearsay node)
+    public final void awaitHealthy(final Hearsay node)
     {
         await(() -> node.health().isHealthy(), "recovery");
     }
 
-    final void awaitError(final String text)
+    public final void awaitError(final String text)
     {
         await(() -> errors.toString().contains(text), text);
     }

@@ -20,9 +20,9 @@ import io.hearsay.internal.host.Host;
  * consecutive checks no longer counts toward that limit, as if it had used a
  * {@link java.util.concurrent.ForkJoinPool.ManagedBlocker}.
  */
-final class CallbackPool implements Executor
+public final class CallbackPool implements Executor
 {
-    static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    public static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /** Protects the process from exhausting its memory or its thread quota. */
     private static final int MAX_THREADS = 1_024;
@@ -93,7 +93,7 @@ final class CallbackPool implements Executor
      *     inherit its priority and CPU affinity.
      * @param onWaiting wakes the thread that calls {@link #doWork}, because a task has found no thread.
      */
-    CallbackPool(
+    public CallbackPool(
         final String threadName,
         final int parallelism,
         final Host host,
@@ -109,7 +109,7 @@ final class CallbackPool implements Executor
     }
 
     /** Queues a task that may not start before the next {@link #doWork}, which saves a wake-up for each task. */
-    synchronized void submit(final Runnable task)
+    public synchronized void submit(final Runnable task)
     {
         tasks.add(task);
         waitingCount = tasks.size();
@@ -119,7 +119,7 @@ final class CallbackPool implements Executor
      * Submits a task that completes a future. A thread that is waiting for the future runs the task instead, unless it
      * would overtake an earlier one.
      */
-    void submit(final CompletableFuture<?> future, final Runnable completion)
+    public void submit(final CompletableFuture<?> future, final Runnable completion)
     {
         if (!(future instanceof HandoverFuture<?> handover && handover.hasWaiter() && isIdle() &&
             handover.tryHandOver(completion)))
@@ -136,7 +136,7 @@ final class CallbackPool implements Executor
     }
 
     /** Starts the queued tasks from any thread. */
-    void flush()
+    public void flush()
     {
         dispatch();
         if (waitingCount > 0)
@@ -146,7 +146,7 @@ final class CallbackPool implements Executor
     }
 
     /** Starts the queued tasks. While some remain, this method must be called every {@link #CHECK_INTERVAL_NS}. */
-    void doWork(final long nowNs)
+    public void doWork(final long nowNs)
     {
         if (waitingCount > 0)
         {
@@ -160,31 +160,31 @@ final class CallbackPool implements Executor
     }
 
     /** Returns the number of tasks that have no thread yet. */
-    int waitingCount()
+    public int waitingCount()
     {
         return waitingCount;
     }
 
     /** Returns true if tasks are waiting although the pool cannot grow any further. */
-    synchronized boolean isSaturated()
+    public synchronized boolean isSaturated()
     {
         return waitingCount > 0 && idle.isEmpty() && workers.size() == MAX_THREADS;
     }
 
     /** Returns true if every task has finished or is blocked. The caller must keep calling {@link #doWork}. */
-    synchronized boolean isIdleOrBlocked()
+    public synchronized boolean isIdleOrBlocked()
     {
         detectBlockedWorkers(host.nanoTime());
         return tasks.isEmpty() && activeCount == 0;
     }
 
-    synchronized boolean isIdle()
+    public synchronized boolean isIdle()
     {
         return tasks.isEmpty() && idle.size() == workers.size();
     }
 
     /** Ends the threads that have had no task for a minute, except for one. */
-    synchronized void shrink(final long nowNs)
+    public synchronized void shrink(final long nowNs)
     {
         while (idle.size() > 1 && nowNs - idle.getLast().idleSinceNs >= KEEP_ALIVE_NS)
         {
@@ -193,13 +193,13 @@ final class CallbackPool implements Executor
     }
 
     /** Returns true if the caller is one of the threads. A simulation starts no threads. */
-    synchronized boolean isCurrentThread()
+    public synchronized boolean isCurrentThread()
     {
         return threads.contains(Thread.currentThread());
     }
 
     /** Makes each thread end as soon as it finds no task. */
-    synchronized void close()
+    public synchronized void close()
     {
         isClosed = true;
         while (!idle.isEmpty())
@@ -209,7 +209,7 @@ final class CallbackPool implements Executor
     }
 
     /** Interrupts every thread. Returns true if all have ended. */
-    synchronized boolean interruptAll()
+    public synchronized boolean interruptAll()
     {
         threads.removeIf(thread -> !thread.isAlive());
         threads.forEach(Thread::interrupt);

@@ -18,7 +18,7 @@ import io.hearsay.internal.status.Limit;
  * Explains what limits or fails a node's operations. Only the {@link Conductor} thread may call {@link #onTimer}, and
  * any thread the other methods.
  */
-final class Diagnosis
+public final class Diagnosis
 {
     private static final long REPORT_AFTER_NS = TimeUnit.SECONDS.toNanos(3);
 
@@ -26,7 +26,7 @@ final class Diagnosis
     private final MemberMap members;
     private final TopicRates rates;
 
-    Diagnosis(final EngineClient client, final MemberMap members, final TopicRates rates)
+    public Diagnosis(final EngineClient client, final MemberMap members, final TopicRates rates)
     {
         this.client = client;
         this.members = members;
@@ -34,7 +34,7 @@ final class Diagnosis
     }
 
     /** Tells the engine about a topic that has been waiting for a listener for several seconds. */
-    void onTimer(final long nowNs)
+    public void onTimer(final long nowNs)
     {
         rates.pacers().stream().filter(pacer -> pacer.hasDelayedFor(REPORT_AFTER_NS, nowNs)).findFirst()
             .ifPresentOrElse(

@@ -35,7 +35,7 @@ import org.agrona.ErrorHandler;
  * Any thread may add subscriptions. After the start, only the {@link Conductor} thread may call the other methods,
  * except where noted.
  */
-final class DurableTopics
+public final class DurableTopics
 {
     private static final long STORE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
@@ -71,7 +71,7 @@ final class DurableTopics
     {
     }
 
-    DurableTopics(
+    public DurableTopics(
         final Host host,
         final EngineClient client,
         final MemberListeners members,
@@ -130,7 +130,7 @@ final class DurableTopics
      *
      * @param ownJournal the journal of the node's own engine, or null.
      */
-    synchronized void start(final Journal ownJournal, final long nowMs)
+    public synchronized void start(final Journal ownJournal, final long nowMs)
     {
         journal = ownJournal;
         startMs = nowMs;
@@ -244,7 +244,7 @@ final class DurableTopics
     }
 
     /** Leaves further broadcasts to the next process, so that the listeners of a topic can reach the same position. */
-    void beginStop()
+    public void beginStop()
     {
         finalMark = mark();
     }
@@ -261,23 +261,23 @@ final class DurableTopics
     }
 
     /** Returns true until the listeners have the messages that were journaled before the start. Thread-safe. */
-    boolean isResuming()
+    public boolean isResuming()
     {
         return isResuming;
     }
 
-    boolean hasDurableTopics()
+    public boolean hasDurableTopics()
     {
         return !durables.isEmpty();
     }
 
     /** Returns true if the node has a journal, but no subscription that resumes from it. */
-    boolean isJournalUnused()
+    public boolean isJournalUnused()
     {
         return journal != null && durables.isEmpty();
     }
 
-    void doWork()
+    public void doWork()
     {
         if (!openEnded.isEmpty())
         {
@@ -294,7 +294,7 @@ final class DurableTopics
      *
      * @param isSynced true if the engine has caught up, and the node has read everything that it has delivered.
      */
-    void onTimer(final long nowNs, final boolean isSynced)
+    public void onTimer(final long nowNs, final boolean isSynced)
     {
         hasCaughtUp |= isSynced;
         isResuming = isResuming && durables.stream()
@@ -328,7 +328,7 @@ final class DurableTopics
      *
      * @param closer the thread that is closing the node. A listener on that thread cannot catch up.
      */
-    boolean tryStop(final Thread closer)
+    public boolean tryStop(final Thread closer)
     {
         final List<Durable> stoppable = durables.stream().filter(durable -> isStoppable(durable, closer)).toList();
         advance();
@@ -346,20 +346,20 @@ final class DurableTopics
     }
 
     /** Leaves the remaining messages to the next process. */
-    void stop()
+    public void stop()
     {
         advance();
         durables.forEach(durable -> durable.progress.stop());
     }
 
     /** Returns true while a listener has a call in progress on any thread but the given one. */
-    boolean isCalling(final Thread excluded)
+    public boolean isCalling(final Thread excluded)
     {
         return durables.stream().anyMatch(durable -> durable.progress.isCalling(excluded));
     }
 
     /** Passes the positions to the journal, which writes them soon, and at the latest when it closes. */
-    void store()
+    public void store()
     {
         journal.storePositions(positions());
     }

@@ -18,21 +18,21 @@ import org.agrona.concurrent.UnsafeBuffer;
  *
  * @param subject describes the values, such as <code>a message on topic "orders"</code>.
  */
-record Encoding<T>(Codec<T> codec, Supplier<String> subject)
+public record Encoding<T>(Codec<T> codec, Supplier<String> subject)
 {
-    Encoding
+    public Encoding
     {
         Objects.requireNonNull(codec, "codec");
     }
 
-    static byte[] copy(final DirectBuffer buffer, final int offset, final int length)
+    public static byte[] copy(final DirectBuffer buffer, final int offset, final int length)
     {
         final byte[] bytes = new byte[length];
         buffer.getBytes(offset, bytes);
         return bytes;
     }
 
-    byte[] encode(final T value)
+    public byte[] encode(final T value)
     {
         Objects.requireNonNull(value, "value");
         try
@@ -46,7 +46,7 @@ record Encoding<T>(Codec<T> codec, Supplier<String> subject)
     }
 
     /** Encodes the payload of a message on a named topic or endpoint. */
-    DirectBuffer encode(final TopicName name, final T value, final Map<String, String> headers)
+    public DirectBuffer encode(final TopicName name, final T value, final Map<String, String> headers)
     {
         final byte[] bytes = encode(value);
         if (headers.isEmpty())
@@ -69,7 +69,7 @@ record Encoding<T>(Codec<T> codec, Supplier<String> subject)
      *
      * @param source identifies the value in an error message, such as its sender or its key.
      */
-    T decode(final byte[] bytes, final Object source)
+    public T decode(final byte[] bytes, final Object source)
     {
         try
         {

@@ -28,7 +28,7 @@ import static io.hearsay.internal.shm.ClientFileDescriptor.MAIN_RING;
  * <p>
  * An outdated advertisement is harmless, because its member declines requests. Thread-safe.
  */
-final class EndpointDirectory
+public final class EndpointDirectory
 {
     private final Host host;
     private final EngineClient client;
@@ -54,7 +54,7 @@ final class EndpointDirectory
     {
     }
 
-    EndpointDirectory(
+    public EndpointDirectory(
         final Host host,
         final EngineClient client,
         final Operations operations,
@@ -90,7 +90,7 @@ final class EndpointDirectory
     }
 
     /** Stops or resumes advertising the endpoints. */
-    synchronized void withdraw(final boolean value)
+    public synchronized void withdraw(final boolean value)
     {
         isOutdated |= value != isWithdrawn && !served.isEmpty();
         isWithdrawn = value;
@@ -132,7 +132,7 @@ final class EndpointDirectory
     }
 
     /** Sets whether this node is ready. */
-    synchronized void ready(final boolean value)
+    public synchronized void ready(final boolean value)
     {
         isOutdated |= value != isReady && !served.isEmpty() && !isWithdrawn;
         isReady = value;
@@ -143,7 +143,7 @@ final class EndpointDirectory
         return served.contains(name) && !isWithdrawn;
     }
 
-    synchronized boolean isSynced()
+    public synchronized boolean isSynced()
     {
         table = table == null ? client.reservedTable(TableLimits.RESERVED_PREFIX) : table;
         return table.awaitInitialSync(0);
@@ -167,7 +167,7 @@ final class EndpointDirectory
     }
 
     /** Replaces an outdated advertisement, and releases the waiters that are due. Never blocks. */
-    void doWork(final long nowNs)
+    public void doWork(final long nowNs)
     {
         if (advertisedConnection != null && advertisedConnection != client.connection())
         {
@@ -188,12 +188,12 @@ final class EndpointDirectory
     }
 
     /** Returns true if {@link #doWork} has something to do. */
-    boolean isChanged()
+    public boolean isChanged()
     {
         return isOutdated || hasWaiters;
     }
 
-    synchronized void close()
+    public synchronized void close()
     {
         isClosed = true;
         served.clear();

@@ -17,7 +17,7 @@ import io.hearsay.internal.host.Host;
  * short, and otherwise waits here. Both the publishing threads and the {@link Conductor} move waiting messages on. A
  * flow may queue a third of the unused budget, like a {@linkplain Mailboxes mailbox}.
  */
-final class FairQueue
+public final class FairQueue
 {
     /** The result of {@link #offer} if the message has been accepted, but is not in the ring yet. */
     static final long QUEUED = 0;
@@ -62,7 +62,7 @@ final class FairQueue
     }
 
     /** An outgoing message. Its methods are called under the queue's lock, and must not block. */
-    interface Outgoing
+    public interface Outgoing
     {
         /** Writes the message to the ring, and returns the position after it or a negative result code. */
         long offer();

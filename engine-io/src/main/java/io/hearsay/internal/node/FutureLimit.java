@@ -10,10 +10,10 @@ import java.util.function.BooleanSupplier;
  * request stays pending after its message has left them. One flow cannot use up the limit. Concurrent callers can
  * exceed it by one future each. Thread-safe.
  */
-final class FutureLimit
+public final class FutureLimit
 {
     /** A pending request occupies as much heap as this many receipts. */
-    static final int REQUEST_WEIGHT = 4;
+    public static final int REQUEST_WEIGHT = 4;
 
     /** The receipts for this many messages occupy about 40 MB. */
     private static final int MAX_WEIGHT = 320 * 1024;
@@ -27,11 +27,11 @@ final class FutureLimit
     private final Map<Object, Integer> weightByFlow = new ConcurrentHashMap<>();
 
     /** The permission to have a future. The flow is null if the future is not attributed to it. */
-    record Permit(Object flow, int weight)
+    public record Permit(Object flow, int weight)
     {
     }
 
-    FutureLimit(final CallbackPool completions, final BooleanSupplier isCallbackThread)
+    public FutureLimit(final CallbackPool completions, final BooleanSupplier isCallbackThread)
     {
         this.completions = completions;
         this.isCallbackThread = isCallbackThread;
@@ -70,7 +70,7 @@ final class FutureLimit
         return new Permit(null, weight);
     }
 
-    void release(final Permit permit)
+    public void release(final Permit permit)
     {
         totalWeight.addAndGet(-permit.weight);
         if (permit.flow != null)

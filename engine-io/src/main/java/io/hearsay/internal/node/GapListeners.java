@@ -28,7 +28,7 @@ import org.agrona.ErrorHandler;
  * <p>
  * Any thread may add listeners. Only the {@link Conductor} thread may call the other methods.
  */
-final class GapListeners implements GapHandler
+public final class GapListeners implements GapHandler
 {
     private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_DESTINATIONS = 4_096;
@@ -78,7 +78,7 @@ final class GapListeners implements GapHandler
         }
     }
 
-    GapListeners(
+    public GapListeners(
         final Registrations registrations,
         final Consumer<MessageGap> subscriptions,
         final LongPredicate isPresent,
@@ -92,7 +92,7 @@ final class GapListeners implements GapHandler
         reportDeadlineNs = nowNs;
     }
 
-    Subscription add(final Consumer<? super Gap> handler)
+    public Subscription add(final Consumer<? super Gap> handler)
     {
         final Listener listener = new Listener(handler);
         listeners.add(listener);
@@ -100,7 +100,7 @@ final class GapListeners implements GapHandler
     }
 
     /** Records the destination of a one-way message. Any thread may call this method. */
-    void onSending(final Member member)
+    public void onSending(final Member member)
     {
         destinations.put(member.nodeId(), member);
     }
@@ -134,7 +134,7 @@ final class GapListeners implements GapHandler
      *
      * @param isError false if the application has chosen to skip messages.
      */
-    void onGap(final MessageGap gap, final boolean isError)
+    public void onGap(final MessageGap gap, final boolean isError)
     {
         count++;
         if (isError)
@@ -148,12 +148,12 @@ final class GapListeners implements GapHandler
         }
     }
 
-    long count()
+    public long count()
     {
         return count;
     }
 
-    void onTimer(final long nowNs)
+    public void onTimer(final long nowNs)
     {
         listeners.forEach(Listener::flush);
         if (!unreported.isEmpty() && nowNs - reportDeadlineNs >= 0)
@@ -163,7 +163,7 @@ final class GapListeners implements GapHandler
         }
     }
 
-    void close()
+    public void close()
     {
         report();
         listeners.clear();

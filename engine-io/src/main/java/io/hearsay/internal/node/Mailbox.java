@@ -14,10 +14,10 @@ import org.agrona.CloseHelper;
  * queue has no limit of its own, so its user must observe {@link #load()}. Thread-safe. The lock is never held during a
  * call.
  */
-final class Mailbox
+public final class Mailbox
 {
     /** The estimated heap usage of one queued call in bytes, excluding its payload. */
-    static final int CALL_OVERHEAD = 128;
+    public static final int CALL_OVERHEAD = 128;
 
     private static final int CALLS_PER_TURN = 256;
     private static final long BLOCKED_NS = TimeUnit.SECONDS.toNanos(1);
@@ -61,13 +61,13 @@ final class Mailbox
     }
 
     /** Queues a call whose payload has a length in bytes. It may not start before the pool is flushed. */
-    void submit(final int length, final Runnable callback)
+    public void submit(final int length, final Runnable callback)
     {
         submit(length, callback, false);
     }
 
     /** Queues a call before all others. */
-    void submitFirst(final int length, final Runnable callback)
+    public void submitFirst(final int length, final Runnable callback)
     {
         submit(length, callback, true);
     }
@@ -117,18 +117,18 @@ final class Mailbox
     }
 
     /** Returns the bytes of the queued calls as a fraction of {@link Mailboxes#threshold()}. */
-    double pressure()
+    public double pressure()
     {
         return (double)queuedLength / owner.threshold();
     }
 
-    boolean isFull()
+    public boolean isFull()
     {
         return load() >= 1;
     }
 
     /** Returns the total bytes of the calls that have returned. */
-    synchronized long processedLength()
+    public synchronized long processedLength()
     {
         return processedLength;
     }
@@ -137,7 +137,7 @@ final class Mailbox
      * Returns the time for which the listener has had a call, but has not returned from any. It is not to blame for a
      * wait behind other listeners that do return, or for a shortage of CPU time that delays the shared pool.
      */
-    synchronized long stalledNs()
+    public synchronized long stalledNs()
     {
         if (!isScheduled || running == null && executor == null && !owner.isPoolSaturated())
         {
@@ -148,19 +148,19 @@ final class Mailbox
     }
 
     /** Returns the time for which the oldest queued call has waited. */
-    synchronized long delayNs()
+    public synchronized long delayNs()
     {
         return calls.isEmpty() ? 0 : owner.clockNs() - calls.element().submittedNs;
     }
 
     /** Returns the estimated time until the queued calls will have returned. */
-    synchronized long backlogNs()
+    public synchronized long backlogNs()
     {
         return calls.isEmpty() ? 0 : (long)(queuedLength * SECOND_NS / rate());
     }
 
     /** Returns the bytes per second that the listener processes, including the overhead of each call. */
-    synchronized double rate()
+    public synchronized double rate()
     {
         final Call current = running == null ? calls.peek() : running;
         final int length = current == null ? CALL_OVERHEAD : current.length;
@@ -172,7 +172,7 @@ final class Mailbox
     }
 
     /** Removes and returns the newest queued call if it matches, and otherwise returns null. */
-    synchronized Runnable removeLastIf(final Predicate<Runnable> condition)
+    public synchronized Runnable removeLastIf(final Predicate<Runnable> condition)
     {
         if (calls.isEmpty() || !condition.test(calls.getLast().callback))
         {
@@ -184,7 +184,7 @@ final class Mailbox
     }
 
     /** Removes and returns the matching calls that have not started. */
-    synchronized List<Runnable> removeIf(final Predicate<Runnable> condition)
+    public synchronized List<Runnable> removeIf(final Predicate<Runnable> condition)
     {
         final List<Call> kept = calls.stream().filter(call -> !condition.test(call.callback)).toList();
         final List<Runnable> removed = clear().stream().filter(condition).toList();
@@ -247,7 +247,7 @@ final class Mailbox
         return calls.isEmpty();
     }
 
-    synchronized boolean isBusy()
+    public synchronized boolean isBusy()
     {
         return running != null || !calls.isEmpty();
     }

@@ -22,7 +22,7 @@ import org.agrona.ErrorHandler;
  * Transactions on Networking 6(2), 1998). One mailbox thus gets a quarter of the budget, and any number of them leave
  * space for the others.
  */
-final class Mailboxes
+public final class Mailboxes
 {
     private static final int MIN_SHARE_DIVISOR = 256;
     private static final int MIN_THRESHOLD_DIVISOR = 16_384;
@@ -31,8 +31,8 @@ final class Mailboxes
     /** A longer interval between two duty cycles is a pause of the whole process. */
     private static final long MAX_STEP_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    final CallbackPool pool;
-    final ErrorHandler callbackErrors;
+    public final CallbackPool pool;
+    public final ErrorHandler callbackErrors;
     private final long budget;
     private final AtomicLong length = new AtomicLong();
 
@@ -53,7 +53,7 @@ final class Mailboxes
      *
      * @param budget the estimated bytes of heap that the queued calls should not exceed.
      */
-    Mailboxes(final CallbackPool pool, final long budget, final ErrorHandler callbackErrors)
+    public Mailboxes(final CallbackPool pool, final long budget, final ErrorHandler callbackErrors)
     {
         this.pool = pool;
         this.budget = budget;
@@ -72,19 +72,19 @@ final class Mailboxes
             executor == null ? null : progressByExecutor.computeIfAbsent(executor, ignore -> new AtomicLong()));
     }
 
-    long budget()
+    public long budget()
     {
         return budget;
     }
 
     /** Returns the bytes by which the calls exceed the budget, which is negative while they do not. */
-    long excess()
+    public long excess()
     {
         return length.get() - budget;
     }
 
     /** Returns the bytes that one mailbox may use at present. */
-    long share()
+    public long share()
     {
         return Math.max(-excess() / 3, budget / MIN_SHARE_DIVISOR);
     }
@@ -99,12 +99,12 @@ final class Mailboxes
     }
 
     /** Returns the time of a clock that stands still while the process is paused, or while no mailbox is active. */
-    long clockNs()
+    public long clockNs()
     {
         return clockNs;
     }
 
-    void advanceClock(final long nowNs)
+    public void advanceClock(final long nowNs)
     {
         if (wasActive)
         {
@@ -114,7 +114,7 @@ final class Mailboxes
         wasActive = !active.isEmpty();
     }
 
-    void onTimer()
+    public void onTimer()
     {
         timerCount++;
         isPoolSaturated = pool.isSaturated();
@@ -128,32 +128,32 @@ final class Mailboxes
     }
 
     /** Describes the first few listeners that are blocked or far behind. */
-    List<String> problems()
+    public List<String> problems()
     {
         return active.isEmpty() ? List.of() :
             active.stream().map(Mailbox::problem).filter(Objects::nonNull).limit(MAX_PROBLEMS).toList();
     }
 
     /** Returns true if no call is queued, not even for a blocked listener. */
-    boolean isEmpty()
+    public boolean isEmpty()
     {
         return active.stream().allMatch(Mailbox::isEmpty);
     }
 
     /** Returns true if no call is queued or running, ignoring the listeners that are blocked. */
-    boolean isIdle()
+    public boolean isIdle()
     {
         return active.stream().allMatch(Mailbox::isIdleOrBlocked);
     }
 
     /** Discards all queued calls, and any that are submitted later. */
-    void close()
+    public void close()
     {
         isClosed = true;
         active.forEach(mailbox -> mailbox.clear().forEach(Mailbox::discard));
     }
 
-    boolean isClosed()
+    public boolean isClosed()
     {
         return isClosed;
     }

@@ -16,7 +16,7 @@ import io.hearsay.internal.node.Registrations.Registration;
  * events are deferred and merged. This class is thread-safe. It uses the lock of the map, so that a new listener
  * neither misses nor repeats an event.
  */
-final class MemberListeners implements MemberHandler
+public final class MemberListeners implements MemberHandler
 {
     private final Registrations registrations;
     private final MemberMap members;
@@ -71,14 +71,14 @@ final class MemberListeners implements MemberHandler
         }
     }
 
-    MemberListeners(final Registrations registrations, final MemberMap members)
+    public MemberListeners(final Registrations registrations, final MemberMap members)
     {
         this.registrations = registrations;
         this.members = members;
     }
 
     /** Adds a listener, which first receives a join event for each present member. */
-    Subscription add(final MemberHandler handler)
+    public Subscription add(final MemberHandler handler)
     {
         synchronized (members)
         {
@@ -99,12 +99,12 @@ final class MemberListeners implements MemberHandler
     }
 
     /** Returns the members whose join events the client has polled. This is much cheaper than asking the engine. */
-    List<Member> present()
+    public List<Member> present()
     {
         return new ArrayList<>(members.present());
     }
 
-    boolean isPresent(final long nodeId)
+    public boolean isPresent(final long nodeId)
     {
         return members.present().stream().anyMatch(member -> member.nodeId() == nodeId);
     }
@@ -117,7 +117,7 @@ final class MemberListeners implements MemberHandler
     }
 
     /** Delivers the deferred events of the listeners whose queues have space again. */
-    void submitDeferred()
+    public void submitDeferred()
     {
         synchronized (members)
         {
@@ -125,7 +125,7 @@ final class MemberListeners implements MemberHandler
         }
     }
 
-    void clear()
+    public void clear()
     {
         synchronized (members)
         {

@@ -12,7 +12,8 @@ import io.hearsay.GapCause;
  *
  * @param isReplayable true if a replay of the journal reports this gap, so that it can be left to the next process.
  */
-record MessageGap(long nodeId, long count, GapCause cause, Set<String> topics, boolean isReplayable) implements Gap
+public record MessageGap(long nodeId, long count, GapCause cause, Set<String> topics, boolean isReplayable)
+    implements Gap
 {
     private static final int MAX_TOPICS = 64;
 
@@ -20,13 +21,14 @@ record MessageGap(long nodeId, long count, GapCause cause, Set<String> topics, b
      * Returns the count for an inclusive range. It is unknown if the publisher has gone, because that publisher may
      * have accepted further messages of which no other node has learned.
      */
-    static long countOf(final long first, final long last, final GapCause cause, final boolean isPublisherPresent)
+    public static long countOf(
+        final long first, final long last, final GapCause cause, final boolean isPublisherPresent)
     {
         return cause == GapCause.LOST && !isPublisherPresent ? 0 : Math.max(0, last - first + 1);
     }
 
     /** Returns one notification, with this gap's cause, that covers the lost messages of both gaps. */
-    MessageGap merge(final MessageGap other)
+    public MessageGap merge(final MessageGap other)
     {
         final Set<String> union = new TreeSet<>(topics);
         union.addAll(other.topics);

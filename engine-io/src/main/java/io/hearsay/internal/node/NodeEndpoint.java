@@ -18,7 +18,7 @@ import io.hearsay.Subscription;
 import io.hearsay.engine.TopicName;
 
 /** Implements {@link Endpoint}. */
-final class NodeEndpoint<Q, R> implements Endpoint<Q, R>
+public final class NodeEndpoint<Q, R> implements Endpoint<Q, R>
 {
     private final TopicName name;
     private final Encoding<Q> requests;
@@ -27,7 +27,7 @@ final class NodeEndpoint<Q, R> implements Endpoint<Q, R>
     private final Responders responders;
     private final Supplier<Interceptor> interceptors;
 
-    NodeEndpoint(
+    public NodeEndpoint(
         final TopicName name,
         final Codec<Q> requestCodec,
         final Codec<R> responseCodec,

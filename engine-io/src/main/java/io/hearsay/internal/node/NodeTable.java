@@ -26,7 +26,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** Implements {@link Table}. */
-final class NodeTable<V> implements Table<V>
+public final class NodeTable<V> implements Table<V>
 {
     private static final byte[] EMPTY = new byte[0];
 
@@ -47,7 +47,7 @@ final class NodeTable<V> implements Table<V>
         long offer(SharedTable table, DirectBuffer key, DirectBuffer value);
     }
 
-    NodeTable(
+    public NodeTable(
         final String name,
         final Codec<V> codec,
         final EngineClient client,

@@ -19,7 +19,7 @@ import io.hearsay.engine.TopicName;
 import org.agrona.DirectBuffer;
 
 /** Implements {@link Topic}. */
-final class NodeTopic<T> implements Topic<T>
+public final class NodeTopic<T> implements Topic<T>
 {
     private final TopicName name;
     private final Encoding<T> encoding;
@@ -28,7 +28,7 @@ final class NodeTopic<T> implements Topic<T>
     private final GapListeners gaps;
     private final Supplier<Interceptor> interceptors;
 
-    NodeTopic(
+    public NodeTopic(
         final TopicName name,
         final Codec<T> codec,
         final Operations operations,

@@ -39,7 +39,7 @@ import static io.hearsay.internal.shm.ClientFileDescriptor.TOPIC_RING;
  * Table writes and cache invalidations go straight into the main ring, because a node reads its own writes from there.
  * Topics and point-to-point messages each have a ring behind a {@link FairQueue}.
  */
-final class Operations
+public final class Operations
 {
     private static final String NOT_ACCEPTED = "The operation was not accepted: ";
 
@@ -60,7 +60,7 @@ final class Operations
     private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     private static final String TABLE_FLOW = "the table writes and cache invalidations";
 
-    final FutureLimit futureLimit;
+    public final FutureLimit futureLimit;
     private final Host host;
     private final EngineClient client;
     private final CallbackPool completions;
@@ -126,7 +126,7 @@ final class Operations
         }
     }
 
-    Operations(
+    public Operations(
         final Host host,
         final long maxBlockNs,
         final long deliveryTimeoutNs,
@@ -167,7 +167,7 @@ final class Operations
      * Runs an operation that throws if it is rejected. A rejection fails the future instead, and is also reported,
      * because callers often ignore the future.
      */
-    CompletableFuture<Receipt> reporting(final Supplier<CompletableFuture<Receipt>> operation)
+    public CompletableFuture<Receipt> reporting(final Supplier<CompletableFuture<Receipt>> operation)
     {
         try
         {
@@ -180,7 +180,7 @@ final class Operations
         }
     }
 
-    <T> CompletableFuture<T> failed(final Throwable failure)
+    public <T> CompletableFuture<T> failed(final Throwable failure)
     {
         final CompletableFuture<T> future = host.newFuture();
         future.completeExceptionally(failure);
@@ -193,7 +193,8 @@ final class Operations
      * @param tooLong explains the length limit that the operation has exceeded.
      * @throws HearsayException if the operation is rejected.
      */
-    CompletableFuture<Receipt> write(final LongSupplier action, final long timeoutNs, final Supplier<String> tooLong)
+    public CompletableFuture<Receipt> write(
+        final LongSupplier action, final long timeoutNs, final Supplier<String> tooLong)
     {
         final long startNs = host.nanoTime();
         final CompletableFuture<Receipt> future = host.newFuture();
@@ -214,7 +215,7 @@ final class Operations
     }
 
     /** Returns the future of the receipt for a message that the node itself has just written to the main ring. */
-    CompletableFuture<Receipt> track(final long position)
+    public CompletableFuture<Receipt> track(final long position)
     {
         final CompletableFuture<Receipt> future = host.newFuture();
         tableReceipts.create(future, receiptDeadlineNs(host.nanoTime()), futureLimit.acquire(1)).onWritten(position);
@@ -226,7 +227,7 @@ final class Operations
      *
      * @throws HearsayException if the message is rejected.
      */
-    CompletableFuture<Receipt> publish(final TopicName name, final DirectBuffer payload)
+    public CompletableFuture<Receipt> publish(final TopicName name, final DirectBuffer payload)
     {
         final long startNs = host.nanoTime();
         final CompletableFuture<Receipt> future = host.newFuture();
@@ -244,7 +245,7 @@ final class Operations
     }
 
     /** Publishes a message without a receipt. Returns false during back pressure. */
-    boolean tryPublish(final TopicName name, final DirectBuffer payload)
+    public boolean tryPublish(final TopicName name, final DirectBuffer payload)
     {
         final long result = offer(() -> tryOffer(new Broadcast(name, payload), noDeadlineNs()), 0);
         if (result < 0 && !isBackPressure(result))
@@ -280,7 +281,7 @@ final class Operations
     }
 
     /** Sends a one-way message. */
-    void send(final long nodeId, final TopicName name, final DirectBuffer payload)
+    public void send(final long nodeId, final TopicName name, final DirectBuffer payload)
     {
         final FairQueue.Outgoing message = new FairQueue.Outgoing()
         {
@@ -314,7 +315,7 @@ final class Operations
     }
 
     /** Makes one attempt to {@linkplain FairQueue#offer queue} a point-to-point message. */
-    long offerTo(
+    public long offerTo(
         final long nodeId,
         final int length,
         final long deadlineNs,
@@ -326,24 +327,24 @@ final class Operations
     }
 
     /** Returns true if the point-to-point messages to a member have filled their queue. */
-    boolean isQueueFull(final long nodeId)
+    public boolean isQueueFull(final long nodeId)
     {
         return destinations.isFull(nodeId);
     }
 
-    long nanoTime()
+    public long nanoTime()
     {
         return host.nanoTime();
     }
 
     /** Returns a deadline that never passes. */
-    long noDeadlineNs()
+    public long noDeadlineNs()
     {
         return host.nanoTime() + Long.MAX_VALUE / 4;
     }
 
     /** Makes one attempt at an operation with a future. The operation keeps the permit unless it is rejected. */
-    long withPermit(final Object flow, final int weight, final ToLongFunction<FutureLimit.Permit> attempt)
+    public long withPermit(final Object flow, final int weight, final ToLongFunction<FutureLimit.Permit> attempt)
     {
         final FutureLimit.Permit permit = futureLimit.tryAcquire(flow, weight);
         long result = TOO_MANY_FUTURES;
@@ -367,7 +368,7 @@ final class Operations
     }
 
     /** Starts an operation for each item until one has failed. The result completes when all have succeeded. */
-    <T> CompletableFuture<Void> all(final Iterator<T> items, final Function<T, CompletableFuture<?>> operation)
+    public <T> CompletableFuture<Void> all(final Iterator<T> items, final Function<T, CompletableFuture<?>> operation)
     {
         final CompletableFuture<Void> result = host.newFuture();
         final AtomicInteger openCount = new AtomicInteger(1);
@@ -393,7 +394,8 @@ final class Operations
     }
 
     /** Returns a future without the receipt's value. A failure is first passed to a handler that must not block. */
-    CompletableFuture<Void> onFailure(final CompletableFuture<Receipt> receipt, final Consumer<Throwable> handler)
+    public CompletableFuture<Void> onFailure(
+        final CompletableFuture<Receipt> receipt, final Consumer<Throwable> handler)
     {
         final CompletableFuture<Void> result = host.newFuture();
         receipt.whenComplete((ignore, failure) ->
@@ -417,7 +419,7 @@ final class Operations
      * @param flow a topic's name, a destination's node ID, or a description.
      * @throws IllegalArgumentException with the supplied message if the operation was too long.
      */
-    HearsayException rejection(final long result, final Object flow, final Supplier<String> tooLong)
+    public HearsayException rejection(final long result, final Object flow, final Supplier<String> tooLong)
     {
         if (result == GossipClient.TOO_LONG)
         {
@@ -447,7 +449,7 @@ final class Operations
             result == TOO_MANY_FUTURES ? diagnosis.explainPendingFutures(flow) : diagnosis.explainFullQueue(flow);
     }
 
-    static OfferResult offerResult(final long result)
+    public static OfferResult offerResult(final long result)
     {
         return isBackPressure(result) ? OfferResult.BACK_PRESSURED : OfferResult.of(result);
     }
@@ -458,7 +460,7 @@ final class Operations
     }
 
     /** Explains that a payload exceeds the client's limit, of which a header takes the given number of bytes. */
-    String explainTooLong(final TopicName name, final DirectBuffer payload, final int headerLength)
+    public String explainTooLong(final TopicName name, final DirectBuffer payload, final int headerLength)
     {
         return "The encoded value is too long: it has " + (payload.capacity() - name.prefixLength()) +
             " bytes, but the limit is " + (client.maxMessageLength() - name.prefixLength() - headerLength) +
@@ -472,7 +474,7 @@ final class Operations
      * @return a negative result code if the operation was rejected. The code is {@link GossipClient#NOT_CONNECTED} only
      *     if the connection was lost during the attempt, in which case the engine may have accepted the message.
      */
-    long offer(final LongSupplier attempt, final long timeoutNs)
+    public long offer(final LongSupplier attempt, final long timeoutNs)
     {
         final long startNs = host.nanoTime();
         long token = Wait.FIRST;
@@ -495,7 +497,7 @@ final class Operations
     }
 
     /** Includes a failure that the application may not see in the next summary for the error handler. */
-    void report(final Throwable failure)
+    public void report(final Throwable failure)
     {
         if (isAccepting)
         {
@@ -504,7 +506,7 @@ final class Operations
         }
     }
 
-    void onTimer(final long nowNs)
+    public void onTimer(final long nowNs)
     {
         if (unreportedCount.get() > 0 && (nowNs - reportDeadlineNs >= 0 || !isAccepting))
         {
@@ -527,24 +529,24 @@ final class Operations
         }
     }
 
-    boolean hasPendingReceipts()
+    public boolean hasPendingReceipts()
     {
         return !tableReceipts.isEmpty() || !topicReceipts.isEmpty();
     }
 
     /** Returns true if messages are waiting for space in a ring. */
-    boolean hasBacklog()
+    public boolean hasBacklog()
     {
         return topics.hasBacklog() || destinations.hasBacklog();
     }
 
-    int queuedBroadcastCount()
+    public int queuedBroadcastCount()
     {
         return topics.size();
     }
 
     /** Returns the time until an operation may time out, or {@link Long#MAX_VALUE} if none is pending. */
-    long idleNs(final long nowNs)
+    public long idleNs(final long nowNs)
     {
         return Math.min(
             Math.min(tableReceipts.idleNs(nowNs), topicReceipts.idleNs(nowNs)),
@@ -552,33 +554,33 @@ final class Operations
     }
 
     /** Feeds the rings, and completes the futures of the receipts that have an outcome. */
-    int doWork(final long nowNs)
+    public int doWork(final long nowNs)
     {
         return topics.doWork(nowNs) + destinations.doWork(nowNs) +
             tableReceipts.poll(nowNs) + topicReceipts.poll(nowNs);
     }
 
     /** Rejects all further operations. Any thread may call this method. */
-    void stopAccepting()
+    public void stopAccepting()
     {
         isAccepting = false;
         client.wakePoller();
     }
 
-    boolean isAccepting()
+    public boolean isAccepting()
     {
         return isAccepting;
     }
 
     /** Moves as many queued messages to the rings as they can hold, now and from now on. */
-    void flush()
+    public void flush()
     {
         topics.flush();
         destinations.flush();
     }
 
     /** Closes the client and resolves every pending future. */
-    void close()
+    public void close()
     {
         try
         {

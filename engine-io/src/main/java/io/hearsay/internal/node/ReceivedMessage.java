@@ -17,13 +17,13 @@ import org.agrona.DirectBuffer;
  * @param headers the headers, or null if they are malformed.
  * @param isShared true if several listeners decode the same encoded value.
  */
-record ReceivedMessage<T>(
+public record ReceivedMessage<T>(
     String topic, T value, Map<String, String> headers, Member sender, boolean isLocal, long publishedMs,
     boolean isRedelivered, boolean isShared)
     implements Message<T>
 {
     /** Copies a payload, which must start with the prefix of the name, out of shared memory. */
-    static ReceivedMessage<byte[]> copyOf(
+    public static ReceivedMessage<byte[]> copyOf(
         final TopicName name, final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
     {
         final int value = name.valueOffset(buffer, offset, length);
@@ -41,12 +41,12 @@ record ReceivedMessage<T>(
             header.isLocal(), header.publishedMs(), false, false);
     }
 
-    ReceivedMessage<T> shared()
+    public ReceivedMessage<T> shared()
     {
         return new ReceivedMessage<>(topic, value, headers, sender, isLocal, publishedMs, isRedelivered, true);
     }
 
-    static <T> Message<T> decode(final ReceivedMessage<byte[]> message, final Encoding<T> encoding)
+    public static <T> Message<T> decode(final ReceivedMessage<byte[]> message, final Encoding<T> encoding)
     {
         if (message.headers == null)
         {
@@ -62,7 +62,7 @@ record ReceivedMessage<T>(
             message.isRedelivered, false);
     }
 
-    ReceivedMessage<T> redelivered(final boolean isRepeat)
+    public ReceivedMessage<T> redelivered(final boolean isRepeat)
     {
         return isRepeat ?
             new ReceivedMessage<>(topic, value, headers, sender, isLocal, publishedMs, true, isShared) : this;

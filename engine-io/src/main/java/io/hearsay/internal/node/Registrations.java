@@ -13,7 +13,7 @@ import io.hearsay.Subscription;
 import io.hearsay.internal.host.Host;
 
 /** Creates a node's subscriptions, and fails those that are not ready when the node closes. Thread-safe. */
-final class Registrations
+public final class Registrations
 {
     private final Host host;
     private final Mailboxes mailboxes;
@@ -23,7 +23,7 @@ final class Registrations
     private volatile boolean isClosed;
 
     /** The state that all kinds of subscriptions share. */
-    final class Registration implements Subscription
+    public final class Registration implements Subscription
     {
         private final Mailbox mailbox;
         private final AtomicBoolean isEnded = new AtomicBoolean();
@@ -35,18 +35,18 @@ final class Registrations
             this.mailbox = mailbox;
         }
 
-        Mailbox mailbox()
+        public Mailbox mailbox()
         {
             return mailbox;
         }
 
-        boolean isEnded()
+        public boolean isEnded()
         {
             return isEnded.get();
         }
 
         /** Sets the action that removes this subscription from its owner, and returns this subscription. */
-        Registration onClose(final Runnable action)
+        public Registration onClose(final Runnable action)
         {
             remover = action;
             wakePoller();
@@ -54,7 +54,7 @@ final class Registrations
         }
 
         /** Makes this subscription ready only once {@link #completeReady} is called. */
-        Registration deferReady()
+        public Registration deferReady()
         {
             ready = host.newFuture();
             synchronized (unready)
@@ -66,7 +66,7 @@ final class Registrations
         }
 
         /** Completes the future of {@link #ready()} on another thread, with a failure unless the argument is null. */
-        void completeReady(final Throwable failure)
+        public void completeReady(final Throwable failure)
         {
             synchronized (unready)
             {
@@ -79,13 +79,13 @@ final class Registrations
             wakePoller();
         }
 
-        void wakePoller()
+        public void wakePoller()
         {
             wakePoller.run();
         }
 
         /** Queues a call that is skipped if the subscription ends first. */
-        void submit(final int length, final Runnable callback)
+        public void submit(final int length, final Runnable callback)
         {
             mailbox.submit(length, () ->
             {
@@ -120,7 +120,7 @@ final class Registrations
         }
     }
 
-    Registrations(
+    public Registrations(
         final Host host, final Mailboxes mailboxes, final CallbackPool completions, final Runnable wakePoller)
     {
         this.wakePoller = wakePoller;
@@ -135,14 +135,14 @@ final class Registrations
      * @param description names the listener in health reports.
      * @param executor    the listener's executor, or null for the shared pool.
      */
-    Registration create(final String description, final Executor executor)
+    public Registration create(final String description, final Executor executor)
     {
         requireOpen();
         return new Registration(mailboxes.create(description, executor));
     }
 
     /** Rejects further subscriptions, and uses the function to fail those that are not ready. */
-    void close(final BiConsumer<CompletableFuture<Void>, Throwable> fail)
+    public void close(final BiConsumer<CompletableFuture<Void>, Throwable> fail)
     {
         final List<CompletableFuture<Void>> futures;
         synchronized (unready)

@@ -11,14 +11,14 @@ import org.agrona.ErrorHandler;
  * Passes errors to the application's error handler, and events to the logger. Both may block, so each has a mailbox.
  * While the error handler is blocked, errors are also logged. Thread-safe.
  */
-final class Reporter implements EventLog
+public final class Reporter implements EventLog
 {
     /** The estimated heap usage of an exception in bytes. */
     private static final int ERROR_LENGTH = 1024;
     private static final long BUDGET = 16 * 1024 * ERROR_LENGTH;
 
     /** These have their own budget, so that errors are still reported when the listeners have used up theirs. */
-    final Mailboxes mailboxes;
+    public final Mailboxes mailboxes;
     private final Mailbox handlerCalls;
     private final Mailbox loggerCalls;
     private final ErrorHandler handler;
@@ -31,7 +31,7 @@ final class Reporter implements EventLog
      *
      * @param handler the application's error handler, or null to log errors.
      */
-    Reporter(final ErrorHandler handler, final Host host, final CallbackPool pool)
+    public Reporter(final ErrorHandler handler, final Host host, final CallbackPool pool)
     {
         this.handler = handler == null ? ErrorLogger.INSTANCE : handler;
         callbackErrorHandler = handler == null ? host.errorHandler() : handler;
@@ -66,7 +66,7 @@ final class Reporter implements EventLog
     }
 
     /** Reports an exception that application code has thrown. */
-    void onCallbackError(final Throwable error)
+    public void onCallbackError(final Throwable error)
     {
         if (callbackErrorHandler == handler)
         {
@@ -78,7 +78,7 @@ final class Reporter implements EventLog
         }
     }
 
-    void onTimer()
+    public void onTimer()
     {
         mailboxes.onTimer();
         if (discardedCount.get() > 0 && !handlerCalls.isFull())

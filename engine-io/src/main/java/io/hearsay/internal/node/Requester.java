@@ -36,7 +36,7 @@ import io.hearsay.internal.member.MemberSnapshot;
 import org.agrona.DirectBuffer;
 
 /** Selects the destinations of requests, sends the requests and converts their outcomes to futures. Thread-safe. */
-final class Requester
+public final class Requester
 {
     /** The bytes of a message that the header of a request occupies. */
     private static final int HEADER_LENGTH = 16;
@@ -197,7 +197,7 @@ final class Requester
         }
     }
 
-    Requester(
+    public Requester(
         final Host host,
         final EngineClient client,
         final Operations operations,
@@ -255,13 +255,13 @@ final class Requester
     }
 
     /** Stops selecting this node as a server. */
-    void onDraining()
+    public void onDraining()
     {
         isDraining = true;
     }
 
     /** Returns true if no request from before {@link #onDraining()} may have to be sent to another server. */
-    boolean isDrained()
+    public boolean isDrained()
     {
         return unfinishedCount.get() == 0;
     }
@@ -308,7 +308,7 @@ final class Requester
     }
 
     /** Returns a future for each member, which succeeds when the member has read its messages so far, or has left. */
-    Map<Member, CompletableFuture<?>> pingAll(final Duration timeout)
+    public Map<Member, CompletableFuture<?>> pingAll(final Duration timeout)
     {
         final Encoding<byte[]> encoding = new Encoding<>(Codec.bytes(), PING::toString);
         final Request<byte[]> request = prepare(PING, encoding.encode(PING, new byte[0], Map.of()), encoding, timeout);

@@ -39,7 +39,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Passes incoming requests to the application's handlers, and sends each response or failure to the requester. Any
  * thread may add and remove handlers. Only the {@link Conductor} thread may call the other methods.
  */
-final class Responders implements MessageHandler
+public final class Responders implements MessageHandler
 {
     private static final int RESUMED_PER_CALL = 256;
     private static final String OVERLOADED = "the member declined the request, because its handler is overloaded";
@@ -95,7 +95,7 @@ final class Responders implements MessageHandler
     {
     }
 
-    Responders(
+    public Responders(
         final Host host,
         final EngineClient client,
         final Operations operations,
@@ -141,7 +141,7 @@ final class Responders implements MessageHandler
     }
 
     /** Throws a {@link NotAuthorizedException} unless this node may serve the endpoints added before its start. */
-    synchronized void requireAuthorized()
+    public synchronized void requireAuthorized()
     {
         responders.keySet().forEach(this::requireAuthorized);
     }
@@ -195,7 +195,7 @@ final class Responders implements MessageHandler
     }
 
     /** Resumes the deferred requests whose members can take responses again. */
-    int doWork()
+    public int doWork()
     {
         int work = 0;
         for (int i = deferring.isEmpty() ? 0 : deferring.size(); i > 0; i--)
@@ -214,13 +214,13 @@ final class Responders implements MessageHandler
         return work;
     }
 
-    boolean hasDeferredRequests()
+    public boolean hasDeferredRequests()
     {
         return !deferring.isEmpty();
     }
 
     /** Records that the calling thread will wait for the node to close. Any thread may call this method. */
-    void onCloseCalled()
+    public void onCloseCalled()
     {
         responders.values().stream().filter(responder -> responder.accepted.caller == Thread.currentThread())
             .forEach(responder -> responder.accepted.isCloser = true);
@@ -230,7 +230,7 @@ final class Responders implements MessageHandler
      * Drains the endpoints while the engine shuts down, which waits for their withdrawal. They are served again once
      * the node has attached to another engine.
      */
-    void followEngine(final long nowNs)
+    public void followEngine(final long nowNs)
     {
         if (!isEngineClosing() && !responders.isEmpty() && client.counter(CounterDescriptor.CLOSING) != 0)
         {
@@ -242,7 +242,7 @@ final class Responders implements MessageHandler
     }
 
     /** Returns true while requests are declined, so that requesters can move on before the engine leaves. */
-    boolean isEngineClosing()
+    public boolean isEngineClosing()
     {
         return closingConnection != null && closingConnection == client.connection();
     }
@@ -252,7 +252,7 @@ final class Responders implements MessageHandler
      *
      * @param peers the members that must be told because the engine will leave, or null if the engine stays.
      */
-    void drain(final List<Member> peers)
+    public void drain(final List<Member> peers)
     {
         isDraining = true;
         if (peers != null && notified == null && !responders.isEmpty())
@@ -271,7 +271,7 @@ final class Responders implements MessageHandler
     }
 
     /** Returns true if no requester is waiting for a handler that can still respond. */
-    boolean isDrained()
+    public boolean isDrained()
     {
         final boolean isWithdrawn =
             notified != null || responders.keySet().stream().map(TopicName::of).noneMatch(directory::isServer);
@@ -284,7 +284,7 @@ final class Responders implements MessageHandler
             accepted.count.get() == 0 || accepted.isCloser || host.nanoTime() - accepted.latestDeadlineNs > 0);
     }
 
-    void clear()
+    public void clear()
     {
         responders.clear();
         deferring.clear();

@@ -13,7 +13,7 @@ import io.hearsay.internal.node.Registrations.Registration;
  * Delivers a node's state to its listeners. A listener whose backlog is full skips to the latest state. Any thread may
  * add and remove listeners.
  */
-final class StateListeners
+public final class StateListeners
 {
     private final Registrations registrations;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
@@ -31,19 +31,19 @@ final class StateListeners
         }
     }
 
-    StateListeners(final Registrations registrations)
+    public StateListeners(final Registrations registrations)
     {
         this.registrations = registrations;
     }
 
-    Subscription add(final Consumer<? super Hearsay.State> handler)
+    public Subscription add(final Consumer<? super Hearsay.State> handler)
     {
         final Listener listener = new Listener(registrations.create("a state listener", null), handler);
         listeners.add(listener);
         return listener.registration.onClose(() -> listeners.remove(listener));
     }
 
-    void update(final Supplier<Hearsay.State> source)
+    public void update(final Supplier<Hearsay.State> source)
     {
         if (listeners.isEmpty())
         {
@@ -61,7 +61,7 @@ final class StateListeners
         }
     }
 
-    void clear()
+    public void clear()
     {
         listeners.clear();
     }

@@ -20,7 +20,7 @@ import org.agrona.DirectBuffer;
  * Copies messages from shared memory and submits them to their listeners. Any thread may add and remove listeners.
  * Only the conductor thread may call the other methods.
  */
-final class Subscriptions implements MessageHandler
+public final class Subscriptions implements MessageHandler
 {
     private final Registrations registrations;
     private final TopicSubscription.Context context;
@@ -30,7 +30,7 @@ final class Subscriptions implements MessageHandler
     private final Map<Integer, List<TopicSubscription>> subscribers = new ConcurrentHashMap<>();
     private final List<TopicSubscription> backlogged = new ArrayList<>();
 
-    Subscriptions(
+    public Subscriptions(
         final Registrations registrations, final TopicSubscription.Context context, final DurableTopics journal)
     {
         this.journal = journal;
@@ -76,12 +76,12 @@ final class Subscriptions implements MessageHandler
     }
 
     /** Passes a gap whose topics are unknown to every subscription. */
-    void onGap(final MessageGap gap)
+    public void onGap(final MessageGap gap)
     {
         subscribers.values().forEach(list -> list.forEach(subscriber -> subscriber.onGap(gap)));
     }
 
-    boolean hasBacklog()
+    public boolean hasBacklog()
     {
         return !backlogged.isEmpty();
     }
@@ -91,12 +91,12 @@ final class Subscriptions implements MessageHandler
      *
      * @param isNodeBlocked true if the mailboxes have closed the node's receive window.
      */
-    void onTimer(final boolean isNodeBlocked)
+    public void onTimer(final boolean isNodeBlocked)
     {
         backlogged.removeIf(subscriber -> !subscriber.onTimer(isNodeBlocked));
     }
 
-    void clear()
+    public void clear()
     {
         subscribers.clear();
         backlogged.clear();

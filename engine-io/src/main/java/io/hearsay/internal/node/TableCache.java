@@ -24,7 +24,7 @@ import org.agrona.collections.Hashing;
  * process and no value has changed at all, a counter on the heap saves checking the stamp in shared memory. A periodic
  * sweep evicts the values whose stamps are not current. A full cache evicts the value that was added or swept first.
  */
-final class TableCache
+public final class TableCache
 {
     /** The estimated heap usage of a cached value's bookkeeping in bytes. */
     private static final int ENTRY_OVERHEAD = 384;
@@ -117,7 +117,7 @@ final class TableCache
         }
     }
 
-    TableCache(final EngineClient client, final long tableLength, final long nowNs)
+    public TableCache(final EngineClient client, final long tableLength, final long nowNs)
     {
         this.client = client;
         maxLength = Math.min(2 * tableLength, Runtime.getRuntime().maxMemory() / HEAP_FRACTION);
@@ -182,7 +182,7 @@ final class TableCache
     }
 
     /** Performs one short step of the sweep. Returns true if the sweep is incomplete. */
-    boolean onTimer(final long nowNs)
+    public boolean onTimer(final long nowNs)
     {
         if (!lock.tryLock())
         {
@@ -223,7 +223,7 @@ final class TableCache
         }
     }
 
-    void clear()
+    public void clear()
     {
         lock.lock();
         try

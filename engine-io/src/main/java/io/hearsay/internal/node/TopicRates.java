@@ -30,11 +30,11 @@ import static java.util.Comparator.comparingLong;
  * whose format is in PROTOCOL.md. It lapses unless it is rewritten, so a stale entry is harmless. Any thread may call
  * {@link #pacer} and {@link #refresh}. Only the {@link Conductor} thread may call the other methods.
  */
-final class TopicRates implements ChangeHandler
+public final class TopicRates implements ChangeHandler
 {
     /** The destination of a broadcast. No node has this ID. */
     static final long ALL_NODES = 0;
-    static final long REFRESH_NS = TimeUnit.SECONDS.toNanos(1);
+    public static final long REFRESH_NS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long LIFETIME_NS = 3 * REFRESH_NS;
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -62,7 +62,7 @@ final class TopicRates implements ChangeHandler
     {
     }
 
-    TopicRates(final Host host, final EngineClient client)
+    public TopicRates(final Host host, final EngineClient client)
     {
         this.host = host;
         this.client = client;
@@ -90,13 +90,13 @@ final class TopicRates implements ChangeHandler
     }
 
     /** Returns a key for the rates of one subscription. */
-    String newKey(final TopicName topic)
+    public String newKey(final TopicName topic)
     {
         return HexFormat.of().toHexDigits(client.nodeId()) + HexFormat.of().toHexDigits(host.random()) + topic;
     }
 
     /** Limits each publisher of a topic. Returns false if the table cannot accept the write now. */
-    boolean advertise(final String key, final long bytesPerSecond)
+    public boolean advertise(final String key, final long bytesPerSecond)
     {
         final DirectBuffer keyBytes = new UnsafeBuffer(key.getBytes(StandardCharsets.UTF_8));
         final DirectBuffer value = new UnsafeBuffer(ByteBuffer.allocate(Long.BYTES).putLong(bytesPerSecond).array());
@@ -104,13 +104,13 @@ final class TopicRates implements ChangeHandler
     }
 
     /** Lifts a limit. Returns false if the caller should try again. */
-    boolean withdraw(final String key)
+    public boolean withdraw(final String key)
     {
         return table().remove(key) != GossipClient.BACK_PRESSURED;
     }
 
     /** Reads the rates. A node that is publishing calls this method often, because it receives its own messages. */
-    void doWork(final long nowNs)
+    public void doWork(final long nowNs)
     {
         if (nowNs - pollNs < POLL_INTERVAL_NS || !client.isConnected())
         {

@@ -23,7 +23,7 @@ import org.agrona.ErrorHandler;
  * next return, a stalled listener holds nobody back, and skips its backlog whenever the mailbox is full. A durable
  * subscription {@linkplain Replay spills} its broadcasts instead, and also does so before it would block the node.
  */
-final class TopicSubscription
+public final class TopicSubscription
 {
     private static final long STALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long REPORT_AFTER_NS = TimeUnit.SECONDS.toNanos(3);
@@ -57,7 +57,7 @@ final class TopicSubscription
     private long processedWhenStalled = NONE;
 
     /** The components that all subscriptions of a node share. */
-    record Context(Mailboxes mailboxes, TopicRates rates, GapListeners gaps, ErrorHandler errors)
+    public record Context(Mailboxes mailboxes, TopicRates rates, GapListeners gaps, ErrorHandler errors)
     {
     }
 

@@ -15,14 +15,14 @@ import io.hearsay.internal.node.Registrations.Registration;
  * Copies table changes from shared memory and submits them to their listeners. Any thread may add and remove listeners.
  * Only the conductor thread may call the other methods.
  */
-final class Watchers
+public final class Watchers
 {
     private static final int CHANGES_PER_BATCH = 256;
 
     private final Registrations registrations;
     private final List<TableSubscription<?>> watchers = new CopyOnWriteArrayList<>();
 
-    Watchers(final Registrations registrations)
+    public Watchers(final Registrations registrations)
     {
         this.registrations = registrations;
     }
@@ -41,7 +41,7 @@ final class Watchers
         return registration.onClose(() -> watchers.remove(watcher));
     }
 
-    int poll()
+    public int poll()
     {
         int work = 0;
         if (!watchers.isEmpty())
@@ -54,12 +54,12 @@ final class Watchers
         return work;
     }
 
-    boolean isEmpty()
+    public boolean isEmpty()
     {
         return watchers.isEmpty();
     }
 
-    void clear()
+    public void clear()
     {
         watchers.clear();
     }

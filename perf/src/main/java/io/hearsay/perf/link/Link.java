@@ -7,10 +7,10 @@ package io.hearsay.perf.link;
  * @param rttMs the round-trip time when the queue is empty.
  * @param queueKb the capacity of the drop-tail queue, in units of 1,000 bytes.
  */
-record Link(int mbps, int rttMs, int queueKb)
+public record Link(int mbps, int rttMs, int queueKb)
 {
     /** Parses <code>RATE/RTT/QUEUE</code>. */
-    static Link parse(final String text)
+    public static Link parse(final String text)
     {
         if (!text.matches("[1-9]\\d{0,3}/[1-9]\\d{0,3}/[1-9]\\d{0,5}"))
         {

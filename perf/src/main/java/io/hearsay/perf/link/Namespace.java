@@ -14,10 +14,10 @@ import java.util.List;
  */
 public final class Namespace implements AutoCloseable
 {
-    static final int MTU = 1500;
+    public static final int MTU = 1500;
 
     /** Activates a device of the delay line, with a queue that drops nothing while the line waits for a CPU. */
-    static final String DELAY_LINE_UP = " mtu " + MTU + " txqueuelen 10000 up";
+    public static final String DELAY_LINE_UP = " mtu " + MTU + " txqueuelen 10000 up";
 
     private static final int BYTES_PER_MS_AT_1_MBPS = 125;
 
@@ -40,13 +40,13 @@ public final class Namespace implements AutoCloseable
         }
     }
 
-    static Namespace create() throws IOException
+    public static Namespace create() throws IOException
     {
         return new Namespace("sh", "-c", "echo; exec cat");
     }
 
     /** Creates a namespace with the devices <code>near</code> and <code>far</code>, which a delay line connects. */
-    static Namespace withDelayLine(final int rttMs) throws IOException
+    public static Namespace withDelayLine(final int rttMs) throws IOException
     {
         try (InputStream script = Namespace.class.getResourceAsStream("delay-line.pl"))
         {
@@ -57,7 +57,7 @@ public final class Namespace implements AutoCloseable
         }
     }
 
-    void enableForwarding() throws IOException
+    public void enableForwarding() throws IOException
     {
         run("echo 1 > /proc/sys/net/ipv4/ip_forward");
     }
@@ -72,7 +72,7 @@ public final class Namespace implements AutoCloseable
     }
 
     /** Returns the process ID by which <code>ip</code> identifies this namespace. */
-    long pid()
+    public long pid()
     {
         return owner.pid();
     }
@@ -84,7 +84,7 @@ public final class Namespace implements AutoCloseable
     }
 
     /** Runs <code>ip</code> commands, one per argument. */
-    void ip(final String... commands) throws IOException
+    public void ip(final String... commands) throws IOException
     {
         run("ip -batch -", String.join("\n", commands) + '\n');
     }

@@ -27,7 +27,7 @@ public final class SwitchedNetwork implements AutoCloseable
     private final List<Namespace> hosts = new ArrayList<>();
 
     /** Creates the network. The zone link is null for a single zone. */
-    SwitchedNetwork(final int hostCount, final int hostMbps, final Link zoneLink) throws IOException
+    public SwitchedNetwork(final int hostCount, final int hostMbps, final Link zoneLink) throws IOException
     {
         try
         {
@@ -63,7 +63,7 @@ public final class SwitchedNetwork implements AutoCloseable
         this(hostCount, hostMbps, null);
     }
 
-    int hostCount()
+    public int hostCount()
     {
         return hosts.size();
     }
@@ -92,7 +92,7 @@ public final class SwitchedNetwork implements AutoCloseable
     }
 
     /** Returns the name of a host's zone, which is empty if there is only one zone. */
-    String zone(final int index)
+    public String zone(final int index)
     {
         return routers.size() == 1 ? "" : "zone-" + index % routers.size();
     }

@@ -20,7 +20,7 @@ import io.hearsay.internal.core.table.TableHealth;
  * Refreshes the gauge counters and the clients' status rows once per millisecond, and drives the {@link StatusTables}
  * and the {@link TopicSampler}.
  */
-final class Gauges
+public final class Gauges
 {
     private static final long INTERVAL_NS = CycleClock.MS_NS;
 
@@ -43,7 +43,7 @@ final class Gauges
     private final TableHealth tableHealth;
     private final TopicSampler topics;
 
-    Gauges(
+    public Gauges(
         final Env env,
         final MessageStore store,
         final PeerTable peers,
@@ -79,7 +79,7 @@ final class Gauges
     }
 
     /** Publishes the latest values before the agent sleeps, unless the status tables have to be updated first. */
-    void onIdle()
+    public void onIdle()
     {
         if (tables.nextUpdateNs() > clock.nowNs())
         {

@@ -13,7 +13,7 @@ import io.hearsay.internal.core.table.CheckpointWriter;
 import io.hearsay.internal.core.table.TableReplica;
 
 /** Restores the tables from a journal, and keeps its copies of the tables and the member list current. */
-final class JournalCheckpoints
+public final class JournalCheckpoints
 {
     private static final long INTERVAL_NS = 100 * CycleClock.MS_NS;
 
@@ -29,7 +29,7 @@ final class JournalCheckpoints
     private long memberDigest;
     private long recordCount;
 
-    JournalCheckpoints(
+    public JournalCheckpoints(
         final Env env, final MessageJournal journal, final TableReplica table, final Members members)
     {
         timer = env.timer(TimerId.CHECKPOINT);
@@ -55,7 +55,7 @@ final class JournalCheckpoints
     }
 
     /** Returns true while the tables of the initial sync are on their way to a disk that works. */
-    boolean isStoringInitialSync()
+    public boolean isStoringInitialSync()
     {
         final boolean isStoring =
             writer != null && !writer.hasStoredInitialSync() && !journal.isFailed() && !journal.isDiskUnavailable();

@@ -30,7 +30,7 @@ import static io.hearsay.internal.core.env.ProtocolParameters.ACK_TIMEOUT_NS;
  * The streams keep growing, so catching up proceeds in rounds. A round ends when the messages that were missing at its
  * start have arrived, or have been declared lost. The node has caught up after a short round.
  */
-final class Readiness
+public final class Readiness
 {
     private final CycleClock clock;
     private final Timer timer;
@@ -55,7 +55,7 @@ final class Readiness
     private boolean hadPeers;
     private boolean isReady;
 
-    Readiness(
+    public Readiness(
         final Env env,
         final TableReplica table,
         final OriginTable origins,
@@ -79,7 +79,7 @@ final class Readiness
     }
 
     /** Records that the node has resumed streams from its journal, and whether it had peers before its restart. */
-    void onRestored(final boolean remembersPeers)
+    public void onRestored(final boolean remembersPeers)
     {
         hadPeers = remembersPeers;
         sender.isResumed(true);
@@ -87,7 +87,7 @@ final class Readiness
     }
 
     /** Records that a publisher, which may have confirmed messages without this node, has made contact. */
-    void onContact(final long publisherId)
+    public void onContact(final long publisherId)
     {
         final Origin origin = origins.find(publisherId);
         if (isReady && origin != null)

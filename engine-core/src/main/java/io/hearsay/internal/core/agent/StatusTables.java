@@ -21,7 +21,7 @@ import io.hearsay.internal.core.spi.PacketTransport;
  * A peer's row number is its integer address handle, and an origin's row number is its index. Rows that would lie
  * beyond the end of a table are omitted.
  */
-final class StatusTables
+public final class StatusTables
 {
     /**
      * The maximum number of rows of each status table that one update refreshes. In a small cluster, every update
@@ -53,7 +53,7 @@ final class StatusTables
     private int livePeerCount;
     private int originCount;
 
-    StatusTables(
+    public StatusTables(
         final Env env,
         final LocalNode localNode,
         final OriginTable origins,

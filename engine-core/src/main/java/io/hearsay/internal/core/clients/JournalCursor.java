@@ -56,24 +56,24 @@ public final class JournalCursor
     }
 
     /** Returns the log position up to which the records have been journaled or skipped. */
-    long logPosition()
+    public long logPosition()
     {
         return cursor.position();
     }
 
     /** Returns true if messages have been skipped, and the journal has yet to record that. */
-    boolean isSkipping()
+    public boolean isSkipping()
     {
         return isSuspended && !journal.isFailed();
     }
 
-    long journalPosition()
+    public long journalPosition()
     {
         return journal.position();
     }
 
     /** Returns true if no record is waiting for a journal that can take it. */
-    boolean isDrained()
+    public boolean isDrained()
     {
         return lag() == 0 || journal.isDiskUnavailable();
     }

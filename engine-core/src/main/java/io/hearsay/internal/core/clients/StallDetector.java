@@ -7,7 +7,7 @@ import io.hearsay.internal.core.env.CycleClock;
  * accepting new messages. The reader has <em>stalled</em> if it then fails to make progress within the timeout, and
  * remains so until it does. Progress means catching up, or reading a quarter of the log.
  */
-final class StallDetector
+public final class StallDetector
 {
     static final long TIMEOUT_NS = 5_000 * CycleClock.MS_NS;
 
@@ -19,7 +19,7 @@ final class StallDetector
     private long startLength;
     private boolean isStalled;
 
-    StallDetector(final int capacity)
+    public StallDetector(final int capacity)
     {
         minProgressLength = capacity / 4;
     }
@@ -30,7 +30,7 @@ final class StallDetector
      * @param isBlocking true if the reader causes the log to reject messages in this cycle.
      * @param readLength the total bytes of the log that the reader has consumed.
      */
-    boolean onCycle(final boolean isBlocking, final long readLength, final boolean isCaughtUp, final long nowNs)
+    public boolean onCycle(final boolean isBlocking, final long readLength, final boolean isCaughtUp, final long nowNs)
     {
         if (isBlocking)
         {
@@ -61,19 +61,19 @@ final class StallDetector
         return true;
     }
 
-    boolean isStalled()
+    public boolean isStalled()
     {
         return isStalled;
     }
 
     /** Returns the time at which the reader will stall unless it makes progress, or {@link CycleClock#NEVER}. */
-    long deadlineNs()
+    public long deadlineNs()
     {
         return sinceNs == NOT_BLOCKING || isStalled ? CycleClock.NEVER : sinceNs + TIMEOUT_NS;
     }
 
     /** Returns for how many nanoseconds the reader has been blocking the log, or 0 if it is not. */
-    long durationNs(final long nowNs)
+    public long durationNs(final long nowNs)
     {
         return sinceNs == NOT_BLOCKING || isStalled ? 0 : nowNs - sinceNs;
     }

@@ -21,7 +21,7 @@ import io.hearsay.internal.core.spi.PacketTransport;
  * are <em>remembered</em>. This node keeps probing a few of them at a time, so that a partition of any length heals,
  * but does not expect a response. Absent members never occupy the last eighth of the peer table.
  */
-final class MemberAddresses
+public final class MemberAddresses
 {
     static final int MAX_REMEMBERED = 8;
     private static final int MAX_RECENTLY_FAILED = 256;
@@ -41,7 +41,7 @@ final class MemberAddresses
     private boolean isIncomplete;
 
     /** The addresses at which a response is expected, and the addresses that are only remembered. */
-    record Selection(List<String> expected, List<String> remembered)
+    public record Selection(List<String> expected, List<String> remembered)
     {
     }
 
@@ -62,12 +62,12 @@ final class MemberAddresses
     }
 
     /** Records an event that may change the selection. */
-    void onChange()
+    public void onChange()
     {
         isChanged = true;
     }
 
-    boolean isChanged()
+    public boolean isChanged()
     {
         return isChanged;
     }
@@ -81,7 +81,7 @@ final class MemberAddresses
     }
 
     /** Moves on to the next remembered addresses, unless the selection already contains all of them. */
-    void rotate()
+    public void rotate()
     {
         rotation++;
         isChanged |= isIncomplete;
@@ -92,7 +92,7 @@ final class MemberAddresses
      *
      * @param discovered the addresses that discovery has returned, which are probed in any case.
      */
-    Selection select(final List<String> discovered)
+    public Selection select(final List<String> discovered)
     {
         isChanged = false;
         if (registry.all().stream().noneMatch(this::isWanted))

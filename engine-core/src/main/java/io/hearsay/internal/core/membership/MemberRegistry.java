@@ -22,7 +22,7 @@ import static io.hearsay.internal.core.wire.RangeFlyweight.MEMBER_BUCKET_COUNT;
  * did, unless it has left. All other members are <em>former</em> members. The digests cover only current members, so
  * each node can discard former members without tombstones and without agreement.
  */
-final class MemberRegistry
+public final class MemberRegistry
 {
     static final int MAX_FORMER_MEMBERS = 1_024;
 
@@ -57,7 +57,7 @@ final class MemberRegistry
         return descriptions;
     }
 
-    int currentCount()
+    public int currentCount()
     {
         return currentCount;
     }

@@ -162,17 +162,17 @@ public final class Members
         return announcer;
     }
 
-    boolean hasEndpoints()
+    public boolean hasEndpoints()
     {
         return announcer.hasEndpoints();
     }
 
-    MemberRegistry registry()
+    public MemberRegistry registry()
     {
         return registry;
     }
 
-    MemberAddresses addresses()
+    public MemberAddresses addresses()
     {
         return addresses;
     }
@@ -248,14 +248,14 @@ public final class Members
     }
 
     /** Stops announcing changes and reporting departures, because this node is shutting down. */
-    void onLeaving()
+    public void onLeaving()
     {
         announcer.onLeaving();
         list.onLeaving();
     }
 
     /** Publishes this node's record again, because its certificate or its CRLs have changed. */
-    void announceAgain()
+    public void announceAgain()
     {
         announcer.replace(announcer.entry());
     }

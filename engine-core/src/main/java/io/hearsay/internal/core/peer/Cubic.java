@@ -9,14 +9,14 @@ package io.hearsay.internal.core.peer;
  * limited to the <em>pipe length</em> of TCP Westwood (Mascolo et al., 2001): the delivery rate times the minimum RTT.
  * That limit hardly reduces the window after a random loss, but restrains it on a path that drops without queueing.
  */
-final class Cubic
+public final class Cubic
 {
     static final int INITIAL_DATAGRAMS = 10;
     static final int MIN_DATAGRAMS = 4;
 
     /** The Ethernet payload. Longer datagrams do not make the window more aggressive. */
-    static final int DATAGRAM_LENGTH = 1_472;
-    static final long MIN_WINDOW = MIN_DATAGRAMS * DATAGRAM_LENGTH;
+    public static final int DATAGRAM_LENGTH = 1_472;
+    public static final long MIN_WINDOW = MIN_DATAGRAMS * DATAGRAM_LENGTH;
 
     private static final double BETA = 0.7;
     private static final double ALPHA = 3 * (1 - BETA) / (1 + BETA);

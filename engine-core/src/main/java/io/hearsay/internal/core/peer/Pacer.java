@@ -4,7 +4,7 @@ package io.hearsay.internal.core.peer;
  * Spreads a congestion window over one round trip, as described in RFC 9002, section 7.7. The pacer is a token bucket
  * that is stored as the time at which the next packet is due.
  */
-final class Pacer
+public final class Pacer
 {
     /**
      * The unused sending time that may be saved for a burst. A thread that sleeps between duty cycles could otherwise
@@ -22,13 +22,13 @@ final class Pacer
     }
 
     /** Returns the earliest time at which the next packet may be sent. */
-    long dueNs()
+    public long dueNs()
     {
         return dueNs;
     }
 
     /** Charges a packet at a rate of {@code lengthPerRtt} bytes per {@code rttNs}. */
-    void onSent(final int length, final long lengthPerRtt, final long rttNs, final long nowNs)
+    public void onSent(final int length, final long lengthPerRtt, final long rttNs, final long nowNs)
     {
         final double nsPerByte = (double)rttNs / lengthPerRtt;
         final long savedNs = Math.max(MAX_BURST_NS, (long)(MIN_BURST_LENGTH * nsPerByte));

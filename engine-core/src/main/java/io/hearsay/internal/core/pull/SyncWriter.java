@@ -101,7 +101,7 @@ public final class SyncWriter
     }
 
     /** Adds the report that a node is unresponsive. Like a digest, it must be added before any stream. */
-    void addSuspicion(final long nodeId)
+    public void addSuspicion(final long nodeId)
     {
         RangeFlyweight.put(buffer, at, nodeId, RangeFlyweight.SUSPICION, RangeFlyweight.SUSPICION);
         at += RangeFlyweight.LENGTH;

@@ -95,7 +95,7 @@ public final class IdRenewal
      * Handles a received packet whose sender ID equals this node's ID. The packet is either an echo of this node's own
      * packet or comes from another node with the same ID. If another node has the ID, this node changes its own ID.
      */
-    void onPacketWithLocalId(final int address, final long packetNumber)
+    public void onPacketWithLocalId(final int address, final long packetNumber)
     {
         if (sender.isUsed(packetNumber))
         {
@@ -114,7 +114,7 @@ public final class IdRenewal
      * Returns true if this node sent a packet before it changed its ID. Such a packet must not create a peer. A clone
      * that keeps the former ID is still recognized, because it uses higher packet numbers.
      */
-    boolean wasSentUnderFormerId(final long senderId, final long packetNumber)
+    public boolean wasSentUnderFormerId(final long senderId, final long packetNumber)
     {
         for (int i = 0; i < formerIds.size(); i += 2)
         {
@@ -127,7 +127,7 @@ public final class IdRenewal
     }
 
     /** Handles a packet that this node has sent to itself. */
-    void onReflected(final int address, final long packetNumber)
+    public void onReflected(final int address, final long packetNumber)
     {
         counters.increment(CounterDescriptor.REJECTED_MISDIRECTED);
         peers.onReflected(address, clock.nowNs());
