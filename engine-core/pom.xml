@@ -71,7 +71,7 @@
                             <excludes>
                                 <!-- The random key only affects slot positions in hash tables, so simulations stay
                                      deterministic. -->
-                                <exclude>io/hearsay/internal/core/env/SecretHash.class</exclude>
+                                <exclude>io/hearsay/internal/core/hash/SecretHash.class</exclude>
                             </excludes>
                         </configuration>
                     </execution>

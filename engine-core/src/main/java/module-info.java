@@ -6,12 +6,13 @@ module io.hearsay.core
     requires transitive org.agrona;
 
     exports io.hearsay.internal.core.agent to io.hearsay;
-    exports io.hearsay.internal.core.env to
+    exports io.hearsay.internal.core.counters to io.hearsay, io.hearsay.cli, io.hearsay.spring;
+    exports io.hearsay.internal.core.env to io.hearsay;
+    exports io.hearsay.internal.core.hash to io.hearsay, io.hearsay.crypto;
+    exports io.hearsay.internal.core.options to
         io.hearsay, io.hearsay.cli, io.hearsay.crypto, io.hearsay.hibernate, io.hearsay.spring, io.hearsay.test;
-    exports io.hearsay.internal.core.node to io.hearsay;
-    exports io.hearsay.internal.core.peer to io.hearsay.simnet;
     exports io.hearsay.internal.core.rings to io.hearsay, io.hearsay.cli;
-    exports io.hearsay.internal.core.spi to io.hearsay, io.hearsay.crypto, io.hearsay.simnet;
+    exports io.hearsay.internal.core.spi to io.hearsay, io.hearsay.crypto, io.hearsay.simnet, io.hearsay.test;
     exports io.hearsay.internal.core.table to io.hearsay, io.hearsay.cli;
     exports io.hearsay.internal.core.wire to io.hearsay, io.hearsay.cli, io.hearsay.crypto, io.hearsay.simnet;
 }

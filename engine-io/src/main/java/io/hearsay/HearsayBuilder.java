@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.EngineProperty;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.core.wire.MemberTags;
 
 /**

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.launch.TestInputs;
 import org.agrona.concurrent.AgentRunner;

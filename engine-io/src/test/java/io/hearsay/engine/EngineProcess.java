@@ -2,7 +2,7 @@ package io.hearsay.engine;
 
 import java.nio.file.Path;
 
-import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.options.EngineOption;
 
 /**
  * A child process that runs an engine until it is killed or its standard input is closed.

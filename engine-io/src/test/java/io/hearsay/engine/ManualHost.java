@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-import io.hearsay.internal.core.env.EngineProperty;
+import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.host.Host;
 
 /** A host with real sockets and files, whose clock and background services only advance when the test calls them. */

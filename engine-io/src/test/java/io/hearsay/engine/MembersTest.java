@@ -17,7 +17,7 @@ import java.util.function.BooleanSupplier;
 
 import io.hearsay.Hearsay;
 import io.hearsay.Member;
-import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.testing.Allocation;
 import io.hearsay.internal.core.testing.Await;
 import org.agrona.CloseHelper;

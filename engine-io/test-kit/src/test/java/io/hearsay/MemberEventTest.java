@@ -8,7 +8,7 @@ import java.util.stream.IntStream;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.History;
-import io.hearsay.internal.core.clients.MemberChange;
+import io.hearsay.internal.core.membership.MemberChange;
 import io.hearsay.internal.simnet.SimulatedLink;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -11,11 +11,11 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.CounterScope;
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.EngineProperty;
-import io.hearsay.internal.core.env.LatencyDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.LatencyDescriptor;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.metrics.MetricName;
 import org.junit.jupiter.api.Test;
 

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.EngineProperty;
-import io.hearsay.internal.core.env.Unit;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.EngineProperty;
+import io.hearsay.internal.core.options.Unit;
 import io.hearsay.internal.spring.HearsayOptions;
 import io.hearsay.spring.example.Limits;
 import org.junit.jupiter.api.Test;

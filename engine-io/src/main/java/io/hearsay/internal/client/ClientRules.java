@@ -5,7 +5,7 @@ import java.nio.file.Path;
 
 import io.hearsay.NotAuthorizedException;
 import io.hearsay.internal.authorization.Rules;
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.Permissions;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.shm.EngineDirectory;

@@ -7,7 +7,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 
 import io.hearsay.Member;
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.member.MemberSnapshot;

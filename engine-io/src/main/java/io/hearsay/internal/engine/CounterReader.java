@@ -2,9 +2,9 @@ package io.hearsay.internal.engine;
 
 import java.util.List;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.CounterScope;
-import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.MemberStatus;
 

@@ -1,7 +1,7 @@
 package io.hearsay.internal.engine;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 
 /**
  * Measures the time between the starts of consecutive duty cycles, which includes JVM pauses and scheduling delays.

@@ -3,7 +3,7 @@ package io.hearsay.internal.engine;
 import java.util.HashMap;
 import java.util.Map;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.EventLog;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.ThreadTerminatedException;

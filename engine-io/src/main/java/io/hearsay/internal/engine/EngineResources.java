@@ -1,6 +1,6 @@
 package io.hearsay.internal.engine;
 
-import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.shm.EngineFile;

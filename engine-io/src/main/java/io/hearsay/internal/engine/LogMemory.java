@@ -1,7 +1,7 @@
 package io.hearsay.internal.engine;
 
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.Unit;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.Unit;
 import org.agrona.UnsafeApi;
 import org.agrona.concurrent.UnsafeBuffer;
 

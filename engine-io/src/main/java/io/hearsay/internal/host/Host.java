@@ -18,7 +18,7 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
-import io.hearsay.internal.core.env.EngineProperty;
+import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.core.spi.PacketTransport;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;

@@ -3,7 +3,7 @@ package io.hearsay.internal.journal;
 import java.io.IOException;
 import java.util.function.IntPredicate;
 
-import io.hearsay.internal.core.env.SecretHash;
+import io.hearsay.internal.core.hash.SecretHash;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.BatchSlice;
 import org.agrona.DirectBuffer;

@@ -2,7 +2,7 @@ package io.hearsay.internal.journal;
 
 import java.io.IOException;
 
-import io.hearsay.internal.core.env.SecretHash;
+import io.hearsay.internal.core.hash.SecretHash;
 import org.agrona.collections.Long2LongHashMap;
 
 /**

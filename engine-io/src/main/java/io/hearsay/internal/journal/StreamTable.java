@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
 
-import io.hearsay.internal.core.env.SecretHash;
+import io.hearsay.internal.core.hash.SecretHash;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**

@@ -11,7 +11,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.EventLog;
 import io.hearsay.internal.crypto.certificate.CertificateFiles;
@@ -24,7 +24,7 @@ import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.shm.FileFailure;
 import org.agrona.ErrorHandler;
 
-import static io.hearsay.internal.core.env.ProtocolParameters.MAX_CLOCK_SKEW_NS;
+import static io.hearsay.internal.core.options.ProtocolParameters.MAX_CLOCK_SKEW_NS;
 
 /**
  * Runs the background threads of a node that uses certificates. The handshake thread also watches the certificate

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-import io.hearsay.internal.core.env.EngineProperty;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.options.EngineProperty;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.keys.Passphrase;

@@ -17,10 +17,10 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 import io.hearsay.Discovery;
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.EngineProperty;
-import io.hearsay.internal.core.env.ProtocolParameters;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.EngineProperty;
+import io.hearsay.internal.core.options.ProtocolParameters;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.keys.ClusterKey;

@@ -12,11 +12,11 @@ import java.util.function.Consumer;
 
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.agent.GossipAgent;
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.EngineCounters;
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.EngineProperty;
-import io.hearsay.internal.core.node.GossipContext;
+import io.hearsay.internal.core.agent.GossipContext;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.spi.PairwiseProtection;

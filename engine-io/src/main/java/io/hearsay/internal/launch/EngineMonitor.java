@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.engine.EngineResources;
 import io.hearsay.internal.host.ServiceTask;
 

@@ -2,7 +2,7 @@ package io.hearsay.internal.metrics;
 
 import java.util.List;
 
-import io.hearsay.internal.core.env.LatencyDescriptor;
+import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.status.LatencySnapshot;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;

@@ -2,9 +2,9 @@ package io.hearsay.internal.metrics;
 
 import java.util.Locale;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.CounterKind;
-import io.hearsay.internal.core.env.CounterScope;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterKind;
+import io.hearsay.internal.core.counters.CounterScope;
 
 /**
  * Maps a counter to a metric name, independently of any metrics library. The name consists of <code>hearsay_</code>,

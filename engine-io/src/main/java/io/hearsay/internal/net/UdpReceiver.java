@@ -6,17 +6,17 @@ import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
 import java.util.function.BooleanSupplier;
 
-import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.BufferUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import static io.hearsay.internal.core.env.CounterDescriptor.OFFLOADED_DATAGRAMS;
-import static io.hearsay.internal.core.env.CounterDescriptor.PACKETS_RECEIVED;
-import static io.hearsay.internal.core.env.CounterDescriptor.REJECTED_MALFORMED;
-import static io.hearsay.internal.core.env.CounterDescriptor.REJECTED_OVER_LIMIT;
-import static io.hearsay.internal.core.env.CounterDescriptor.TRANSPORT_LOSS_INJECTED;
+import static io.hearsay.internal.core.counters.CounterDescriptor.OFFLOADED_DATAGRAMS;
+import static io.hearsay.internal.core.counters.CounterDescriptor.PACKETS_RECEIVED;
+import static io.hearsay.internal.core.counters.CounterDescriptor.REJECTED_MALFORMED;
+import static io.hearsay.internal.core.counters.CounterDescriptor.REJECTED_OVER_LIMIT;
+import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_LOSS_INJECTED;
 import static io.hearsay.internal.core.spi.PacketTransport.NULL_ADDRESS;
 
 /**

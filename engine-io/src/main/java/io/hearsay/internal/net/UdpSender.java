@@ -6,11 +6,11 @@ import java.net.PortUnreachableException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.counters.EngineCounters;
 import org.agrona.DirectBuffer;
 
-import static io.hearsay.internal.core.env.CounterDescriptor.OFFLOADED_DATAGRAMS;
-import static io.hearsay.internal.core.env.CounterDescriptor.SEND_FAILED;
+import static io.hearsay.internal.core.counters.CounterDescriptor.OFFLOADED_DATAGRAMS;
+import static io.hearsay.internal.core.counters.CounterDescriptor.SEND_FAILED;
 import static io.hearsay.internal.core.spi.PacketTransport.BACK_PRESSURED;
 import static io.hearsay.internal.core.spi.PacketTransport.FAILED;
 

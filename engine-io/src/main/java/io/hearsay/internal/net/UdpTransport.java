@@ -8,9 +8,9 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.core.env.EngineCounters;
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.host.ChannelSelector;
@@ -18,7 +18,7 @@ import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.SystemNanoClock;
 
-import static io.hearsay.internal.core.env.CounterDescriptor.REJECTED_OVER_LIMIT;
+import static io.hearsay.internal.core.counters.CounterDescriptor.REJECTED_OVER_LIMIT;
 
 /**
  * The UDP implementation of {@link PacketTransport}. It is set up by the launching thread and then confined to the

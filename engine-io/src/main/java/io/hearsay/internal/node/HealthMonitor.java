@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 import io.hearsay.Health;
 import io.hearsay.engine.CloseReason;
 import io.hearsay.internal.client.EngineClient;
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.launch.EmbeddedEngine;
 import io.hearsay.internal.shm.HeartbeatMonitor;
 import io.hearsay.internal.status.HealthLine;

@@ -24,7 +24,7 @@ import io.hearsay.Receipt;
 import io.hearsay.cache.ClearCause;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.EngineClient;
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;

@@ -2,7 +2,7 @@ package io.hearsay.internal.node;
 
 import java.nio.file.Path;
 
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.launch.EngineInputs;
 import org.agrona.ErrorHandler;

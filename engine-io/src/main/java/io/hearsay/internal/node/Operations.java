@@ -22,7 +22,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.OfferResult;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.EngineClient;
-import io.hearsay.internal.core.env.ProtocolParameters;
+import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Wait;
 import org.agrona.DirectBuffer;

@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.core.env.StatusDescriptor;
+import io.hearsay.internal.core.counters.StatusDescriptor;
 import io.hearsay.internal.host.Disk;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.AtomicBuffer;

@@ -1,6 +1,6 @@
 package io.hearsay.internal.shm;
 
-import io.hearsay.internal.core.env.StatusDescriptor;
+import io.hearsay.internal.core.counters.StatusDescriptor;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;

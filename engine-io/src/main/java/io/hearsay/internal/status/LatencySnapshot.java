@@ -1,12 +1,12 @@
 package io.hearsay.internal.status;
 
-import io.hearsay.internal.core.env.LatencyHistogramDescriptor;
+import io.hearsay.internal.core.counters.LatencyHistogramDescriptor;
 import org.agrona.concurrent.AtomicBuffer;
 
-import static io.hearsay.internal.core.env.LatencyHistogramDescriptor.BUCKET_COUNT;
-import static io.hearsay.internal.core.env.LatencyHistogramDescriptor.COUNTS_OFFSET;
-import static io.hearsay.internal.core.env.LatencyHistogramDescriptor.MAX_OFFSET;
-import static io.hearsay.internal.core.env.LatencyHistogramDescriptor.NEGATIVE_OFFSET;
+import static io.hearsay.internal.core.counters.LatencyHistogramDescriptor.BUCKET_COUNT;
+import static io.hearsay.internal.core.counters.LatencyHistogramDescriptor.COUNTS_OFFSET;
+import static io.hearsay.internal.core.counters.LatencyHistogramDescriptor.MAX_OFFSET;
+import static io.hearsay.internal.core.counters.LatencyHistogramDescriptor.NEGATIVE_OFFSET;
 
 /**
  * An immutable copy of a latency histogram. Values are in microseconds.

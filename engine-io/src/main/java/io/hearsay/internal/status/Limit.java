@@ -1,9 +1,9 @@
 package io.hearsay.internal.status;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.CounterScope;
-import io.hearsay.internal.core.env.LimitCause;
-import io.hearsay.internal.core.env.TopicTable;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.LimitCause;
+import io.hearsay.internal.core.counters.TopicTable;
 
 /**
  * The cause that has been limiting an engine's publishing for several seconds.

@@ -1,6 +1,6 @@
 package io.hearsay.internal.status;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.wire.MemberEntry;
 
 /**

@@ -2,7 +2,7 @@ package io.hearsay.internal.status;
 
 import java.util.Map;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 
 /**
  * The counters of one peer, origin (publishing node), member or client.

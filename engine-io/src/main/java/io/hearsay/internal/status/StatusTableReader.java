@@ -6,21 +6,21 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.CounterScope;
-import io.hearsay.internal.core.env.CounterTableDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.CounterTableDescriptor;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import static io.hearsay.internal.core.env.CounterTableDescriptor.COLUMN_COUNT_OFFSET;
-import static io.hearsay.internal.core.env.CounterTableDescriptor.COLUMN_IDS_OFFSET;
-import static io.hearsay.internal.core.env.CounterTableDescriptor.KEY_OFFSET;
-import static io.hearsay.internal.core.env.CounterTableDescriptor.LABEL_LENGTH_OFFSET;
-import static io.hearsay.internal.core.env.CounterTableDescriptor.LABEL_OFFSET;
-import static io.hearsay.internal.core.env.CounterTableDescriptor.MAX_LABEL_LENGTH;
-import static io.hearsay.internal.core.env.CounterTableDescriptor.ROWS_OFFSET;
-import static io.hearsay.internal.core.env.CounterTableDescriptor.VALUES_OFFSET;
-import static io.hearsay.internal.core.env.CounterTableDescriptor.VERSION_OFFSET;
+import static io.hearsay.internal.core.counters.CounterTableDescriptor.COLUMN_COUNT_OFFSET;
+import static io.hearsay.internal.core.counters.CounterTableDescriptor.COLUMN_IDS_OFFSET;
+import static io.hearsay.internal.core.counters.CounterTableDescriptor.KEY_OFFSET;
+import static io.hearsay.internal.core.counters.CounterTableDescriptor.LABEL_LENGTH_OFFSET;
+import static io.hearsay.internal.core.counters.CounterTableDescriptor.LABEL_OFFSET;
+import static io.hearsay.internal.core.counters.CounterTableDescriptor.MAX_LABEL_LENGTH;
+import static io.hearsay.internal.core.counters.CounterTableDescriptor.ROWS_OFFSET;
+import static io.hearsay.internal.core.counters.CounterTableDescriptor.VALUES_OFFSET;
+import static io.hearsay.internal.core.counters.CounterTableDescriptor.VERSION_OFFSET;
 
 /**
  * Reads consistent rows from a counter table while the engine updates it. Columns are matched by counter ID, and all

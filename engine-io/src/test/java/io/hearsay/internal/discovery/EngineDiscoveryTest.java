@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
-import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.testing.Await;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemNanoClock;

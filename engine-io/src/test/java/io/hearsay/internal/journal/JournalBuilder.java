@@ -3,7 +3,7 @@ package io.hearsay.internal.journal;
 import java.io.IOException;
 import java.nio.file.Path;
 
-import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.host.Host;
 import org.agrona.ErrorHandler;

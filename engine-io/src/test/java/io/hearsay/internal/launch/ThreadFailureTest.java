@@ -13,7 +13,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.History;
 import io.hearsay.engine.TestEngines;
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.testing.Await;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;

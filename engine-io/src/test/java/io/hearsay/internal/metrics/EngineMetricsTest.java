@@ -13,11 +13,11 @@ import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.CounterKind;
-import io.hearsay.internal.core.env.CounterScope;
-import io.hearsay.internal.core.env.LatencyDescriptor;
-import io.hearsay.internal.core.env.StatusDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterKind;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.LatencyDescriptor;
+import io.hearsay.internal.core.counters.StatusDescriptor;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 import io.hearsay.internal.status.EngineStatus;
 import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;

@@ -22,7 +22,7 @@ import java.util.zip.GZIPInputStream;
 import io.hearsay.Hearsay;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 import io.hearsay.internal.shm.Mappings;

@@ -6,7 +6,7 @@ import java.util.BitSet;
 
 import org.junit.jupiter.api.Test;
 
-import static io.hearsay.internal.core.env.CounterDescriptor.TRANSPORT_LOSS_INJECTED;
+import static io.hearsay.internal.core.counters.CounterDescriptor.TRANSPORT_LOSS_INJECTED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

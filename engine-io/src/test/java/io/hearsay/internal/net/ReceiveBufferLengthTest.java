@@ -5,7 +5,7 @@ import java.nio.channels.DatagramChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.options.EngineOption;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;

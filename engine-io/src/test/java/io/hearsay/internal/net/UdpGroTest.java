@@ -6,7 +6,7 @@ import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.CloseHelper;
@@ -16,8 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-import static io.hearsay.internal.core.env.CounterDescriptor.OFFLOADED_DATAGRAMS;
-import static io.hearsay.internal.core.env.CounterDescriptor.REJECTED_MALFORMED;
+import static io.hearsay.internal.core.counters.CounterDescriptor.OFFLOADED_DATAGRAMS;
+import static io.hearsay.internal.core.counters.CounterDescriptor.REJECTED_MALFORMED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;

@@ -9,8 +9,8 @@ import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import org.agrona.CloseHelper;
 import org.agrona.SystemUtil;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -18,8 +18,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-import static io.hearsay.internal.core.env.CounterDescriptor.OFFLOADED_DATAGRAMS;
-import static io.hearsay.internal.core.env.CounterDescriptor.SEND_FAILED;
+import static io.hearsay.internal.core.counters.CounterDescriptor.OFFLOADED_DATAGRAMS;
+import static io.hearsay.internal.core.counters.CounterDescriptor.SEND_FAILED;
 import static io.hearsay.internal.core.spi.PacketTransport.FAILED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;

@@ -8,7 +8,7 @@ import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.spi.PacketHandler;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static io.hearsay.internal.core.env.CounterDescriptor.REJECTED_MALFORMED;
-import static io.hearsay.internal.core.env.CounterDescriptor.REJECTED_OVER_LIMIT;
+import static io.hearsay.internal.core.counters.CounterDescriptor.REJECTED_MALFORMED;
+import static io.hearsay.internal.core.counters.CounterDescriptor.REJECTED_OVER_LIMIT;
 import static io.hearsay.internal.core.spi.PacketTransport.BACK_PRESSURED;
 import static io.hearsay.internal.core.spi.PacketTransport.FAILED;
 import static io.hearsay.internal.core.spi.PacketTransport.NULL_ADDRESS;

@@ -3,12 +3,12 @@ package io.hearsay.internal.shm;
 import java.io.IOException;
 import java.nio.file.Path;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.CounterScope;
-import io.hearsay.internal.core.env.CounterTable;
-import io.hearsay.internal.core.env.EngineCounters;
-import io.hearsay.internal.core.env.LatencyDescriptor;
-import io.hearsay.internal.core.env.StatusDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.CounterTable;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.LatencyDescriptor;
+import io.hearsay.internal.core.counters.StatusDescriptor;
 import org.agrona.concurrent.errors.DistinctErrorLog;
 import org.agrona.concurrent.status.CountersManager;
 

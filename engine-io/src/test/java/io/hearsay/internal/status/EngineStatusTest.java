@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.CounterScope;
-import io.hearsay.internal.core.env.EngineCounters;
-import io.hearsay.internal.core.env.LatencyDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.engine.CounterReader;
 import io.hearsay.internal.engine.EngineErrors;
 import io.hearsay.internal.shm.EngineFile;

@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.CounterScope;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.LatencyDescriptor;
+import io.hearsay.internal.core.counters.LatencyHistogramDescriptor;
+import io.hearsay.internal.core.counters.StatusDescriptor;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.LatencyDescriptor;
-import io.hearsay.internal.core.env.LatencyHistogramDescriptor;
-import io.hearsay.internal.core.env.StatusDescriptor;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;

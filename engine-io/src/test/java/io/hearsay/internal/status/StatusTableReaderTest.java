@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.CounterScope;
-import io.hearsay.internal.core.env.CounterTable;
-import io.hearsay.internal.core.env.CounterTableDescriptor;
-import io.hearsay.internal.core.env.EngineCounters;
-import io.hearsay.internal.core.env.StatusDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.CounterTable;
+import io.hearsay.internal.core.counters.CounterTableDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.StatusDescriptor;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersManager;
 import org.agrona.concurrent.status.CountersReader;

@@ -5,10 +5,10 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.agent.GossipAgent;
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.EngineCounters;
-import io.hearsay.internal.core.env.Settings;
-import io.hearsay.internal.core.node.GossipContext;
+import io.hearsay.internal.core.agent.GossipContext;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.testing.TestCounters;
 import io.hearsay.internal.core.testing.TestMembers;

@@ -2,8 +2,8 @@ package io.hearsay.perf.micro;
 
 import java.util.Arrays;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.options.Settings;
 
 /**
  * A gossip agent that receives pushes from up to seven peers in round-robin order.

@@ -3,8 +3,8 @@ package io.hearsay.perf.scale;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.testing.MemoryFootprint;
 import io.hearsay.internal.core.testing.MemoryGrowth;

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.internal.core.agent.GossipAgent;
-import io.hearsay.internal.core.env.EngineCounters;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.testing.MemoryFootprint;
 import io.hearsay.internal.core.testing.MemoryGrowth;

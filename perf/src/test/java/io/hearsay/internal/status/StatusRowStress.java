@@ -2,13 +2,13 @@ package io.hearsay.internal.status;
 
 import java.util.List;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.CounterScope;
-import io.hearsay.internal.core.env.CounterTable;
-import io.hearsay.internal.core.env.LatencyHistogram;
-import io.hearsay.internal.core.env.LatencyHistogramDescriptor;
-import io.hearsay.internal.core.env.StatusDescriptor;
-import io.hearsay.internal.core.env.StatusWriters;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.CounterTable;
+import io.hearsay.internal.core.counters.LatencyHistogram;
+import io.hearsay.internal.core.counters.LatencyHistogramDescriptor;
+import io.hearsay.internal.core.counters.StatusDescriptor;
+import io.hearsay.internal.core.counters.StatusWriters;
 import io.hearsay.perf.stress.Slab;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.openjdk.jcstress.annotations.Actor;

@@ -1,15 +1,17 @@
 package io.hearsay.internal.core.agent;
 
+import io.hearsay.internal.core.discovery.AddressBook;
+import io.hearsay.internal.core.discovery.SeedRetry;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
-import io.hearsay.internal.core.membership.AddressBook;
-import io.hearsay.internal.core.membership.CertificatePolicy;
+import io.hearsay.internal.core.journal.JournalCheckpoints;
+import io.hearsay.internal.core.lifecycle.Readiness;
 import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.membership.Members;
-import io.hearsay.internal.core.membership.SeedRetry;
 import io.hearsay.internal.core.replication.RewriteBroadcaster;
 import io.hearsay.internal.core.replication.SyncSources;
 import io.hearsay.internal.core.replication.TableSync;
+import io.hearsay.internal.core.security.admission.CertificatePolicy;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.TableMaintenance;
 import io.hearsay.internal.core.wire.BatchFlyweight;

@@ -2,22 +2,21 @@ package io.hearsay.internal.core.agent;
 
 import java.util.random.RandomGenerator;
 
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineCounters;
-import io.hearsay.internal.core.env.EngineOption;
 import io.hearsay.internal.core.env.Env;
-import io.hearsay.internal.core.env.Settings;
 import io.hearsay.internal.core.env.TimerTable;
 import io.hearsay.internal.core.log.MessageStore;
-import io.hearsay.internal.core.node.GossipContext;
 import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.node.PacketSender;
-import io.hearsay.internal.core.node.RttStats;
 import io.hearsay.internal.core.node.Topology;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.peer.RttStats;
 import io.hearsay.internal.core.replication.EntryReceiver;
 import io.hearsay.internal.core.replication.PeerClocks;
 import io.hearsay.internal.core.security.Authorization;
+import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.OriginAuthenticator;
 import io.hearsay.internal.core.spi.PairwiseProtection;

@@ -1,14 +1,14 @@
 package io.hearsay.internal.core.agent;
 
-import io.hearsay.internal.core.membership.CertificatePolicy;
-import io.hearsay.internal.core.membership.MulticastProber;
-import io.hearsay.internal.core.membership.PathMtuProber;
-import io.hearsay.internal.core.membership.Prober;
-import io.hearsay.internal.core.membership.RecordVerifier;
-import io.hearsay.internal.core.membership.SharedKeyPolicy;
-import io.hearsay.internal.core.security.CredentialExchange;
-import io.hearsay.internal.core.security.KeyExchange;
+import io.hearsay.internal.core.probe.MulticastProber;
+import io.hearsay.internal.core.probe.PathMtuProber;
+import io.hearsay.internal.core.probe.Prober;
 import io.hearsay.internal.core.security.SecurityPolicy;
+import io.hearsay.internal.core.security.admission.CertificatePolicy;
+import io.hearsay.internal.core.security.admission.RecordVerifier;
+import io.hearsay.internal.core.security.admission.SharedKeyPolicy;
+import io.hearsay.internal.core.security.handshake.CredentialExchange;
+import io.hearsay.internal.core.security.handshake.KeyExchange;
 import io.hearsay.internal.core.spi.PacketTransport;
 
 /**

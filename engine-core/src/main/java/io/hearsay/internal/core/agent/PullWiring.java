@@ -1,11 +1,11 @@
 package io.hearsay.internal.core.agent;
 
+import io.hearsay.internal.core.node.OriginLifecycle;
+import io.hearsay.internal.core.probe.Suspicions;
 import io.hearsay.internal.core.pull.Advertiser;
-import io.hearsay.internal.core.pull.OriginLifecycle;
 import io.hearsay.internal.core.pull.PullRequester;
 import io.hearsay.internal.core.pull.PullResponder;
 import io.hearsay.internal.core.pull.StartPositions;
-import io.hearsay.internal.core.pull.Suspicions;
 import io.hearsay.internal.core.pull.SyncWriter;
 import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.spi.PacketTransport;

@@ -1,7 +1,7 @@
 package io.hearsay.internal.core.agent;
 
+import io.hearsay.internal.core.publish.Publisher;
 import io.hearsay.internal.core.push.ProbeTimer;
-import io.hearsay.internal.core.push.Publisher;
 import io.hearsay.internal.core.push.PushWriter;
 import io.hearsay.internal.core.push.Pusher;
 import io.hearsay.internal.core.push.Relay;
@@ -9,9 +9,9 @@ import io.hearsay.internal.core.push.RelayControl;
 import io.hearsay.internal.core.reliability.AckWindows;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.reliability.SlowMemberMonitor;
-import io.hearsay.internal.core.security.BroadcastSigner;
-import io.hearsay.internal.core.security.BurstSigner;
-import io.hearsay.internal.core.security.NoSigner;
+import io.hearsay.internal.core.security.signing.BroadcastSigner;
+import io.hearsay.internal.core.security.signing.BurstSigner;
+import io.hearsay.internal.core.security.signing.NoSigner;
 import io.hearsay.internal.core.table.TableWriter;
 
 /**

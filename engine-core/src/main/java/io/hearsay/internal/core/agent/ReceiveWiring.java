@@ -2,11 +2,11 @@ package io.hearsay.internal.core.agent;
 
 import java.util.function.Consumer;
 
-import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.lifecycle.IdRenewal;
 import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.receive.Acceptor;
 import io.hearsay.internal.core.receive.AckReceiver;
-import io.hearsay.internal.core.receive.IdRenewal;
 import io.hearsay.internal.core.receive.MessageReceiver;
 import io.hearsay.internal.core.receive.OriginGate;
 import io.hearsay.internal.core.receive.PacketDispatcher;

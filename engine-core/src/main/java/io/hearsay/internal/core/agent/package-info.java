@@ -1,7 +1,6 @@
 /**
  * The entry point to the protocol implementation in the <code>core</code> packages. {@link GossipAgent} creates the
- * protocol components of one node and runs them in a duty cycle. This package also restores the node's state from the
- * journal and refreshes its monitoring data.
+ * protocol components of one node and runs them in a duty cycle.
  * <p>
  * Unless documented otherwise, classes in the <code>core</code> packages may be used only by the thread that calls
  * <code>GossipAgent.doWork</code>. Clocks, randomness, the network and encryption are injected. The clocks are read

@@ -1,16 +1,17 @@
 package io.hearsay.internal.core.clients;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.ReceiptFailure;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.env.Env;
-import io.hearsay.internal.core.env.ReceiptFailure;
 import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.membership.EndpointRegistry;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.Topology;
-import io.hearsay.internal.core.push.Admission;
-import io.hearsay.internal.core.push.FragmentedPublication;
-import io.hearsay.internal.core.push.Publisher;
+import io.hearsay.internal.core.publish.Admission;
+import io.hearsay.internal.core.publish.FragmentedPublication;
+import io.hearsay.internal.core.publish.Publisher;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.core.spi.PublicationPort;

@@ -3,12 +3,14 @@ package io.hearsay.internal.core.clients;
 import java.util.ArrayList;
 
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineOption;
 import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.journal.JournalCursor;
 import io.hearsay.internal.core.log.MessageStore;
+import io.hearsay.internal.core.membership.MemberSource;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.Topology;
-import io.hearsay.internal.core.push.Publisher;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.publish.Publisher;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.MessageJournal;
 

@@ -1,6 +1,6 @@
 package io.hearsay.internal.core.clients;
 
-import io.hearsay.internal.core.push.Publisher;
+import io.hearsay.internal.core.publish.Publisher;
 import io.hearsay.internal.core.spi.PublicationPort;
 import org.agrona.collections.LongArrayList;
 

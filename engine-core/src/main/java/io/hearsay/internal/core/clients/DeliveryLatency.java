@@ -1,9 +1,9 @@
 package io.hearsay.internal.core.clients;
 
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.env.Env;
-import io.hearsay.internal.core.env.LatencyDescriptor;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 

@@ -3,6 +3,7 @@ package io.hearsay.internal.core.clients;
 import java.lang.invoke.VarHandle;
 
 import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.membership.MemberChange;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.BatchSlice;

@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.clients;
 
 import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.journal.JournalCursor;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 
 /**

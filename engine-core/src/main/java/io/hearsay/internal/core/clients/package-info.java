@@ -1,6 +1,5 @@
 /**
- * Contains the engine's side of client sessions. These classes copy published messages from the clients' ring buffers
- * to the engine's in-memory log. They also deliver messages from that log to the clients and to the on-disk journal.
- * Only the engine's agent thread uses these classes.
+ * The engine's side of client sessions. These classes copy published messages from the clients' ring buffers to the
+ * log, and deliver messages from the log to the clients.
  */
 package io.hearsay.internal.core.clients;

@@ -2,6 +2,8 @@ package io.hearsay.internal.core.env;
 
 import java.util.random.RandomGenerator;
 
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.options.Settings;
 import org.agrona.ErrorHandler;
 
 /**

@@ -3,13 +3,13 @@ package io.hearsay.internal.core.log;
 import java.util.Arrays;
 import java.util.function.LongPredicate;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineCounters;
-import io.hearsay.internal.core.env.EngineOption;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.BatchFlyweight;
@@ -17,7 +17,7 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.collections.IntHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import static io.hearsay.internal.core.env.ProtocolParameters.ORIGIN_TOMBSTONES;
+import static io.hearsay.internal.core.options.ProtocolParameters.ORIGIN_TOMBSTONES;
 
 /**
  * Keeps the message log, its index, its {@link LogBudget} and the table of streams (origins) consistent. This class

@@ -3,7 +3,7 @@ package io.hearsay.internal.core.log;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 
-import io.hearsay.internal.core.env.SecretHash;
+import io.hearsay.internal.core.hash.SecretHash;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 

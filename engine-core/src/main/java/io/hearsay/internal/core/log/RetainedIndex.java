@@ -1,6 +1,6 @@
 package io.hearsay.internal.core.log;
 
-import io.hearsay.internal.core.env.SecretHash;
+import io.hearsay.internal.core.hash.SecretHash;
 import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2ObjectHashMap;
 

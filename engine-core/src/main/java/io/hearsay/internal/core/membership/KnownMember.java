@@ -1,6 +1,6 @@
 package io.hearsay.internal.core.membership;
 
-import io.hearsay.internal.core.env.CounterTable;
+import io.hearsay.internal.core.counters.CounterTable;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.core.wire.MemberRecordFlyweight;
 import org.agrona.MutableDirectBuffer;

@@ -1,13 +1,12 @@
 package io.hearsay.internal.core.membership;
 
-import io.hearsay.internal.core.clients.EndpointRegistry;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.push.Admission;
-import io.hearsay.internal.core.push.Outbox;
+import io.hearsay.internal.core.publish.Admission;
+import io.hearsay.internal.core.publish.Outbox;
 import io.hearsay.internal.core.security.SecurityPolicy;
 import io.hearsay.internal.core.wire.MemberEndpoints;
 import io.hearsay.internal.core.wire.MemberEntry;

@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineOption;
 import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.wire.MemberEntry;
 import org.agrona.ErrorHandler;
 

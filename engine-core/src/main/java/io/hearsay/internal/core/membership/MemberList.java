@@ -9,11 +9,7 @@ import java.util.Objects;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 
-import io.hearsay.internal.core.clients.EndpointRegistry;
-import io.hearsay.internal.core.clients.MemberChange;
-import io.hearsay.internal.core.clients.MemberSource;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineOption;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
@@ -22,13 +18,14 @@ import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.wire.MemberEntry;
 import org.agrona.collections.ArrayListUtil;
 
-import static io.hearsay.internal.core.env.ProtocolParameters.ACK_TIMEOUT_NS;
+import static io.hearsay.internal.core.options.ProtocolParameters.ACK_TIMEOUT_NS;
 
 /**
  * The member list that applications see. Each change is appended to the log as an event, so that all clients see the

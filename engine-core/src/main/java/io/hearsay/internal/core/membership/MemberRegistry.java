@@ -9,8 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.hearsay.internal.core.env.SecretHash;
-import io.hearsay.internal.core.env.Sha256Digest;
+import io.hearsay.internal.core.hash.SecretHash;
+import io.hearsay.internal.core.hash.Sha256Digest;
 import org.agrona.collections.Long2ObjectHashMap;
 
 import static io.hearsay.internal.core.wire.RangeFlyweight.MEMBER_BUCKET_COUNT;

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.CounterScope;
-import io.hearsay.internal.core.env.CounterTable;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.CounterTable;
+import io.hearsay.internal.core.counters.MemberDescriptions;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
-import io.hearsay.internal.core.env.MemberDescriptions;
 import io.hearsay.internal.core.wire.MemberEntry;
 
 /**

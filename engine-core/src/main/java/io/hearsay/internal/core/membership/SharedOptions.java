@@ -2,8 +2,8 @@ package io.hearsay.internal.core.membership;
 
 import java.util.List;
 
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.wire.MemberEntry;
 import org.agrona.ErrorHandler;
 

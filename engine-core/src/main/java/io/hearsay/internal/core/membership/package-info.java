@@ -1,5 +1,2 @@
-/**
- * Cluster membership: the member list and its events, the addresses of seeds and members, graceful departure,
- * probes, and the verification of signed member records.
- */
+/** The member list: member records and their anti-entropy, membership events, and the endpoints of this node. */
 package io.hearsay.internal.core.membership;

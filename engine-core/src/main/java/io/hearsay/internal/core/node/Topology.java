@@ -3,8 +3,8 @@ package io.hearsay.internal.core.node;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 
-import static io.hearsay.internal.core.env.ProtocolParameters.ACK_DELAY_NS;
-import static io.hearsay.internal.core.env.ProtocolParameters.FANOUT;
+import static io.hearsay.internal.core.options.ProtocolParameters.ACK_DELAY_NS;
+import static io.hearsay.internal.core.options.ProtocolParameters.FANOUT;
 
 /** Derives the limits of dissemination from the number of live peers and their zones. */
 public final class Topology

@@ -1,5 +1,2 @@
-/**
- * Holds the components that all parts of one node's protocol implementation share, such as its identity and the
- * packet sender. Only the agent thread may use these components.
- */
+/** This node's ID, the streams that it tracks, and the limits that follow from the size of its cluster. */
 package io.hearsay.internal.core.node;

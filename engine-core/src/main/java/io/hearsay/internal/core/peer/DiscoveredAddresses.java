@@ -3,8 +3,8 @@ package io.hearsay.internal.core.peer;
 import java.util.BitSet;
 import java.util.stream.IntStream;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 
 /**
  * Updates the peer table with the address list from discovery. Schedules probes for new addresses, and removes unused

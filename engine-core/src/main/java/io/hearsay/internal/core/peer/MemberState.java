@@ -2,7 +2,8 @@ package io.hearsay.internal.core.peer;
 
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.core.env.ProtocolParameters;
+import io.hearsay.internal.core.congestion.RelayWindow;
+import io.hearsay.internal.core.options.ProtocolParameters;
 
 /**
  * Determines how a member affects pushes, relaying, retention and probing, like the state of {@code tracker.Progress}

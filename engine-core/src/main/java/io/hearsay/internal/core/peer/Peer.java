@@ -1,7 +1,8 @@
 package io.hearsay.internal.core.peer;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.CounterTable;
+import io.hearsay.internal.core.congestion.NetworkPath;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterTable;
 import io.hearsay.internal.core.failuredetection.Liveness;
 import io.hearsay.internal.core.wire.RouteFlyweight;
 

@@ -3,11 +3,13 @@ package io.hearsay.internal.core.peer;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.CounterScope;
-import io.hearsay.internal.core.env.EngineCounters;
-import io.hearsay.internal.core.env.SecretHash;
+import io.hearsay.internal.core.congestion.NetworkPath;
+import io.hearsay.internal.core.congestion.SentPackets;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.failuredetection.FailureDetector;
+import io.hearsay.internal.core.hash.SecretHash;
 import io.hearsay.internal.core.spi.PacketTransport;
 import org.agrona.collections.Int2IntCounterMap;
 import org.agrona.collections.IntArrayQueue;

@@ -6,16 +6,17 @@ import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.EngineCounters;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.congestion.SentPackets;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.failuredetection.ExpectedPeers;
 import io.hearsay.internal.core.failuredetection.FailureDetector;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketTransport;
 
-import static io.hearsay.internal.core.env.EngineOption.MAX_PEERS;
-import static io.hearsay.internal.core.env.EngineOption.PEER_TIMEOUT;
-import static io.hearsay.internal.core.env.EngineOption.PROBE_INTERVAL;
+import static io.hearsay.internal.core.options.EngineOption.MAX_PEERS;
+import static io.hearsay.internal.core.options.EngineOption.PEER_TIMEOUT;
+import static io.hearsay.internal.core.options.EngineOption.PROBE_INTERVAL;
 
 /**
  * Tracks the addresses that this node may send to and the peers at those addresses, up to <code>maxPeers</code>.

@@ -2,12 +2,12 @@ package io.hearsay.internal.core.peer;
 
 import java.util.BitSet;
 
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.Settings;
 import io.hearsay.internal.core.failuredetection.FailureDetector;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketTransport;
 
-import static io.hearsay.internal.core.env.EngineOption.PROBE_INTERVAL;
+import static io.hearsay.internal.core.options.EngineOption.PROBE_INTERVAL;
 
 /**
  * Selects the next address to probe, subject to a rate limit. There are four queues: one each for the healthy, suspect

@@ -2,20 +2,20 @@ package io.hearsay.internal.core.pull;
 
 import java.util.BitSet;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.OriginTable;
-import io.hearsay.internal.core.node.PacketSender;
-import io.hearsay.internal.core.node.RttStats;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.peer.RttStats;
+import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.spi.PacketTransport;
 
-import static io.hearsay.internal.core.env.ProtocolParameters.FANOUT;
+import static io.hearsay.internal.core.options.ProtocolParameters.FANOUT;
 
 /**
  * Sends a PullSync to <code>FANOUT</code> random peers when they may be missing messages that the publisher will not

@@ -1,17 +1,17 @@
 package io.hearsay.internal.core.pull;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.env.Env;
-import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.DirectBuffer;
 
-import static io.hearsay.internal.core.env.ProtocolParameters.GAP_TIMEOUT_NS;
+import static io.hearsay.internal.core.options.ProtocolParameters.GAP_TIMEOUT_NS;
 
 /**
  * Serves peers' requests for messages that have been evicted from the in-memory log, by reading the messages

@@ -1,17 +1,17 @@
 package io.hearsay.internal.core.pull;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineCounters;
-import io.hearsay.internal.core.env.EngineOption;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 
-import static io.hearsay.internal.core.env.ProtocolParameters.GAP_TIMEOUT_NS;
+import static io.hearsay.internal.core.options.ProtocolParameters.GAP_TIMEOUT_NS;
 
 /**
  * Decides when the first hole of one stream can no longer be filled, and notifies clients of the gap. Messages are lost

@@ -2,9 +2,9 @@ package io.hearsay.internal.core.pull;
 
 import java.util.function.Predicate;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
@@ -12,13 +12,13 @@ import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.OriginTable;
-import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.table.TableReplica;
 
-import static io.hearsay.internal.core.env.ProtocolParameters.SYNC_INTERVAL_NS;
+import static io.hearsay.internal.core.options.ProtocolParameters.SYNC_INTERVAL_NS;
 
 /**
  * Drives anti-entropy by sending a sync packet to a random peer every sync interval, and to each new peer

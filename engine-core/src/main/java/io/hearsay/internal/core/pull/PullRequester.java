@@ -10,11 +10,12 @@ import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.OriginTable;
-import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.node.OriginHandler;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.reliability.AckSender;
+import io.hearsay.internal.core.send.PacketSender;
 import org.agrona.collections.IntArrayQueue;
 
 /**

@@ -1,8 +1,8 @@
 package io.hearsay.internal.core.pull;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
@@ -14,9 +14,9 @@ import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.log.RetainedIndex;
 import io.hearsay.internal.core.log.RetainedRanges;
 import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import org.agrona.DirectBuffer;

@@ -2,10 +2,10 @@ package io.hearsay.internal.core.pull;
 
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
-import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.security.Segments;
+import io.hearsay.internal.core.security.signing.Segments;
+import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.BatchSlice;
 import io.hearsay.internal.core.wire.PacketFlyweight;

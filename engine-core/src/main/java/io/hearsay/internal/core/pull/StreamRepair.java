@@ -2,21 +2,21 @@ package io.hearsay.internal.core.pull;
 
 import java.util.ArrayList;
 
+import io.hearsay.internal.core.congestion.RttEstimator;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
-import io.hearsay.internal.core.env.ProtocolParameters;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.ReceiveWindow;
 import io.hearsay.internal.core.node.Topology;
+import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.peer.MemberRing;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.peer.RttEstimator;
 import io.hearsay.internal.core.reliability.AckSender;
 
-import static io.hearsay.internal.core.env.ProtocolParameters.ACK_TIMEOUT_NS;
+import static io.hearsay.internal.core.options.ProtocolParameters.ACK_TIMEOUT_NS;
 
 /**
  * Requests the missing messages of one stream from one peer at a time, the <em>source</em>.

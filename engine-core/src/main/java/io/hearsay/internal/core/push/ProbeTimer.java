@@ -2,24 +2,24 @@ package io.hearsay.internal.core.push;
 
 import java.util.ArrayList;
 
+import io.hearsay.internal.core.congestion.NetworkPath;
+import io.hearsay.internal.core.congestion.RttEstimator;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
-import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.MemberState;
-import io.hearsay.internal.core.peer.NetworkPath;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.peer.RttEstimator;
 import io.hearsay.internal.core.pull.SyncWriter;
 import io.hearsay.internal.core.reliability.OutboundStream;
 import io.hearsay.internal.core.reliability.OutboundStreams;
+import io.hearsay.internal.core.send.PacketSender;
 
-import static io.hearsay.internal.core.env.ProtocolParameters.ACK_DELAY_NS;
-import static io.hearsay.internal.core.env.ProtocolParameters.ACK_TIMEOUT_NS;
+import static io.hearsay.internal.core.options.ProtocolParameters.ACK_DELAY_NS;
+import static io.hearsay.internal.core.options.ProtocolParameters.ACK_TIMEOUT_NS;
 
 /**
  * The probe timeout (PTO) of RFC 9002, section 6.2. A member whose ACK is overdue is sent a PullSync with the status of

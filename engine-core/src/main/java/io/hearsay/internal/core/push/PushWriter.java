@@ -1,19 +1,19 @@
 package io.hearsay.internal.core.push;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.congestion.NetworkPath;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.Topology;
-import io.hearsay.internal.core.peer.NetworkPath;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.reliability.AckWindows;
-import io.hearsay.internal.core.security.Segments;
+import io.hearsay.internal.core.security.signing.Segments;
+import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.AuthenticatorDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
@@ -21,7 +21,7 @@ import io.hearsay.internal.core.wire.BatchSlice;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import static io.hearsay.internal.core.env.ProtocolParameters.ACK_DELAY_NS;
+import static io.hearsay.internal.core.options.ProtocolParameters.ACK_DELAY_NS;
 
 /**
  * Packs messages of one stream into a PushMessage, seals it once, and sends it to the selected peers. Each copy is

@@ -11,12 +11,11 @@ import io.hearsay.internal.core.log.SendWindow;
 import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
-import io.hearsay.internal.core.peer.StragglerPacer;
 import io.hearsay.internal.core.pull.Advertiser;
 import io.hearsay.internal.core.reliability.OutboundStream;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.reliability.SlowMemberMonitor;
-import io.hearsay.internal.core.security.BroadcastSigner;
+import io.hearsay.internal.core.security.signing.BroadcastSigner;
 
 /**
  * Pushes the new messages of the streams that this node publishes. Each message is pushed once; a member that misses it

@@ -2,20 +2,20 @@ package io.hearsay.internal.core.push;
 
 import java.util.ArrayList;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.congestion.NetworkPath;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.OriginTable;
-import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.MemberRing;
 import io.hearsay.internal.core.peer.MemberState;
-import io.hearsay.internal.core.peer.NetworkPath;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.reliability.AckWindows;
+import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
@@ -24,8 +24,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.collections.Hashing;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import static io.hearsay.internal.core.env.ProtocolParameters.ACK_DELAY_NS;
-import static io.hearsay.internal.core.env.ProtocolParameters.FANOUT;
+import static io.hearsay.internal.core.options.ProtocolParameters.ACK_DELAY_NS;
+import static io.hearsay.internal.core.options.ProtocolParameters.FANOUT;
 
 /**
  * Sends routed pushes, both for this node's broadcasts and on behalf of other publishers.

@@ -2,21 +2,20 @@ package io.hearsay.internal.core.push;
 
 import java.util.ArrayList;
 
+import io.hearsay.internal.core.congestion.RelayWindow;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.log.Origin;
-import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.peer.RelayWindow;
-import io.hearsay.internal.core.peer.StragglerPacer;
 import io.hearsay.internal.core.reliability.BroadcastStream;
 import io.hearsay.internal.core.reliability.SlowMemberMonitor;
+import io.hearsay.internal.core.send.PacketSender;
 
-import static io.hearsay.internal.core.env.ProtocolParameters.FANOUT;
+import static io.hearsay.internal.core.options.ProtocolParameters.FANOUT;
 
 /**
  * Decides whether this node's broadcasts go through relays, and how fast. Only the publisher makes this decision, so

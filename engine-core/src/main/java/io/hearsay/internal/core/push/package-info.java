@@ -1,5 +1,2 @@
-/**
- * The send path. It batches locally published messages into the log, pushes local and relayed messages to peers, and
- * prompts members that are behind to pull.
- */
+/** Pushes local and relayed messages from the log to peers, and prompts members that are behind to pull. */
 package io.hearsay.internal.core.push;

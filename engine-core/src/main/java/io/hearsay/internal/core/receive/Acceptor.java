@@ -1,8 +1,8 @@
 package io.hearsay.internal.core.receive;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.MessageStore;
@@ -11,11 +11,11 @@ import io.hearsay.internal.core.log.OriginTable;
 import io.hearsay.internal.core.log.ReceiveWindow;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.pull.OriginLifecycle;
+import io.hearsay.internal.core.node.OriginLifecycle;
 import io.hearsay.internal.core.pull.PullRequester;
 import io.hearsay.internal.core.pull.StartPositions;
 import io.hearsay.internal.core.reliability.AckSender;
-import io.hearsay.internal.core.security.Segments;
+import io.hearsay.internal.core.security.signing.Segments;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.DirectBuffer;

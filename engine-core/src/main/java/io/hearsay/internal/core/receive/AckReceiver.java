@@ -2,22 +2,22 @@ package io.hearsay.internal.core.receive;
 
 import java.util.function.LongConsumer;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.congestion.NetworkPath;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.env.Env;
-import io.hearsay.internal.core.membership.PathMtuProber;
 import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.node.PacketSender;
-import io.hearsay.internal.core.node.RttStats;
-import io.hearsay.internal.core.peer.NetworkPath;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.RttStats;
+import io.hearsay.internal.core.probe.PathMtuProber;
 import io.hearsay.internal.core.reliability.AckWindows;
 import io.hearsay.internal.core.reliability.OutboundStreams;
+import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import org.agrona.DirectBuffer;
 
-import static io.hearsay.internal.core.env.ProtocolParameters.ACK_TIMEOUT_NS;
+import static io.hearsay.internal.core.options.ProtocolParameters.ACK_TIMEOUT_NS;
 
 /**
  * Processes PushAck packets. A cumulative ACK updates the path and the member's progress.

@@ -1,10 +1,11 @@
 package io.hearsay.internal.core.receive;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.env.Env;
-import io.hearsay.internal.core.env.LatencyDescriptor;
+import io.hearsay.internal.core.lifecycle.IdRenewal;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;

@@ -1,14 +1,14 @@
 package io.hearsay.internal.core.receive;
 
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.membership.MulticastProber;
-import io.hearsay.internal.core.membership.Prober;
-import io.hearsay.internal.core.node.PacketSender;
-import io.hearsay.internal.core.node.RttStats;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.peer.RttStats;
+import io.hearsay.internal.core.probe.MulticastProber;
+import io.hearsay.internal.core.probe.Prober;
 import io.hearsay.internal.core.pull.Advertiser;
 import io.hearsay.internal.core.reliability.AckSender;
+import io.hearsay.internal.core.send.PacketSender;
 
 /**
  * Handles a packet's effects on the contact with its sender: departures, address verification and probes. The ACK of a

@@ -1,10 +1,10 @@
 package io.hearsay.internal.core.receive;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.peer.Peer;
-import io.hearsay.internal.core.pull.Suspicions;
+import io.hearsay.internal.core.probe.Suspicions;
 import io.hearsay.internal.core.replication.TableSync;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import io.hearsay.internal.core.wire.StatusFlyweight;

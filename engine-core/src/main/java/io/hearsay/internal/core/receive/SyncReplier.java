@@ -3,10 +3,10 @@ package io.hearsay.internal.core.receive;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.OriginTable;
-import io.hearsay.internal.core.node.PacketSender;
-import io.hearsay.internal.core.node.RttStats;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.RttStats;
 import io.hearsay.internal.core.pull.SyncWriter;
+import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.table.TableReplica;
 import org.agrona.collections.IntArrayList;
 

@@ -1,5 +1,5 @@
 /**
  * The receive path. It validates and decrypts packets, dispatches them by type, appends new messages to the log, and
- * sends ACKs. It also detects node ID conflicts.
+ * schedules ACKs.
  */
 package io.hearsay.internal.core.receive;

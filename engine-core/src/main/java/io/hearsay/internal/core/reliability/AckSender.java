@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.function.IntSupplier;
 import java.util.function.LongToIntFunction;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
@@ -14,17 +14,17 @@ import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.OriginTable;
 import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.AckState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.collections.ArrayListUtil;
 
-import static io.hearsay.internal.core.env.ProtocolParameters.ACK_DELAY_NS;
+import static io.hearsay.internal.core.options.ProtocolParameters.ACK_DELAY_NS;
 
 /**
  * Sends cumulative ACKs, each of which also advertises the receive window. An ACK is sent in the same duty cycle if the

@@ -3,18 +3,18 @@ package io.hearsay.internal.core.reliability;
 import java.util.ArrayList;
 
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineOption;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.log.SendWindow;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import static io.hearsay.internal.core.env.ProtocolParameters.ACK_TIMEOUT_NS;
+import static io.hearsay.internal.core.options.ProtocolParameters.ACK_TIMEOUT_NS;
 
 /**
  * A stream that this node publishes, and its <em>stable watermark</em>: the minimum of the cumulative ACKs of the

@@ -2,26 +2,26 @@ package io.hearsay.internal.core.reliability;
 
 import java.util.ArrayList;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.node.PacketSender;
 import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerHandler;
 import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.wire.AckFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.ArrayListUtil;
 
-import static io.hearsay.internal.core.env.ProtocolParameters.ACK_TIMEOUT_NS;
+import static io.hearsay.internal.core.options.ProtocolParameters.ACK_TIMEOUT_NS;
 
 /**
  * Holds the streams that this node publishes, and applies cumulative ACKs and the failure detector's verdicts to them.

@@ -1,7 +1,7 @@
 package io.hearsay.internal.core.reliability;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.failuredetection.ExpectedPeers;
 import io.hearsay.internal.core.log.MessageStore;

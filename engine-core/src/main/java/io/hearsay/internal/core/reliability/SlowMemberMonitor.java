@@ -3,19 +3,19 @@ package io.hearsay.internal.core.reliability;
 import java.util.ArrayList;
 import java.util.function.LongFunction;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.congestion.RttEstimator;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.LimitCause;
+import io.hearsay.internal.core.counters.TopicTable;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.env.Env;
-import io.hearsay.internal.core.env.LimitCause;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
-import io.hearsay.internal.core.env.TopicTable;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.peer.RttEstimator;
 import io.hearsay.internal.core.spi.Warning;
 import org.agrona.ErrorHandler;
 

@@ -1,8 +1,8 @@
 package io.hearsay.internal.core.replication;
 
-import io.hearsay.internal.core.node.PacketSender;
-import io.hearsay.internal.core.push.Outbox;
-import io.hearsay.internal.core.push.Publisher;
+import io.hearsay.internal.core.publish.Outbox;
+import io.hearsay.internal.core.publish.Publisher;
+import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.table.EntryHandler;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;

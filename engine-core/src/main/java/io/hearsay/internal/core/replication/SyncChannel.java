@@ -1,7 +1,7 @@
 package io.hearsay.internal.core.replication;
 
-import io.hearsay.internal.core.push.Outbox;
-import io.hearsay.internal.core.push.Publisher;
+import io.hearsay.internal.core.publish.Outbox;
+import io.hearsay.internal.core.publish.Publisher;
 import io.hearsay.internal.core.table.DifferenceScan;
 import io.hearsay.internal.core.table.TableSummary;
 import io.hearsay.internal.core.wire.BatchFlyweight;

@@ -2,9 +2,9 @@ package io.hearsay.internal.core.replication;
 
 import java.util.function.LongPredicate;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.table.MergeResult;
 import io.hearsay.internal.core.table.Reconciliation;

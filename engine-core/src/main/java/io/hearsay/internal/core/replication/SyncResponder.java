@@ -2,13 +2,13 @@ package io.hearsay.internal.core.replication;
 
 import java.util.ArrayList;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineCounters;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.node.Topology;
-import io.hearsay.internal.core.push.Outbox;
-import io.hearsay.internal.core.push.Publisher;
+import io.hearsay.internal.core.publish.Outbox;
+import io.hearsay.internal.core.publish.Publisher;
 import io.hearsay.internal.core.table.DifferenceScan;
 import io.hearsay.internal.core.table.TableReplica;
 import io.hearsay.internal.core.table.TableSummary;

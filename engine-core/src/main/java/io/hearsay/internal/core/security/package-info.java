@@ -1,2 +1,2 @@
-/** Handshakes, signed broadcasts and authorization, which apply with certificates. */
+/** The decisions that differ between a shared key and certificates, and the permissions of each identity. */
 package io.hearsay.internal.core.security;

@@ -3,9 +3,9 @@ package io.hearsay.internal.core.table;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.EngineCounters;
-import io.hearsay.internal.core.env.ReceiptFailure;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.ReceiptFailure;
 import io.hearsay.internal.core.spi.EventLog;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;

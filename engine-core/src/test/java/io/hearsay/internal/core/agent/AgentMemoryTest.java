@@ -1,9 +1,9 @@
 package io.hearsay.internal.core.agent;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.ProtocolParameters;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.ProtocolParameters;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.testing.AgentMemory;
 import io.hearsay.internal.core.testing.MeasuredNode;
 import io.hearsay.internal.core.testing.Sweep;

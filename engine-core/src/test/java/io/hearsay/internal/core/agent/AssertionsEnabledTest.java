@@ -1,7 +1,7 @@
 package io.hearsay.internal.core.agent;
 
-import io.hearsay.internal.core.env.Settings;
 import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.options.Settings;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;

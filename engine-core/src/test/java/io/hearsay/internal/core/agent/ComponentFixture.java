@@ -3,14 +3,14 @@ package io.hearsay.internal.core.agent;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
-import io.hearsay.internal.core.env.Settings;
 import io.hearsay.internal.core.log.LogCursor;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;

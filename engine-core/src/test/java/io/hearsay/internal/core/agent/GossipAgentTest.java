@@ -4,10 +4,9 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.log.Origin;
-import io.hearsay.internal.core.node.GossipContext;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.PacketBuilder;

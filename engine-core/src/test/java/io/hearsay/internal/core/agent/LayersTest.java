@@ -17,15 +17,16 @@ class LayersTest
     @Test
     void shouldImportOnlyFromTheLowerLayersOfThePackageMap() throws IOException
     {
-        final String table = Files.readString(Path.of("ENGINE.md")).split("\\| Package \\|")[1].split("\\R{2}In ")[0];
-        final List<String> layers = matches("`(\\w+)`", table);
+        final String table = Files.readString(Path.of("ENGINE.md")).split("\\| Package \\|")[1].split("\\R{2}")[0];
+        final List<String> layers = matches("`([a-z.]+)`", table);
         try (Stream<Path> files = Files.walk(Path.of("src/main/java/io")))
         {
             for (final Path file : files.filter(Files::isRegularFile).toList())
             {
-                final int layer = layers.indexOf(file.getParent().getFileName().toString());
+                final String source = Files.readString(file);
+                final int layer = layers.indexOf(matches("package .*internal\\.core\\.(.+);", source).get(0));
                 assertTrue(layer >= 0, "The package map does not cover " + file);
-                matches("import .*internal\\.core\\.(\\w+)", Files.readString(file))
+                matches("import .*internal\\.core\\.([a-z.]+)\\.[A-Z]", source)
                     .forEach(used -> assertTrue(layers.indexOf(used) >= layer, file + " imports " + used));
             }
         }

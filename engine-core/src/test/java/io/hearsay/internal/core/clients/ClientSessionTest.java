@@ -5,13 +5,14 @@ import java.util.List;
 
 import io.hearsay.internal.core.agent.NodeComponents;
 import io.hearsay.internal.core.agent.NodeFixture;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.journal.JournalCursor;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.push.Publisher;
+import io.hearsay.internal.core.options.Settings;
+import io.hearsay.internal.core.publish.Publisher;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.core.security.NoSigner;
+import io.hearsay.internal.core.security.signing.NoSigner;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.table.TableWriter;
 import io.hearsay.internal.core.testing.AcceptingJournal;

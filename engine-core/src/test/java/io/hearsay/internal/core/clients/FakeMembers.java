@@ -2,6 +2,10 @@ package io.hearsay.internal.core.clients;
 
 import java.util.List;
 
+import io.hearsay.internal.core.membership.EndpointRegistry;
+import io.hearsay.internal.core.membership.MemberChange;
+import io.hearsay.internal.core.membership.MemberSource;
+
 /** An empty member list. */
 final class FakeMembers implements MemberSource
 {

@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.internal.core.agent.AgentFixture;
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.Settings;
 import io.hearsay.internal.core.log.LogCursor;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import org.junit.jupiter.api.Test;
 

@@ -2,9 +2,9 @@ package io.hearsay.internal.core.peer;
 
 import java.util.Arrays;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.testing.Allocation;
 import io.hearsay.internal.core.testing.MeasuredNode;
 import org.junit.jupiter.api.Test;

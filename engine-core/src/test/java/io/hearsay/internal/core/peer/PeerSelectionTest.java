@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.core.testing.TestCounters;

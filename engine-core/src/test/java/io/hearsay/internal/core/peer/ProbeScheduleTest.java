@@ -3,8 +3,8 @@ package io.hearsay.internal.core.peer;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.TestCounters;
 import org.junit.jupiter.api.Test;

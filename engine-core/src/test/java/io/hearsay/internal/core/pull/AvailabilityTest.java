@@ -1,7 +1,7 @@
 package io.hearsay.internal.core.pull;
 
 import io.hearsay.internal.core.agent.ComponentFixture;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.peer.Peer;
 import org.junit.jupiter.api.Test;
 

@@ -4,13 +4,13 @@ import java.util.List;
 
 import io.hearsay.internal.core.agent.ComponentFixture;
 import io.hearsay.internal.core.agent.NodeComponents;
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.ProtocolParameters;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.log.LogCursor;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.ProtocolParameters;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.peer.Peer;
 import org.junit.jupiter.api.Test;
 

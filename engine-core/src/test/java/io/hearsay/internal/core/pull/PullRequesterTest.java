@@ -7,8 +7,8 @@ import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.agent.ComponentFixture;
 import io.hearsay.internal.core.agent.NodeComponents;
-import io.hearsay.internal.core.env.Settings;
 import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.wire.PacketFlyweight;

@@ -4,9 +4,9 @@ import java.util.List;
 
 import io.hearsay.internal.core.agent.NodeComponents;
 import io.hearsay.internal.core.agent.NodeFixture;
-import io.hearsay.internal.core.env.Settings;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.wire.BatchFlyweight;

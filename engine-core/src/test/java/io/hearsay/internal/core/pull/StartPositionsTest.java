@@ -5,13 +5,13 @@ import java.util.List;
 
 import io.hearsay.internal.core.agent.ComponentFixture;
 import io.hearsay.internal.core.agent.NodeComponents;
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.ProtocolParameters;
-import io.hearsay.internal.core.env.Settings;
 import io.hearsay.internal.core.log.LogCursor;
 import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.ProtocolParameters;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.testing.AcceptingJournal;
 import io.hearsay.internal.core.wire.StatusFlyweight;

@@ -9,9 +9,9 @@ import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.agent.GossipAgent;
 import io.hearsay.internal.core.agent.NodeFixture;
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.Settings;
 import io.hearsay.internal.core.log.MessageStore;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.rings.BatchReader;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.testing.AcceptingJournal;

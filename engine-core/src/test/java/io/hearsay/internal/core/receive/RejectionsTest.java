@@ -1,7 +1,7 @@
 package io.hearsay.internal.core.receive;
 
 import io.hearsay.internal.core.agent.AgentFixture;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.testing.PacketBuilder;
 import io.hearsay.internal.core.wire.PacketFlyweight;

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.internal.core.agent.ComponentFixture;
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.Env;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.options.Settings;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.internal.core.agent.ComponentFixture;
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.LimitCause;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.LimitCause;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.peer.Peer;
 import org.junit.jupiter.api.Test;
 

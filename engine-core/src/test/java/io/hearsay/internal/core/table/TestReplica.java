@@ -9,7 +9,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 
-import io.hearsay.internal.core.env.EngineCounters;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.spi.TableMemory;
 import io.hearsay.internal.core.testing.TestCounters;
 import io.hearsay.internal.core.wire.BatchFlyweight;

@@ -1,7 +1,7 @@
 package io.hearsay.internal.core.testing;
 
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.Settings;
 
 /**
  * Measures how much memory a gossip agent uses per peer, origin and message. Preallocated structures are measured per

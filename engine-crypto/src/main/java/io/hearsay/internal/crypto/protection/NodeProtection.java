@@ -3,7 +3,7 @@ package io.hearsay.internal.crypto.protection;
 import java.util.List;
 import java.util.function.Function;
 
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.PairwiseProtection;
 import io.hearsay.internal.core.wire.PacketFlyweight;

@@ -1,6 +1,6 @@
 package io.hearsay.internal.crypto.protection;
 
-import io.hearsay.internal.core.env.SecretHash;
+import io.hearsay.internal.core.hash.SecretHash;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**

@@ -3,8 +3,8 @@ package io.hearsay.internal.crypto.protection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.cipher.PacketCipher;
@@ -12,8 +12,8 @@ import io.hearsay.internal.crypto.keys.ClusterKey;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
-import static io.hearsay.internal.core.env.ProtocolParameters.MAX_CLOCK_SKEW_NS;
-import static io.hearsay.internal.core.env.ProtocolParameters.REPLAY_WINDOW;
+import static io.hearsay.internal.core.options.ProtocolParameters.MAX_CLOCK_SKEW_NS;
+import static io.hearsay.internal.core.options.ProtocolParameters.REPLAY_WINDOW;
 import static io.hearsay.internal.core.wire.PacketFlyweight.BODY_OFFSET;
 import static io.hearsay.internal.core.wire.PacketFlyweight.LABEL_LENGTH;
 import static io.hearsay.internal.core.wire.PacketFlyweight.MAX_PACKET_LENGTH;

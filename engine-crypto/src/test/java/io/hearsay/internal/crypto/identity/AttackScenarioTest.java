@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.push.Outbox;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.publish.Outbox;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.table.EntryFlyweight;

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Executor;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.testing.TestCa;
 import io.hearsay.internal.core.wire.ControlFlyweight;

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.testing.TestCa;
 import io.hearsay.internal.crypto.certificate.CertificateFiles;

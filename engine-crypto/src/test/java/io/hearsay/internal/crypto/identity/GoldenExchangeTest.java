@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import java.util.Properties;
 import java.util.random.RandomGenerator;
 
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.testing.TestCa;
 import io.hearsay.internal.core.wire.PacketFlyweight;

@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.PairwiseProtection;
 import io.hearsay.internal.core.testing.TestCa;

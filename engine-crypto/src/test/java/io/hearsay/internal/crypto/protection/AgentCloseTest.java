@@ -3,9 +3,9 @@ package io.hearsay.internal.crypto.protection;
 import java.util.SplittableRandom;
 
 import io.hearsay.internal.core.agent.GossipAgent;
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.Settings;
-import io.hearsay.internal.core.node.GossipContext;
+import io.hearsay.internal.core.agent.GossipContext;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.TestCounters;

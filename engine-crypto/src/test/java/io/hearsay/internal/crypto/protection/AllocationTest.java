@@ -3,7 +3,7 @@ package io.hearsay.internal.crypto.protection;
 import java.nio.ByteOrder;
 import java.util.Map;
 
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.testing.Allocation;
 import io.hearsay.internal.core.testing.Seeded;

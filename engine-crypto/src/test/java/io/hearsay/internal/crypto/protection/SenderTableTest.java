@@ -3,7 +3,7 @@ package io.hearsay.internal.crypto.protection;
 import java.lang.reflect.Proxy;
 import java.util.Set;
 
-import io.hearsay.internal.core.env.ProtocolParameters;
+import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.testing.MemoryFootprint;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.cipher.PacketCipher;

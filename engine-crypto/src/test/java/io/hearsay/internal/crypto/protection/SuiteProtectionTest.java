@@ -3,8 +3,8 @@ package io.hearsay.internal.crypto.protection;
 import java.nio.ByteOrder;
 import java.util.Set;
 
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.keys.ClusterKey;

@@ -3,10 +3,10 @@ package io.hearsay.internal.crypto.testing;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.CounterScope;
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.cipher.Algorithm;

@@ -3,7 +3,7 @@ package io.hearsay.internal.crypto.testing;
 import java.util.Arrays;
 import java.util.List;
 
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.cipher.Algorithm;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 
-import io.hearsay.internal.core.env.LatencyDescriptor;
+import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.LatencySnapshot;
 import picocli.CommandLine.Command;

@@ -17,7 +17,7 @@ import io.hearsay.engine.GapHandler;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.History;
-import io.hearsay.internal.core.env.EngineProperty;
+import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.metrics.MetricsServer;
 import io.hearsay.internal.net.LocalAddress;

@@ -1,7 +1,7 @@
 package io.hearsay.internal.cli;
 
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.EngineProperty;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.EngineProperty;
 
 /**
  * Generates the help text for system properties from the option declarations.

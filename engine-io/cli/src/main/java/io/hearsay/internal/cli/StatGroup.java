@@ -2,7 +2,7 @@ package io.hearsay.internal.cli;
 
 import java.util.Arrays;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 
 /**
  * Assigns counters to the sections of the <code>stat</code> output by ID range. The constants are in display order.

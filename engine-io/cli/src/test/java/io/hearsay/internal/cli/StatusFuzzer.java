@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.hearsay.internal.core.env.CounterScope;
-import io.hearsay.internal.core.env.LatencyDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.core.testing.FuzzBytes;
 import io.hearsay.internal.shm.FuzzedFile;
 import io.hearsay.internal.shm.FuzzedStatus;

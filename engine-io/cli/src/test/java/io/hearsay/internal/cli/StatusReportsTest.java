@@ -5,10 +5,10 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.CounterScope;
-import io.hearsay.internal.core.env.LatencyDescriptor;
-import io.hearsay.internal.core.env.LatencyHistogramDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.LatencyDescriptor;
+import io.hearsay.internal.core.counters.LatencyHistogramDescriptor;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 import io.hearsay.internal.shm.EngineInfo;

@@ -7,7 +7,7 @@ import java.util.List;
 import io.hearsay.Hearsay;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
-import io.hearsay.internal.core.env.TopicTable;
+import io.hearsay.internal.core.counters.TopicTable;
 import io.hearsay.internal.core.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

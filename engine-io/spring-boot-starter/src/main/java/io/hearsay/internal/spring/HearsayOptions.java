@@ -13,8 +13,8 @@ import java.util.stream.StreamSupport;
 
 import io.hearsay.HearsayBuilder;
 import io.hearsay.internal.cache.CacheSettings;
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.EngineProperty;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.EngineProperty;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;

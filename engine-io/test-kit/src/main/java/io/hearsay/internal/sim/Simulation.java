@@ -14,7 +14,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-import io.hearsay.internal.core.env.EngineProperty;
+import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.shm.MappedFiles;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.SimulatedNetwork;

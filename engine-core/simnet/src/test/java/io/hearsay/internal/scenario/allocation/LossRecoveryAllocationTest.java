@@ -3,9 +3,9 @@ package io.hearsay.internal.scenario.allocation;
 import java.util.List;
 import java.util.SplittableRandom;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.testing.Allocation;
 import io.hearsay.internal.core.testing.InMemoryNetwork;
 import io.hearsay.internal.core.testing.TestPort;

@@ -1,6 +1,6 @@
 package io.hearsay.internal.scenario.clients;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.scenario.support.Traffic;
 import io.hearsay.internal.scenario.support.WireTap;

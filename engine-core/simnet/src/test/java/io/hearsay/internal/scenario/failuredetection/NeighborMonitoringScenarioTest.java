@@ -2,7 +2,7 @@ package io.hearsay.internal.scenario.failuredetection;
 
 import java.util.List;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.peer.MemberRing;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.core.wire.PacketFlyweight;

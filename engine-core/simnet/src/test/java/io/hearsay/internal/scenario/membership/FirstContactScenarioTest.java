@@ -3,7 +3,7 @@ package io.hearsay.internal.scenario.membership;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.Traffic;
 import io.hearsay.internal.scenario.support.WireTap;

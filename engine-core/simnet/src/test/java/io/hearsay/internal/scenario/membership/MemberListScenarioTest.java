@@ -3,8 +3,8 @@ package io.hearsay.internal.scenario.membership;
 import java.util.Arrays;
 import java.util.List;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.simnet.SimulatedLink;

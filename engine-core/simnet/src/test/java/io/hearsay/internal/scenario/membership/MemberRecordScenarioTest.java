@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.SecretHash;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.hash.SecretHash;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.core.wire.MemberEntry;

@@ -1,7 +1,7 @@
 package io.hearsay.internal.scenario.mtu;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.node.PacketSender;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.simnet.SimulatedLink;

@@ -3,7 +3,7 @@ package io.hearsay.internal.scenario.pull;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RangeFlyweight;
 import io.hearsay.internal.scenario.support.WireTap;

@@ -3,9 +3,9 @@ package io.hearsay.internal.scenario.push;
 import java.util.List;
 import java.util.stream.IntStream;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.WireTap;

@@ -3,7 +3,7 @@ package io.hearsay.internal.scenario.push;
 import java.util.HashSet;
 import java.util.Set;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.NetworkEvent;

@@ -3,9 +3,9 @@ package io.hearsay.internal.scenario.push;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.node.Topology;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.core.testing.Sweep;

@@ -3,8 +3,8 @@ package io.hearsay.internal.scenario.security;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.CounterScope;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.testing.ScriptedPeer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.QuiescenceCheck;

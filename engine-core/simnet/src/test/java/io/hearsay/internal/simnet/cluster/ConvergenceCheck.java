@@ -2,7 +2,7 @@ package io.hearsay.internal.simnet.cluster;
 
 import java.util.List;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.simnet.SimulatedNetwork;

@@ -3,9 +3,9 @@ package io.hearsay.internal.simnet.cluster;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -16,7 +16,7 @@ import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import static io.hearsay.internal.core.env.ProtocolParameters.GAP_TIMEOUT_NS;
+import static io.hearsay.internal.core.options.ProtocolParameters.GAP_TIMEOUT_NS;
 
 /**
  * Checks that a node reports messages as lost only if they are known to exist and one of these rules applies:

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.hearsay.internal.core.agent.NodeComponents;
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.peer.Peer;

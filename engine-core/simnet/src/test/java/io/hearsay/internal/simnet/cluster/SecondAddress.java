@@ -2,8 +2,8 @@ package io.hearsay.internal.simnet.cluster;
 
 import java.util.stream.IntStream;
 
-import io.hearsay.internal.core.env.CounterScope;
-import io.hearsay.internal.core.env.CounterTable;
+import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.CounterTable;
 
 /** Gives a node a second address, like a multi-homed host that always replies from its primary address. */
 public final class SecondAddress

@@ -9,10 +9,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.ProtocolParameters;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.ProtocolParameters;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.wire.AuthenticatorDescriptor;
 import io.hearsay.internal.simnet.NetworkEvent;

@@ -1,6 +1,6 @@
 package io.hearsay.internal.simnet.cluster;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.simnet.SimulatedLink;
 import org.junit.jupiter.api.Test;
 

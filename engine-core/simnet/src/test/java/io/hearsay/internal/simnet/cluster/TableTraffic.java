@@ -3,7 +3,7 @@ package io.hearsay.internal.simnet.cluster;
 import java.util.EnumMap;
 import java.util.Map;
 
-import io.hearsay.internal.core.env.CounterDescriptor;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;

@@ -3,8 +3,8 @@ package io.hearsay.internal.crypto.protection.flood;
 import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.testing.Allocation;
 import io.hearsay.internal.core.wire.PacketFlyweight;

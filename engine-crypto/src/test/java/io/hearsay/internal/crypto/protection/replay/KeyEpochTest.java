@@ -1,6 +1,6 @@
 package io.hearsay.internal.crypto.protection.replay;
 
-import io.hearsay.internal.core.env.Settings;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.cipher.Algorithm;

@@ -28,7 +28,7 @@ import io.hearsay.SubscriptionOptions;
 import io.hearsay.Table;
 import io.hearsay.cache.NearCache;
 import io.hearsay.engine.GossipEngine;
-import io.hearsay.internal.core.env.EngineProperty;
+import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.core.peer.MemberRing;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.sim.SimulatedHost;

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.hearsay.internal.core.env.EngineProperty;
+import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.core.testing.TestCa;
 
 /** The CA of a simulated cluster, and the certificate directory of each slot. */

@@ -20,8 +20,8 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 import io.hearsay.engine.GossipEngine;
-import io.hearsay.internal.core.env.EngineOption;
-import io.hearsay.internal.core.env.EngineProperty;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.sim.SimulatedDisk;
 import io.hearsay.internal.sim.SimulatedHost;

@@ -7,7 +7,7 @@ import java.util.stream.IntStream;
 
 import io.hearsay.Hearsay;
 import io.hearsay.engine.GossipEngine;
-import io.hearsay.internal.core.env.EngineOption;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.sim.Simulation;
 import io.hearsay.internal.sim.check.Operation;
 import io.hearsay.internal.sim.check.Subscriber;

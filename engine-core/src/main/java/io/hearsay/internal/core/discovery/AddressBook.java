@@ -1,0 +1,270 @@
+package io.hearsay.internal.core.discovery;
+
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.Timer;
+import io.hearsay.internal.core.env.TimerId;
+import io.hearsay.internal.core.membership.MemberAddresses;
+import io.hearsay.internal.core.membership.Members;
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.node.Topology;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.wire.MemberEntry;
+import org.agrona.ErrorHandler;
+import org.agrona.collections.Object2IntHashMap;
+
+/**
+ * Merges the addresses from discovery and from the member list, validates them, and applies them to the peer table. An
+ * update takes time proportional to the number of addresses.
+ */
+public final class AddressBook
+{
+    private static final int MAX_REPORTED = 1_024;
+
+    /** The maximum number of newly discovered addresses that this node probes in one burst. */
+    private static final int MAX_PROBE_BURST = PeerTable.MIN_PROBE_BUDGET;
+
+    /**
+     * The time after startup at which a node logs an error if it has not found any peer. The delay is long enough to
+     * probe each discovered address several times.
+     */
+    private static final long FIRST_PEER_NS = 10_000_000_000L;
+
+    /** The number of probe intervals after which other remembered addresses are selected. */
+    private static final int PROBES_PER_ROTATION = 3;
+
+    /**
+     * The time per member by which changes are batched in a large cluster. Each update rebuilds the whole list, so a
+     * mass join or failure would otherwise take quadratic time.
+     */
+    private static final long BATCH_NS_PER_MEMBER = 100_000;
+
+    private final CycleClock clock;
+    private final Timer firstContactTimer;
+    private final Timer timer;
+    private final LocalNode localNode;
+    private final PeerTable peers;
+    private final EngineCounters counters;
+    private final ErrorHandler errorHandler;
+    private final PacketTransport transport;
+    private final Members members;
+    private final long rotationIntervalNs;
+    private final AtomicReference<String[]> discovered = new AtomicReference<>();
+    /** The latest address list from discovery, or null if discovery has not returned a list yet. */
+    private String[] discoveryResult;
+    private long rotationNs;
+    private long batchEndNs;
+    private final Object2IntHashMap<String> handleByMemberAddress =
+        new Object2IntHashMap<>(PacketTransport.NULL_ADDRESS);
+    private Set<String> reported = Set.of();
+    private List<String> formerAddresses = List.of();
+    private boolean isFormerChanged;
+    /** The number of addresses in the latest list for which the peer table had no space. */
+    private int rejectedCount;
+    private volatile String[] latestSubmitted;
+    private volatile boolean areAllApplied;
+
+    public AddressBook(
+        final Env env,
+        final LocalNode localNode,
+        final PeerTable peers,
+        final PacketTransport transport,
+        final Members members)
+    {
+        clock = env.clock();
+        timer = env.timer(TimerId.ADDRESSES).handler(this::onCycle).poller(this::pollInput);
+        firstContactTimer = env.timer(TimerId.FIRST_CONTACT).handler(this::checkFirstContact);
+        this.localNode = localNode;
+        this.peers = peers;
+        counters = env.counters();
+        errorHandler = env.errorHandler();
+        this.members = members;
+        this.transport = transport;
+        rotationIntervalNs = PROBES_PER_ROTATION * env.settings().get(EngineOption.PROBE_INTERVAL);
+    }
+
+    /**
+     * Submits the latest address list from discovery. The array must not be modified afterward. Any thread may call
+     * this method, but calls must not overlap.
+     */
+    public void discovered(final String[] rawAddresses)
+    {
+        // Pass the address list to the engine thread only if the list has changed, or if the engine could not add some
+        // of the addresses last time. This avoids the allocations of parsing the same list again.
+        if (!areAllApplied || !Arrays.equals(rawAddresses, latestSubmitted))
+        {
+            latestSubmitted = Objects.requireNonNull(rawAddresses);
+            discovered.set(rawAddresses);
+        }
+    }
+
+    /** Probes the addresses of the members from before a restart, until this node knows another member. */
+    public void remember(final List<String> rawAddresses)
+    {
+        formerAddresses = rawAddresses;
+        isFormerChanged = !rawAddresses.isEmpty();
+    }
+
+    /** Returns the address in a member's entry, or {@link PacketTransport#NULL_ADDRESS} if the member has left. */
+    public int addressOf(final long memberId)
+    {
+        return handleByMemberAddress.getValue(members.entryOf(memberId).get(MemberEntry.ADDRESS));
+    }
+
+    private void pollInput()
+    {
+        if (discovered.get() != null)
+        {
+            timer.wake();
+        }
+        else if (members.addresses().isChanged())
+        {
+            timer.arm(batchEndNs);
+        }
+    }
+
+    private int onCycle()
+    {
+        final String[] update = discovered.getAndSet(null);
+        discoveryResult = update == null ? discoveryResult : update;
+        final boolean isRotationDue = clock.nowNs() >= rotationNs;
+        if (isRotationDue)
+        {
+            rotationNs = clock.nowNs() + rotationIntervalNs;
+            members.addresses().rotate();
+        }
+        timer.arm(rotationNs);
+
+        final boolean isChangeDue = members.addresses().isChanged() && timer.await(batchEndNs);
+        if (update == null && !isChangeDue && !isFormerChanged && !(isRotationDue && rejectedCount > 0))
+        {
+            return 0;
+        }
+        isFormerChanged = false;
+        formerAddresses = members.registry().currentCount() > 1 ? List.of() : formerAddresses;
+        batchEndNs = clock.nowNs() +
+            Math.max(0, members.registry().currentCount() - Topology.MAX_DIRECT_MEMBERS) * BATCH_NS_PER_MEMBER;
+        final String[] seeds = discoveryResult == null ? new String[0] : discoveryResult;
+        final MemberAddresses.Selection selection = members.addresses().select(Arrays.asList(seeds));
+        final String[] all = selection.expected().isEmpty() ? seeds :
+            Stream.concat(Arrays.stream(seeds), selection.expected().stream()).distinct().toArray(String[]::new);
+        final int configuredCount = all == seeds ? seeds.length : (int)Arrays.stream(seeds).distinct().count();
+        int changes = apply(all, configuredCount, selection);
+        if (rejectedCount > 0)
+        {
+            // The addresses of the previous list are released only at the end of an update, so there may be space now.
+            peers.evictIdlePeers(clock.nowNs());
+            changes += apply(all, configuredCount, selection);
+            counters.add(CounterDescriptor.REJECTED_OVER_LIMIT, rejectedCount);
+        }
+        return changes;
+    }
+
+    /**
+     * Updates the peer table to match an address list, and returns the number of addresses added or removed.
+     * <p>
+     * Addresses are probed in the order in which they are added. If the list is long, each node starts at a list index
+     * derived from its node ID, so that the nodes do not all probe the same addresses first.
+     *
+     * @param configuredCount the number of addresses at the start of the list that come from discovery.
+     */
+    private int apply(final String[] rawAddresses, final int configuredCount, final MemberAddresses.Selection selection)
+    {
+        int changes = 0;
+        boolean isConclusive = discoveryResult != null;
+        final int count = rawAddresses.length;
+        final int start = count <= MAX_PROBE_BURST ? 0 : (int)Long.remainderUnsigned(localNode.id(), count);
+        peers.discovery().beginUpdate(count);
+        areAllApplied = true;
+        rejectedCount = 0;
+        handleByMemberAddress.clear();
+        final Set<String> advertised = new HashSet<>(selection.expected());
+        for (int i = 0; i < count; i++)
+        {
+            final int index = i < count - start ? start + i : start + i - count;
+            final String raw = rawAddresses[index];
+            final int address = transport.resolve(raw);
+            if (address == PacketTransport.NULL_ADDRESS)
+            {
+                areAllApplied = false;
+                report(raw);
+                isConclusive = false;
+                continue;
+            }
+
+            changes += peers.isDiscovered(address) ? 0 : 1;
+            if (!peers.discovery().discover(address))
+            {
+                areAllApplied = false;
+                rejectedCount++;
+                transport.release(address);
+                continue;
+            }
+            if (index < configuredCount)
+            {
+                peers.discovery().markConfigured(address);
+            }
+            if (advertised.contains(raw))
+            {
+                handleByMemberAddress.put(raw, address);
+            }
+        }
+
+        selection.remembered().forEach(this::remember);
+        formerAddresses.forEach(this::remember);
+        return changes + peers.discovery().endUpdate(isConclusive);
+    }
+
+    private void remember(final String raw)
+    {
+        final int address = transport.resolve(raw);
+        if (address != PacketTransport.NULL_ADDRESS && !peers.discovery().remember(address))
+        {
+            transport.release(address);
+        }
+    }
+
+    private int checkFirstContact()
+    {
+        if (!firstContactTimer.await(CycleClock.START_NS + FIRST_PEER_NS))
+        {
+            return 0;
+        }
+
+        firstContactTimer.stop();
+        if (peers.isAwaitingFirstPeer())
+        {
+            errorHandler.onError(new IllegalStateException(
+                "No other node responded in the first 10 s. Check that other nodes are running, that " +
+                "hearsay.discovery lists their addresses, and that UDP is allowed in both directions. Nodes also " +
+                "ignore each other if their keys or cluster names differ, or if only one uses certificates."));
+        }
+        return 0;
+    }
+
+    private void report(final String raw)
+    {
+        final String text = String.valueOf(raw);
+        if (reported.isEmpty())
+        {
+            reported = new HashSet<>();
+        }
+        if (reported.size() < MAX_REPORTED && reported.add(text))
+        {
+            errorHandler.onError(new IllegalArgumentException(
+                "Ignoring invalid discovery address \"" + text + "\": " + transport.rejectionReason(raw) + "."));
+        }
+    }
+}

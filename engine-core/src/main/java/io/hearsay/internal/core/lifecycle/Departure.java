@@ -1,0 +1,285 @@
+package io.hearsay.internal.core.lifecycle;
+
+import io.hearsay.internal.core.clients.ClientSessions;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.Timer;
+import io.hearsay.internal.core.env.TimerId;
+import io.hearsay.internal.core.membership.Members;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.pull.SyncWriter;
+import io.hearsay.internal.core.reliability.AckSender;
+import io.hearsay.internal.core.reliability.OutboundStreams;
+import io.hearsay.internal.core.send.PacketSender;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+
+import static io.hearsay.internal.core.options.ProtocolParameters.ACK_TIMEOUT_NS;
+
+/**
+ * Performs a graceful shutdown over several duty cycles. It waits for the clients to withdraw their endpoints, stops
+ * them from offering messages, publishes their remaining messages, waits for ACKs, and then notifies the peers of its
+ * final sequence number. The shutdown takes at most <code>closeTimeout</code>, plus 5% for that notification.
+ */
+public final class Departure
+{
+    private static final int RUNNING = 0;
+    private static final int BEGINNING = 1;
+    private static final int WITHDRAWING = 2;
+    private static final int DRAINING = 3;
+    private static final int NOTIFYING = 4;
+    private static final int LEFT = 5;
+
+    /**
+     * Maximum number of times that each peer is notified that this node is leaving. A peer that misses all
+     * notifications eventually reports this node as failed.
+     */
+    private static final int MAX_NOTIFICATIONS = 5;
+    /** Number of probe rounds without a response after which a leaving node concludes that it has no peers. */
+    private static final int MAX_PROBE_ROUNDS = 3;
+    private static final int ADDRESSES_PER_CYCLE = 64;
+    private static final long MIN_ROUND_NS = 5 * CycleClock.MS_NS;
+
+    private final CycleClock clock;
+    private final Timer timer;
+    private final Timer repairTimer;
+    private final Timer memberSyncTimer;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final ClientSessions clients;
+    private final Members members;
+    private final OutboundStreams streams;
+    private final AckSender ackSender;
+    private final SyncWriter syncWriter;
+    private final EngineCounters counters;
+    private final long closeTimeoutNs;
+    private int phase = RUNNING;
+    private long expiryNs;
+    private long roundNs;
+    private int roundCount;
+    private int nextAddress;
+    private boolean hasAbandoned;
+
+    public Departure(
+        final Env env,
+        final PeerTable peers,
+        final PacketSender sender,
+        final ClientSessions clients,
+        final Members members,
+        final OutboundStreams streams,
+        final AckSender ackSender,
+        final SyncWriter syncWriter)
+    {
+        clock = env.clock();
+        timer = env.timer(TimerId.DEPARTURE).handler(this::onCycle);
+        repairTimer = env.timer(TimerId.REPAIR);
+        memberSyncTimer = env.timer(TimerId.MEMBER_SYNC);
+        this.peers = peers;
+        this.sender = sender;
+        this.clients = clients;
+        this.members = members;
+        this.streams = streams;
+        this.ackSender = ackSender;
+        this.syncWriter = syncWriter;
+        counters = env.counters();
+        closeTimeoutNs = env.settings().get(EngineOption.CLOSE_TIMEOUT);
+    }
+
+    public void begin()
+    {
+        phase = Math.max(phase, BEGINNING);
+        timer.wake();
+    }
+
+    public boolean hasStarted()
+    {
+        return phase != RUNNING;
+    }
+
+    public boolean isComplete()
+    {
+        return phase == LEFT && (isExpired() || clients.isDelivered());
+    }
+
+    private int onCycle()
+    {
+        if (hasStarted())
+        {
+            timer.retry();
+        }
+
+        switch (phase)
+        {
+            case BEGINNING:
+                expiryNs = clock.nowNs() + closeTimeoutNs;
+                counters.set(CounterDescriptor.CLOSING, 1);
+                phase = WITHDRAWING;
+                return 1 + awaitWithdrawal();
+
+            case WITHDRAWING:
+                return awaitWithdrawal();
+
+            case DRAINING:
+                return drain();
+
+            case NOTIFYING:
+                return notifyPeers();
+
+            default:
+                return 0;
+        }
+    }
+
+    /** A client withdraws its endpoints once its accepted requests have responded. It gets half of the timeout. */
+    private int awaitWithdrawal()
+    {
+        if (members.hasEndpoints() && expiryNs - clock.nowNs() > closeTimeoutNs / 2)
+        {
+            return 0;
+        }
+
+        members.onLeaving();
+        clients.leave();
+        phase = DRAINING;
+        return 1;
+    }
+
+    private int drain()
+    {
+        final boolean isPublished = clients.isPublished();
+        final boolean hasNoRecipient = (!isPublished || streams.hasUnsettled()) && isIsolated();
+        if (hasNoRecipient)
+        {
+            // Stop keeping messages for retransmission, because there is no peer to acknowledge them. If kept, they
+            // could fill the log and delay the shutdown, which needs log space to publish the clients' remaining
+            // messages.
+            streams.broadcast().stopWaiting();
+        }
+        // Even a lost internal message would be a gap, because its destination cannot know what it contained.
+        if (isPublished && (!streams.hasUnsettled() && !streams.awaitsDestination() || hasNoRecipient) || isExpired())
+        {
+            hasAbandoned = clients.hasUnpublished() || counters.get(CounterDescriptor.CLOSE_ABANDONED) > 0;
+            sender.leave();
+            repairTimer.stop(); // Until now, the receipts of the other members have needed this node's ACKs.
+            memberSyncTimer.stop();
+            phase = NOTIFYING;
+            roundCount = 0;
+            nextAddress = peers.addressLimit();
+            return 1;
+        }
+
+        return 0;
+    }
+
+    /**
+     * Returns true if this node has no peers and no longer expects to find any. If newly discovered addresses have not
+     * responded yet, this method first probes them a few more times, in case earlier probes were lost. It returns false
+     * while waiting for the responses.
+     */
+    private boolean isIsolated()
+    {
+        if (peers.peerCount() > 0 || roundCount > 0 && clock.nowNs() - roundNs < ACK_TIMEOUT_NS)
+        {
+            return false;
+        }
+        if (roundCount == MAX_PROBE_ROUNDS || peers.candidateCount() == 0 && peers.discovery().hasConclusiveResult())
+        {
+            return true;
+        }
+
+        nextAddress = 0;
+        if (probeNext() > 0)
+        {
+            roundCount++;
+            roundNs = clock.nowNs();
+        }
+        return false;
+    }
+
+    private int notifyPeers()
+    {
+        // A peer that misses the departure reports a failure, so it is repeated even after the timeout.
+        final boolean isOverdue = clock.nowNs() - expiryNs >= Math.min(ACK_TIMEOUT_NS, closeTimeoutNs / 20);
+        if (nextAddress < peers.addressLimit())
+        {
+            final int sent = probeNext();
+            phase = sent == 0 && isOverdue ? LEFT : phase;
+            return sent;
+        }
+
+        final boolean isRoundOver = clock.nowNs() - roundNs >= roundTimeoutNs();
+        final boolean areAllNotified =
+            roundCount > 0 && peers.livePeerCount() == 0 && (isRoundOver || ackSender.isEmpty());
+        if (areAllNotified || roundCount > 0 && isOverdue || roundCount == MAX_NOTIFICATIONS && isRoundOver)
+        {
+            phase = LEFT;
+        }
+        else if (roundCount == 0 || isRoundOver)
+        {
+            roundCount++;
+            roundNs = clock.nowNs();
+            nextAddress = 0;
+            return 1 + probeNext(); // Without any peer to notify, the next cycle completes the shutdown.
+        }
+        return 0;
+    }
+
+    /** Returns how long to wait for the slowest peer's ACK before notifying the peers again. */
+    private long roundTimeoutNs()
+    {
+        long timeoutNs = MIN_ROUND_NS;
+        for (int i = 0; i < peers.candidateCount(); i++)
+        {
+            final Peer peer = peers.candidatePeer(i);
+            timeoutNs = peer == null ? timeoutNs : Math.max(timeoutNs, peer.path().rtt().timeoutNs());
+        }
+        return Math.min(ACK_TIMEOUT_NS, timeoutNs);
+    }
+
+    /**
+     * Probes the next few addresses in the peer table, and returns the number of probes sent. In the last phase of a
+     * shutdown, a peer gets the final sequence number instead, and its ACK confirms that it knows of the departure.
+     */
+    private int probeNext()
+    {
+        int sent = 0;
+        for (; nextAddress < peers.addressLimit() && sent < ADDRESSES_PER_CYCLE; nextAddress++)
+        {
+            if (peers.isCandidate(nextAddress) || mayBePaused(peers.at(nextAddress)))
+            {
+                if (!sender.isReady(clock.nowNs()))
+                {
+                    break;
+                }
+                final long packetNumber = sender.isLeaving() && peers.at(nextAddress) != null ?
+                    syncWriter.sealDeparture(finalSequence()) :
+                    sender.seal(PacketFlyweight.PUSH_MESSAGE, 0, clock.nowUs());
+                sender.sendTo(nextAddress, clock.nowNs());
+                peers.onProbeSent(nextAddress, null, packetNumber, clock.nowNs());
+                sent++;
+            }
+        }
+
+        return sent;
+    }
+
+    /** A failed peer is notified once. If it is only paused, it later finds out that it has missed messages. */
+    private boolean mayBePaused(final Peer peer)
+    {
+        return phase == NOTIFYING && roundCount == 1 && peer != null && peer.isVerified() && !peer.hasDeparted();
+    }
+
+    /** Abandoned messages count as one more message, which peers report as a gap because no node has it. */
+    private long finalSequence()
+    {
+        return streams.broadcast().origin().window.highest() + (hasAbandoned ? 1 : 0);
+    }
+
+    public boolean isExpired()
+    {
+        return expiryNs - clock.nowNs() <= 0;
+    }
+}

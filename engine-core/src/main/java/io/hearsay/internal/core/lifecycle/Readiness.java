@@ -1,0 +1,210 @@
+package io.hearsay.internal.core.lifecycle;
+
+import java.util.BitSet;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.Timer;
+import io.hearsay.internal.core.env.TimerId;
+import io.hearsay.internal.core.journal.JournalCheckpoints;
+import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.log.OriginTable;
+import io.hearsay.internal.core.membership.MemberSync;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.pull.PullRequester;
+import io.hearsay.internal.core.send.PacketSender;
+import io.hearsay.internal.core.table.TableReplica;
+import org.agrona.collections.Long2LongHashMap;
+
+import static io.hearsay.internal.core.options.ProtocolParameters.ACK_TIMEOUT_NS;
+
+/**
+ * Ends a node's initial sync once it has reached all members, has the tables, has stored them, and has caught up on the
+ * streams that it resumed from its journal. A member that does not respond delays this by at most the peer timeout.
+ * Later, a node catches up whenever a publisher may have confirmed messages without it. That only raises the gauge
+ * <code>catching-up</code>, which makes caches bypass their entries.
+ * <p>
+ * The streams keep growing, so catching up proceeds in rounds. A round ends when the messages that were missing at its
+ * start have arrived, or have been declared lost. The node has caught up after a short round.
+ */
+public final class Readiness
+{
+    private final CycleClock clock;
+    private final Timer timer;
+    private final TableReplica table;
+    private final OriginTable origins;
+    private final PeerTable peers;
+    private final PacketSender sender;
+    private final EngineCounters counters;
+    private final PullRequester requester;
+    private final MemberSync members;
+    private final JournalCheckpoints checkpoints;
+    private final long peerTimeoutNs;
+
+    /** The sequence number that each stream must reach in the current round. */
+    private final Long2LongHashMap targets = new Long2LongHashMap(Long.MIN_VALUE);
+
+    /** The streams to which catching up is limited once the node is ready. */
+    private final BitSet interrupted = new BitSet();
+    private long roundStartNs;
+    private long statusDeadlineNs = CycleClock.NEVER;
+    private boolean isCatchingUp;
+    private boolean hadPeers;
+    private boolean isReady;
+
+    public Readiness(
+        final Env env,
+        final TableReplica table,
+        final OriginTable origins,
+        final PeerTable peers,
+        final PacketSender sender,
+        final PullRequester requester,
+        final MemberSync members,
+        final JournalCheckpoints checkpoints)
+    {
+        this.members = members;
+        clock = env.clock();
+        timer = env.timer(TimerId.READINESS).handler(this::onCycle).poller(this::pollTable);
+        this.table = table;
+        this.origins = origins;
+        this.peers = peers;
+        this.sender = sender;
+        counters = env.counters();
+        this.requester = requester;
+        this.checkpoints = checkpoints;
+        peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
+    }
+
+    /** Records that the node has resumed streams from its journal, and whether it had peers before its restart. */
+    public void onRestored(final boolean remembersPeers)
+    {
+        hadPeers = remembersPeers;
+        sender.isResumed(true);
+        isCatchingUp = true;
+    }
+
+    /** Records that a publisher, which may have confirmed messages without this node, has made contact. */
+    public void onContact(final long publisherId)
+    {
+        final Origin origin = origins.find(publisherId);
+        if (isReady && origin != null)
+        {
+            isCatchingUp = true;
+            interrupted.set(origin.index());
+            targets.clear();
+        }
+    }
+
+    private void pollTable()
+    {
+        if (isReady ? isCatchingUp : table.isComplete())
+        {
+            timer.retry();
+        }
+    }
+
+    private int onCycle()
+    {
+        if (!isReady && !table.isComplete())
+        {
+            return 0;
+        }
+
+        final boolean isJoining = !isReady && awaitsStatus();
+        isCatchingUp = isCatchingUp && (isJoining || !hasCaughtUp());
+        if (!isCatchingUp)
+        {
+            interrupted.clear();
+        }
+        counters.set(CounterDescriptor.CATCHING_UP, isCatchingUp ? 1 : 0);
+        if (isReady || checkpoints.isStoringInitialSync() || isJoining || isCatchingUp)
+        {
+            return 0;
+        }
+        isReady = true;
+        members.onReady();
+        sender.isResumed(false);
+        table.announceInitialSync();
+        return 1;
+    }
+
+    /** Returns true while a member that may be live has not reported how far its stream extends. */
+    private boolean awaitsStatus()
+    {
+        statusDeadlineNs = Math.min(statusDeadlineNs, clock.nowNs() + peerTimeoutNs);
+        for (int i = 0; i < peers.candidateCount() && clock.nowNs() < statusDeadlineNs; i++)
+        {
+            final Peer peer = peers.candidatePeer(i);
+            if (peer != null && !hasStatusOf(peer))
+            {
+                return true;
+            }
+        }
+        return clock.nowNs() < statusDeadlineNs &&
+            (peers.peerCount() == 0 ? hadPeers : members.mayHaveUnreachedMember());
+    }
+
+    /** A new node only needs its start position, whereas a resumed node needs the current end of the stream. */
+    private boolean hasStatusOf(final Peer peer)
+    {
+        final Origin origin = origins.find(peer.id());
+        return isCatchingUp ? peer.hasStreamLease(clock.nowNs()) : origin != null && origin.window.isStarted();
+    }
+
+    private boolean hasCaughtUp()
+    {
+        if (!targets.isEmpty())
+        {
+            if (!isRoundOver())
+            {
+                return false;
+            }
+            if (clock.nowNs() - roundStartNs <= ACK_TIMEOUT_NS + 4 * maxRttNs())
+            {
+                return true;
+            }
+        }
+
+        targets.clear();
+        roundStartNs = clock.nowNs();
+        for (int i = 0; i < origins.indexLimit(); i++)
+        {
+            final Origin origin = origins.at(i);
+            if (origin != null && !origin.isPointToPoint() && origin.sync.isRepairing() &&
+                (!isReady || interrupted.get(i)))
+            {
+                targets.put(i, requester.wanted(origin));
+            }
+        }
+        return targets.isEmpty();
+    }
+
+    private boolean isRoundOver()
+    {
+        for (final Long2LongHashMap.KeyIterator indexes = targets.keySet().iterator(); indexes.hasNext();)
+        {
+            final long index = indexes.nextValue();
+            final Origin origin = origins.at((int)index);
+            if (origin != null && origin.sync.isRepairing() && origin.window.contiguous() < targets.get(index))
+            {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private long maxRttNs()
+    {
+        long rttNs = 0;
+        for (int i = 0; i < peers.candidateCount(); i++)
+        {
+            final Peer peer = peers.candidatePeer(i);
+            rttNs = peer == null ? rttNs : Math.max(rttNs, peer.path().rtt().smoothedNs());
+        }
+        return rttNs;
+    }
+}

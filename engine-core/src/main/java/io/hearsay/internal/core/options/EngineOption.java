@@ -1,0 +1,143 @@
+package io.hearsay.internal.core.options;
+
+import java.util.EnumSet;
+import java.util.Set;
+
+import io.hearsay.internal.core.wire.PacketFlyweight;
+
+import static io.hearsay.internal.core.options.Unit.BYTES;
+import static io.hearsay.internal.core.options.Unit.COUNT;
+import static io.hearsay.internal.core.options.Unit.TIME;
+
+/**
+ * Declares the key, unit, default, range and description of every numeric engine option, and whether the option is
+ * stable across releases. Parsing, validation, {@code --help} and REFERENCE.md are derived from these declarations.
+ */
+public enum EngineOption
+{
+    MAX_DATAGRAM_LENGTH("maxDatagramLength", BYTES, 0, 0, 8_192,
+        "Maximum UDP payload length, at least 1152 bytes. Use 0 to derive the length from the interface MTU."),
+    PEER_TIMEOUT("peerTimeout", TIME, 5_000_000_000L, 10_000_000L, 3_600_000_000_000L,
+        "Time without packets after which the failure detector marks a peer as failed. Probing starts after half of " +
+        "this time."),
+    PROBE_INTERVAL("probeInterval", TIME, 1_000_000_000L, 10_000_000L, 3_600_000_000_000L,
+        "Interval between probes to an address that has no live peer."),
+    DELIVERY_TIMEOUT("deliveryTimeout", TIME, 10_000_000_000L, 10_000_000L, 3_600_000_000_000L,
+        "Time for which a live member may acknowledge nothing before the receipts that wait for it fail."),
+    MIN_MEMBERS("minMembers", COUNT, 1, 1, 65_536,
+        "Minimum number of members, including the publisher, that must have a broadcast message or table write for " +
+        "its delivery to be confirmed."),
+    CLIENT_LIVENESS_TIMEOUT("clientLivenessTimeout", TIME, 10_000_000_000L, 10_000_000L, 3_600_000_000_000L,
+        "Time after which a client is disconnected if it sends no heartbeat."),
+    CLOSE_TIMEOUT("closeTimeout", TIME, 5_000_000_000L, 0, 3_600_000_000_000L,
+        "Maximum time that a closing engine waits for peers to acknowledge its remaining messages."),
+    LOG_LENGTH("logLength", BYTES, 16 * 1024 * 1024, 64 * 1024, 1 << 30,
+        "Size of the message log in native memory, which buffers messages for delivery and repair. Must be a power " +
+        "of two."),
+    TABLE_LENGTH("tableLength", BYTES, 64 * 1024 * 1024, 64 * 1024, 1 << 30,
+        "Size to which the store of all replicated tables can grow. Must be a power of two. Current entries can use " +
+        "half of this size, and one entry can use 1/128."),
+    MAX_ORIGINS("maxOrigins", COUNT, 4_096, 4, 1 << 20,
+        "Maximum number of tracked origins (publishing nodes). Each point-to-point stream counts as an additional " +
+        "origin on both nodes."),
+    MAX_PEERS("maxPeers", COUNT, 65_536, 2, 1 << 24,
+        "Maximum number of tracked peer addresses, including addresses that discovery did not return."),
+    MAX_CLIENTS("maxClients", COUNT, 64, 1, 1_024, "Maximum number of attached clients."),
+    STATUS_ROWS("statusRows", COUNT, 1_024, 1, 65_536,
+        "Maximum number of peers, of origins and of members for which individual metrics are published."),
+    MAX_SENDERS("maxSenders", COUNT, 16_384, 16, 1 << 24,
+        "Maximum number of senders whose keys and replay windows are cached. Half are reserved for the addresses " +
+        "that discovery lists. The cache is also limited to 1/8 of the heap."),
+    MULTICAST_TTL("multicastTtl", COUNT, 1, 0, 255, "IP time to live (hop limit) of multicast datagrams."),
+    MAX_GSO_SEGMENTS("maxGsoSegments", COUNT, 16, 1, 64,
+        "Maximum number of datagrams per system call when UDP segmentation offload is available. Use 1 to disable " +
+        "GSO and GRO."),
+    INJECTED_LOSS_PERCENT("injectedLossPercent", COUNT, 0, 0, 100,
+        "Percentage of received datagrams that are dropped deliberately, for testing."),
+    SOCKET_BUFFER_LENGTH("socketBufferLength", BYTES, 2 * 1024 * 1024, 16 * 1024, 1 << 30,
+        "Requested size of each socket's send and receive buffers (SO_SNDBUF and SO_RCVBUF)."),
+    PUBLICATION_RING_LENGTH("publicationRingLength", BYTES, 2 * 1024 * 1024, 64 * 1024, 1 << 30,
+        "Default size of the ring buffer from a client to the engine. Must be a power of two. A message is limited " +
+        "to half of this size and to 16 MiB."),
+    DELIVERY_RING_LENGTH("deliveryRingLength", BYTES, 4 * 1024 * 1024, 64 * 1024, 1 << 30,
+        "Default size of the ring buffer from the engine to a client. Must be a power of two."),
+    JOURNAL_LENGTH("journalLength", BYTES, 8L << 30, 192L << 20, 1L << 50,
+        "Journal size above which the oldest segments are deleted. It includes up to 128 MiB of preallocated space."),
+    JOURNAL_AGE("journalAge", TIME, 0, 0, 8_784L * 3_600_000_000_000L,
+        "Age after which journal segments are deleted. Use 0s for no age limit.");
+
+    private static final Set<EngineOption> SUPPORTED = EnumSet.of(
+        PEER_TIMEOUT, DELIVERY_TIMEOUT, MIN_MEMBERS, CLOSE_TIMEOUT, LOG_LENGTH, TABLE_LENGTH, JOURNAL_LENGTH,
+        JOURNAL_AGE);
+
+    /** Prefix of all option keys. */
+    public static final String PREFIX = "hearsay.";
+
+    private final String name;
+    private final Unit unit;
+    private final long defaultValue;
+    private final long min;
+    private final long max;
+    private final String explanation;
+
+    EngineOption(
+        final String name,
+        final Unit unit,
+        final long defaultValue,
+        final long min,
+        final long max,
+        final String explanation)
+    {
+        this.name = name;
+        this.unit = unit;
+        this.defaultValue = defaultValue;
+        this.min = min;
+        this.max = max;
+        this.explanation = explanation;
+    }
+
+    /** Returns the system property that sets this option, for example {@code hearsay.maxPeers}. */
+    public String key()
+    {
+        return PREFIX + name;
+    }
+
+    public Unit unit()
+    {
+        return unit;
+    }
+
+    public long defaultValue()
+    {
+        return defaultValue;
+    }
+
+    public long min()
+    {
+        return min;
+    }
+
+    public long max()
+    {
+        return max;
+    }
+
+    public String explanation()
+    {
+        return explanation;
+    }
+
+    /** Returns the allowed range as text, for example {@code 1ms to 1m}. */
+    public String range()
+    {
+        final String lowest =
+            this == MAX_DATAGRAM_LENGTH ? "0, or " + PacketFlyweight.BASE_PACKET_LENGTH : unit.format(min);
+        return lowest + " to " + unit.format(max);
+    }
+
+    /** Returns true if this option is stable across releases. All other options are diagnostic and may change. */
+    public boolean isSupported()
+    {
+        return SUPPORTED.contains(this);
+    }
+}

@@ -1,0 +1,67 @@
+package io.hearsay.internal.core.security.handshake;
+
+import java.util.HashSet;
+import java.util.Set;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.spi.PacketTransport;
+import org.agrona.ErrorHandler;
+
+/** Counts failed handshakes, and reports each reason once per address and hour. */
+final class HandshakeFailures
+{
+    /** Any host can send a certificate, so hosts that discovery does not list can cause only a few reports. */
+    private static final int MAX_UNLISTED_REPORTS = 16;
+    private static final int MAX_REPORTS = 256;
+    private static final long PERIOD_NS = 3_600_000 * CycleClock.MS_NS;
+
+    private final CycleClock clock;
+    private final PeerTable peers;
+    private final EngineCounters counters;
+    private final ErrorHandler errorHandler;
+    private final PacketTransport transport;
+    private final Set<String> reported = new HashSet<>();
+    private int unlistedCount;
+    private long periodStartNs;
+
+    HandshakeFailures(final Env env, final PeerTable peers, final PacketTransport transport)
+    {
+        clock = env.clock();
+        this.peers = peers;
+        counters = env.counters();
+        errorHandler = env.errorHandler();
+        this.transport = transport;
+    }
+
+    void count()
+    {
+        counters.increment(CounterDescriptor.HANDSHAKES_REJECTED);
+    }
+
+    /** Counts a failure, and reports it unless the reason is null. */
+    void onRejected(final int address, final String reason)
+    {
+        count();
+        if (clock.nowNs() - periodStartNs >= PERIOD_NS)
+        {
+            periodStartNs = clock.nowNs();
+            reported.clear();
+            unlistedCount = 0;
+        }
+
+        final boolean isListed = peers.isDiscovered(address);
+        if (reason != null && reported.size() < MAX_REPORTS && (isListed || unlistedCount < MAX_UNLISTED_REPORTS))
+        {
+            final String text = "Rejected the node at " + transport.describe(address) + ": " + reason;
+            if (reported.add(text))
+            {
+                unlistedCount += isListed ? 0 : 1;
+                errorHandler.onError(new IllegalStateException(text));
+            }
+        }
+    }
+}
