@@ -34,6 +34,7 @@ module io.hearsay
     exports io.hearsay.internal.metrics to io.hearsay.cli, io.hearsay.spring;
     exports io.hearsay.internal.net to io.hearsay.cli;
     exports io.hearsay.internal.node to io.hearsay.hibernate, io.hearsay.spring;
+    exports io.hearsay.internal.node.message to io.hearsay.spring;
     exports io.hearsay.internal.shm to io.hearsay.cli, io.hearsay.test;
     exports io.hearsay.internal.status to io.hearsay.cli, io.hearsay.spring;
 

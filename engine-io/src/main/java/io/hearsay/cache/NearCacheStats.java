@@ -2,6 +2,8 @@ package io.hearsay.cache;
 
 import java.util.Map;
 
+import io.hearsay.ClearCause;
+
 /**
  * The counts of one {@link NearCache} since its creation. Hits, misses and evictions are 0 unless its Caffeine builder
  * has <code>recordStats</code>.

@@ -10,11 +10,11 @@ import java.util.function.Supplier;
 
 import io.aeron.Aeron;
 import io.hearsay.engine.ClientContext;
+import io.hearsay.internal.aeron.BridgeOptions;
 import io.hearsay.internal.aeron.DefaultAeronBridge;
-import io.hearsay.internal.aeron.provider.BridgeOptions;
-import io.hearsay.internal.aeron.provider.LoopMarker;
-import io.hearsay.internal.aeron.provider.StreamAddress;
-import io.hearsay.internal.aeron.provider.StreamMapping;
+import io.hearsay.internal.aeron.LoopMarker;
+import io.hearsay.internal.aeron.StreamAddress;
+import io.hearsay.internal.aeron.StreamMapping;
 import io.hearsay.internal.host.ErrorLogger;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;

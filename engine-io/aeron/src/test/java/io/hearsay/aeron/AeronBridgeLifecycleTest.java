@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.hearsay.engine.ClientContext;
-import io.hearsay.internal.aeron.provider.StreamAddress;
+import io.hearsay.internal.aeron.StreamAddress;
 import io.hearsay.internal.core.testing.Seeded;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.CompositeAgent;

@@ -11,7 +11,7 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipClient;
-import io.hearsay.internal.aeron.provider.LoopMarker;
+import io.hearsay.internal.aeron.LoopMarker;
 import io.hearsay.internal.core.testing.Seeded;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;

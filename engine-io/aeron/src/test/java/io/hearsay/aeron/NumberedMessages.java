@@ -12,7 +12,7 @@ import io.aeron.Subscription;
 import io.aeron.logbuffer.FragmentHandler;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.MessageHandler;
-import io.hearsay.internal.aeron.provider.LoopMarker;
+import io.hearsay.internal.aeron.LoopMarker;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;

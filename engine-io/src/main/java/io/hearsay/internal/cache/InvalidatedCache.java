@@ -27,10 +27,10 @@ import java.util.function.UnaryOperator;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.stats.CacheStats;
+import io.hearsay.ClearCause;
 import io.hearsay.Hearsay;
 import io.hearsay.NotAuthorizedException;
 import io.hearsay.NotConfirmedException;
-import io.hearsay.cache.ClearCause;
 import io.hearsay.cache.NearCache;
 import io.hearsay.cache.NearCacheStats;
 import io.hearsay.engine.TopicName;

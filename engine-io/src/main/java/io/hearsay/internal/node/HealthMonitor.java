@@ -12,6 +12,8 @@ import io.hearsay.engine.CloseReason;
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.launch.EmbeddedEngine;
+import io.hearsay.internal.node.callback.CallbackPool;
+import io.hearsay.internal.node.callback.Mailboxes;
 import io.hearsay.internal.shm.HeartbeatMonitor;
 import io.hearsay.internal.status.HealthLine;
 import org.agrona.ErrorHandler;

@@ -17,17 +17,18 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 import io.hearsay.BackPressureException;
+import io.hearsay.ClearCause;
 import io.hearsay.HearsayException;
 import io.hearsay.Member;
 import io.hearsay.NodeClosedException;
 import io.hearsay.Receipt;
-import io.hearsay.cache.ClearCause;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.node.send.Operations;
 import org.agrona.DirectBuffer;
 
 /**

@@ -25,6 +25,10 @@ import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.member.MemberSnapshot;
+import io.hearsay.internal.node.message.Interceptor;
+import io.hearsay.internal.node.request.NodeEndpoint;
+import io.hearsay.internal.node.table.NodeTable;
+import io.hearsay.internal.node.topic.NodeTopic;
 
 /** Implements {@link Hearsay}. */
 public final class Node implements Hearsay

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hearsay.BackPressureException;
+import io.hearsay.ClearCause;
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayFixture;
-import io.hearsay.cache.ClearCause;
 import io.hearsay.cache.NearCache;
 import io.hearsay.cache.NearCacheStats;
 import io.hearsay.internal.core.testing.Await;

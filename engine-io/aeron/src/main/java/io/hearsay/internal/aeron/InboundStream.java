@@ -7,8 +7,6 @@ import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.Header;
 import io.hearsay.aeron.AeronBridgeCounter;
 import io.hearsay.engine.GossipClient;
-import io.hearsay.internal.aeron.provider.LoopMarker;
-import io.hearsay.internal.aeron.provider.StreamAddress;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 

@@ -4,7 +4,6 @@ import io.aeron.Aeron;
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
 import io.aeron.ReservedValueSupplier;
-import io.hearsay.internal.aeron.provider.StreamAddress;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 

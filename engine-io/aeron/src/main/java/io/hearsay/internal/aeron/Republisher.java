@@ -6,7 +6,6 @@ import io.hearsay.aeron.AeronBridgeCounter;
 import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.MessageHeader;
-import io.hearsay.internal.aeron.provider.LoopMarker;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.Int2ObjectHashMap;
 

@@ -3,7 +3,7 @@ package io.hearsay.internal.spring;
 import java.util.Locale;
 import java.util.function.ToLongFunction;
 
-import io.hearsay.cache.ClearCause;
+import io.hearsay.ClearCause;
 import io.hearsay.cache.NearCache;
 import io.hearsay.cache.NearCacheStats;
 import io.micrometer.core.instrument.FunctionCounter;

@@ -8,7 +8,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.hearsay.Message;
-import io.hearsay.internal.node.Interceptor;
+import io.hearsay.internal.node.message.Interceptor;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.Kind;

@@ -1,2 +1,0 @@
-/** The types that the public bridge interface shares with its implementation. */
-package io.hearsay.internal.aeron.provider;

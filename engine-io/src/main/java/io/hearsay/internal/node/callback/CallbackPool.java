@@ -1,0 +1,314 @@
+package io.hearsay.internal.node.callback;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+import io.hearsay.internal.host.HandoverFuture;
+import io.hearsay.internal.host.Host;
+
+/**
+ * Runs application code on threads that are started on demand, and adds a thread whenever one is blocked. Thread-safe.
+ * <p>
+ * Tasks start in order, and at most <code>parallelism</code> of them run at a time. A task that is still running at two
+ * consecutive checks no longer counts toward that limit, as if it had used a
+ * {@link java.util.concurrent.ForkJoinPool.ManagedBlocker}.
+ */
+public final class CallbackPool implements Executor
+{
+    public static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    /** Protects the process from exhausting its memory or its thread quota. */
+    private static final int MAX_THREADS = 1_024;
+    private static final long KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(60);
+
+    private final String threadName;
+    private final int parallelism;
+    private final Host host;
+    private final BooleanSupplier isEngineThread;
+    private final Runnable onWaiting;
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final List<Worker> workers = new ArrayList<>();
+
+    /** The workers without a task. The one that finished most recently is the first. */
+    private final ArrayDeque<Worker> idle = new ArrayDeque<>();
+    private final List<Thread> threads = new ArrayList<>();
+    private volatile int waitingCount;
+    private int activeCount;
+    private long checkNs;
+    private boolean isClosed;
+
+    private final class Worker
+    {
+        private volatile Runnable task;
+        private volatile boolean isRetired;
+        private Runnable waker = host::wake;
+        private long idleSinceNs;
+        private boolean wasChecked;
+        private boolean isBlocked;
+
+        private int cycle()
+        {
+            if (task == null)
+            {
+                return isRetired ? Host.TERMINATED : 0;
+            }
+
+            try
+            {
+                task.run();
+            }
+            catch (final Throwable ignore)
+            {
+                // Tasks report their own failures, so this is a failure to report one, such as an exhausted heap.
+            }
+            Thread.interrupted();
+            onFinished(this);
+            return 1;
+        }
+
+        private void run()
+        {
+            for (int work = cycle(); work != Host.TERMINATED; work = cycle())
+            {
+                if (work == 0)
+                {
+                    LockSupport.park(this);
+                    Thread.interrupted();
+                }
+            }
+        }
+    }
+
+    /**
+     * Creates a pool without threads.
+     *
+     * @param isEngineThread returns true on a thread that must not start others. That would block it, and they would
+     *     inherit its priority and CPU affinity.
+     * @param onWaiting wakes the thread that calls {@link #doWork}, because a task has found no thread.
+     */
+    public CallbackPool(
+        final String threadName,
+        final int parallelism,
+        final Host host,
+        final BooleanSupplier isEngineThread,
+        final Runnable onWaiting)
+    {
+        this.isEngineThread = isEngineThread;
+        this.threadName = threadName;
+        this.parallelism = parallelism;
+        this.host = host;
+        this.onWaiting = onWaiting;
+        checkNs = host.nanoTime();
+    }
+
+    /** Queues a task that may not start before the next {@link #doWork}, which saves a wake-up for each task. */
+    public synchronized void submit(final Runnable task)
+    {
+        tasks.add(task);
+        waitingCount = tasks.size();
+    }
+
+    /**
+     * Submits a task that completes a future. A thread that is waiting for the future runs the task instead, unless it
+     * would overtake an earlier one.
+     */
+    public void submit(final CompletableFuture<?> future, final Runnable completion)
+    {
+        if (!(future instanceof HandoverFuture<?> handover && handover.hasWaiter() && isIdle() &&
+            handover.tryHandOver(completion)))
+        {
+            submit(completion);
+        }
+    }
+
+    @Override
+    public void execute(final Runnable task)
+    {
+        submit(task);
+        flush();
+    }
+
+    /** Starts the queued tasks from any thread. */
+    public void flush()
+    {
+        dispatch();
+        if (waitingCount > 0)
+        {
+            onWaiting.run();
+        }
+    }
+
+    /** Starts the queued tasks. While some remain, this method must be called every {@link #CHECK_INTERVAL_NS}. */
+    public void doWork(final long nowNs)
+    {
+        if (waitingCount > 0)
+        {
+            dispatch();
+        }
+        if (waitingCount > 0)
+        {
+            detectBlockedWorkers(nowNs);
+            dispatch();
+        }
+    }
+
+    /** Returns the number of tasks that have no thread yet. */
+    public int waitingCount()
+    {
+        return waitingCount;
+    }
+
+    /** Returns true if tasks are waiting although the pool cannot grow any further. */
+    public synchronized boolean isSaturated()
+    {
+        return waitingCount > 0 && idle.isEmpty() && workers.size() == MAX_THREADS;
+    }
+
+    /** Returns true if every task has finished or is blocked. The caller must keep calling {@link #doWork}. */
+    public synchronized boolean isIdleOrBlocked()
+    {
+        detectBlockedWorkers(host.nanoTime());
+        return tasks.isEmpty() && activeCount == 0;
+    }
+
+    public synchronized boolean isIdle()
+    {
+        return tasks.isEmpty() && idle.size() == workers.size();
+    }
+
+    /** Ends the threads that have had no task for a minute, except for one. */
+    public synchronized void shrink(final long nowNs)
+    {
+        while (idle.size() > 1 && nowNs - idle.getLast().idleSinceNs >= KEEP_ALIVE_NS)
+        {
+            retire(idle.removeLast());
+        }
+    }
+
+    /** Returns true if the caller is one of the threads. A simulation starts no threads. */
+    public synchronized boolean isCurrentThread()
+    {
+        return threads.contains(Thread.currentThread());
+    }
+
+    /** Makes each thread end as soon as it finds no task. */
+    public synchronized void close()
+    {
+        isClosed = true;
+        while (!idle.isEmpty())
+        {
+            retire(idle.remove());
+        }
+    }
+
+    /** Interrupts every thread. Returns true if all have ended. */
+    public synchronized boolean interruptAll()
+    {
+        threads.removeIf(thread -> !thread.isAlive());
+        threads.forEach(Thread::interrupt);
+        return threads.isEmpty();
+    }
+
+    private void dispatch()
+    {
+        for (Worker worker = assignNext(); worker != null; worker = assignNext())
+        {
+            worker.waker.run();
+        }
+    }
+
+    private synchronized Worker assignNext()
+    {
+        if (tasks.isEmpty() || activeCount >= parallelism || isSaturated())
+        {
+            return null;
+        }
+        if (idle.isEmpty() && isEngineThread.getAsBoolean())
+        {
+            onWaiting.run();
+            return null;
+        }
+
+        final Worker worker = idle.isEmpty() ? start() : idle.removeFirst();
+        assignTo(worker);
+        return worker;
+    }
+
+    private void assignTo(final Worker worker)
+    {
+        worker.task = tasks.remove();
+        worker.wasChecked = false;
+        worker.isBlocked = false;
+        waitingCount = tasks.size();
+        activeCount++;
+    }
+
+    private Worker start()
+    {
+        final Worker worker = new Worker();
+        if (!host.tryRun(worker::cycle, () -> worker.task == null && !worker.isRetired ? Long.MAX_VALUE : 0, () -> {}))
+        {
+            final Thread thread = new Thread(worker::run, threadName);
+            thread.setDaemon(true);
+            worker.waker = () -> LockSupport.unpark(thread);
+            thread.start();
+            threads.removeIf(other -> !other.isAlive());
+            threads.add(thread);
+        }
+
+        workers.add(worker);
+        return worker;
+    }
+
+    private synchronized void onFinished(final Worker worker)
+    {
+        activeCount -= worker.isBlocked ? 0 : 1;
+        if (!tasks.isEmpty() && activeCount < parallelism)
+        {
+            assignTo(worker);
+            return;
+        }
+
+        worker.task = null;
+        if (isClosed)
+        {
+            retire(worker);
+        }
+        else
+        {
+            worker.idleSinceNs = host.nanoTime();
+            idle.addFirst(worker);
+        }
+    }
+
+    private synchronized void detectBlockedWorkers(final long nowNs)
+    {
+        if (nowNs - checkNs >= CHECK_INTERVAL_NS)
+        {
+            checkNs = nowNs;
+            for (final Worker worker : workers)
+            {
+                if (worker.task != null && worker.wasChecked && !worker.isBlocked)
+                {
+                    worker.isBlocked = true;
+                    activeCount--;
+                }
+                worker.wasChecked = true;
+            }
+        }
+    }
+
+    private void retire(final Worker worker)
+    {
+        workers.remove(worker);
+        worker.isRetired = true;
+        worker.waker.run();
+    }
+}

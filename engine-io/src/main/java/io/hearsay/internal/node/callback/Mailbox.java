@@ -1,0 +1,392 @@
+package io.hearsay.internal.node.callback;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+
+import org.agrona.CloseHelper;
+
+/**
+ * Runs the calls to one listener in order and one at a time, on the shared pool or on the listener's executor. The
+ * queue has no limit of its own, so its user must observe {@link #load()}. Thread-safe. The lock is never held during a
+ * call.
+ */
+public final class Mailbox
+{
+    /** The estimated heap usage of one queued call in bytes, excluding its payload. */
+    public static final int CALL_OVERHEAD = 128;
+
+    private static final int CALLS_PER_TURN = 256;
+    private static final long BLOCKED_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long LAG_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long SAMPLE_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final double SECOND_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Mailboxes owner;
+    private final String description;
+    private final Executor executor;
+
+    /** The time at which a call of any mailbox last returned on the executor, or null for the shared pool. */
+    private final AtomicLong executorNs;
+    private ArrayDeque<Call> calls = new ArrayDeque<>(0);
+    private volatile long queuedLength;
+    private Call running;
+
+    /** True from the submission of a turn until a turn finds no call. There is at most one turn at a time. */
+    private boolean isScheduled;
+    private boolean isActive;
+    private boolean isRejected;
+    private boolean isEnded;
+    private long processedLength;
+    private long progressNs;
+    private long sampleNs;
+    private long sampleLength;
+
+    /** The bytes per second of the latest sample, or 0 if there has been none since the mailbox was empty. */
+    private double sampledRate;
+
+    private record Call(int length, long submittedNs, Runnable callback)
+    {
+    }
+
+    Mailbox(final Mailboxes owner, final String description, final Executor executor, final AtomicLong executorNs)
+    {
+        this.owner = owner;
+        this.description = description;
+        this.executor = executor;
+        this.executorNs = executorNs;
+    }
+
+    /** Queues a call whose payload has a length in bytes. It may not start before the pool is flushed. */
+    public void submit(final int length, final Runnable callback)
+    {
+        submit(length, callback, false);
+    }
+
+    /** Queues a call before all others. */
+    public void submitFirst(final int length, final Runnable callback)
+    {
+        submit(length, callback, true);
+    }
+
+    private synchronized void submit(final int length, final Runnable callback, final boolean isFirst)
+    {
+        if (isEnded)
+        {
+            owner.pool.submit(callback);
+        }
+        else if (!owner.isClosed())
+        {
+            final Call call = new Call(CALL_OVERHEAD + length, owner.clockNs(), callback);
+            if (isFirst)
+            {
+                calls.addFirst(call);
+            }
+            else
+            {
+                calls.addLast(call);
+            }
+            account(CALL_OVERHEAD + length);
+            if (!isScheduled)
+            {
+                schedule();
+            }
+        }
+        else
+        {
+            discard(callback);
+        }
+    }
+
+    /** Releases the resources of a call that will never run. */
+    static void discard(final Runnable callback)
+    {
+        if (callback instanceof AutoCloseable resource)
+        {
+            CloseHelper.quietClose(resource);
+        }
+    }
+
+    /** Returns the bytes of the queued calls as a fraction of this mailbox's share. */
+    double load()
+    {
+        return (double)queuedLength / Math.max(1, owner.share());
+    }
+
+    /** Returns the bytes of the queued calls as a fraction of {@link Mailboxes#threshold()}. */
+    public double pressure()
+    {
+        return (double)queuedLength / owner.threshold();
+    }
+
+    public boolean isFull()
+    {
+        return load() >= 1;
+    }
+
+    /** Returns the total bytes of the calls that have returned. */
+    public synchronized long processedLength()
+    {
+        return processedLength;
+    }
+
+    /**
+     * Returns the time for which the listener has had a call, but has not returned from any. It is not to blame for a
+     * wait behind other listeners that do return, or for a shortage of CPU time that delays the shared pool.
+     */
+    public synchronized long stalledNs()
+    {
+        if (!isScheduled || running == null && executor == null && !owner.isPoolSaturated())
+        {
+            return 0;
+        }
+        return owner.clockNs() - (running != null || executor == null || isRejected ?
+            progressNs : Math.max(progressNs, executorNs.get()));
+    }
+
+    /** Returns the time for which the oldest queued call has waited. */
+    public synchronized long delayNs()
+    {
+        return calls.isEmpty() ? 0 : owner.clockNs() - calls.element().submittedNs;
+    }
+
+    /** Returns the estimated time until the queued calls will have returned. */
+    public synchronized long backlogNs()
+    {
+        return calls.isEmpty() ? 0 : (long)(queuedLength * SECOND_NS / rate());
+    }
+
+    /** Returns the bytes per second that the listener processes, including the overhead of each call. */
+    public synchronized double rate()
+    {
+        final Call current = running == null ? calls.peek() : running;
+        final int length = current == null ? CALL_OVERHEAD : current.length;
+        final double rate = sampledRate > 0 ? sampledRate :
+            (processedLength - sampleLength + length) * SECOND_NS / Math.max(1, owner.clockNs() - sampleNs);
+        final long waitedNs = isScheduled ? owner.clockNs() - (running == null ? sampleNs : progressNs) : 0;
+        final long returnedLength = running == null ? processedLength - sampleLength : 0;
+        return waitedNs < SAMPLE_NS ? rate : Math.min(rate, (returnedLength + length) * SECOND_NS / waitedNs);
+    }
+
+    /** Removes and returns the newest queued call if it matches, and otherwise returns null. */
+    public synchronized Runnable removeLastIf(final Predicate<Runnable> condition)
+    {
+        if (calls.isEmpty() || !condition.test(calls.getLast().callback))
+        {
+            return null;
+        }
+
+        account(-calls.getLast().length);
+        return calls.removeLast().callback;
+    }
+
+    /** Removes and returns the matching calls that have not started. */
+    public synchronized List<Runnable> removeIf(final Predicate<Runnable> condition)
+    {
+        final List<Call> kept = calls.stream().filter(call -> !condition.test(call.callback)).toList();
+        final List<Runnable> removed = clear().stream().filter(condition).toList();
+        calls.addAll(kept);
+        kept.forEach(call -> account(call.length));
+        return removed;
+    }
+
+    /** Removes and returns the calls that have not started. */
+    synchronized List<Runnable> clear()
+    {
+        final List<Runnable> removed = calls.stream().map(Call::callback).toList();
+        calls = new ArrayDeque<>(0);
+        account(-queuedLength);
+        return removed;
+    }
+
+    /**
+     * Moves the remaining calls to the pool, because the application may shut its executor down next. They must no
+     * longer run application code.
+     */
+    synchronized void end()
+    {
+        isEnded = true;
+        final List<Runnable> remaining = clear();
+        if (!remaining.isEmpty())
+        {
+            owner.pool.submit(() -> remaining.forEach(Runnable::run));
+        }
+    }
+
+    synchronized boolean isIdleOrBlocked()
+    {
+        return !isBusy() || stalledNs() > BLOCKED_NS;
+    }
+
+    /** Describes the listener if it is blocked or far behind, and otherwise returns null. */
+    synchronized String problem()
+    {
+        return !isBusy() ? null :
+            stalledNs() > BLOCKED_NS ? description + " has been blocked for more than a second" :
+            delayNs() > LAG_NS ? description + " is slow, and more than five seconds behind" : null;
+    }
+
+    /** Offers a rejected turn to the executor again. Returns false if the mailbox no longer needs the timer. */
+    synchronized boolean onTimer()
+    {
+        if (isRejected && !isEnded)
+        {
+            isRejected = false;
+            owner.pool.submit(() -> beginTurn(false));
+        }
+        isActive = isBusy();
+        calls = isActive ? calls : new ArrayDeque<>(0); // A deque never shrinks.
+        return isActive;
+    }
+
+    synchronized boolean isEmpty()
+    {
+        return calls.isEmpty();
+    }
+
+    public synchronized boolean isBusy()
+    {
+        return running != null || !calls.isEmpty();
+    }
+
+    private void schedule()
+    {
+        owner.pool.submit(() -> beginTurn(true));
+        isScheduled = true;
+        progressNs = owner.clockNs();
+        sampleNs = progressNs;
+        sampleLength = processedLength;
+        sampledRate = 0;
+    }
+
+    /** Runs on the pool, because an executor is application code. */
+    private void beginTurn(final boolean reportsRejection)
+    {
+        if (executor == null)
+        {
+            runTurn();
+            return;
+        }
+
+        try
+        {
+            executor.execute(this::runTurn);
+        }
+        catch (final RuntimeException | Error ex)
+        {
+            if (onRejected() && reportsRejection)
+            {
+                owner.callbackErrors.onError(ex);
+            }
+        }
+    }
+
+    private synchronized boolean onRejected()
+    {
+        isRejected = true;
+        return !isEnded;
+    }
+
+    /** A turn ends at the next timer, so that the other listeners of an executor do not seem blocked. */
+    private void runTurn()
+    {
+        final int timerCount = owner.timerCount();
+        int count = 0;
+        for (Call call = next(true); call != null; call = next(++count < CALLS_PER_TURN &&
+            timerCount == owner.timerCount()))
+        {
+            invoke(call.callback);
+        }
+        if (owner.pool.waitingCount() > 0 && executor != null)
+        {
+            owner.pool.flush();
+        }
+    }
+
+    private void invoke(final Runnable callback)
+    {
+        try
+        {
+            callback.run();
+        }
+        catch (final Throwable ex)
+        {
+            try
+            {
+                owner.callbackErrors.onError(ex);
+            }
+            catch (final Throwable ignore)
+            {
+                // The remaining calls must run even if the failure cannot be reported.
+            }
+        }
+        if (executor == null)
+        {
+            Thread.interrupted();
+        }
+    }
+
+    /** Records that the previous call has returned, and returns the next call of this turn or null. */
+    private synchronized Call next(final boolean continuesTurn)
+    {
+        if (running != null)
+        {
+            onReturned(running.length);
+        }
+        else
+        {
+            progressNs = owner.clockNs();
+        }
+
+        running = continuesTurn ? calls.poll() : null;
+        if (running != null)
+        {
+            account(-running.length);
+        }
+        else if (calls.isEmpty())
+        {
+            isScheduled = false;
+        }
+        else
+        {
+            owner.pool.submit(() -> beginTurn(true));
+        }
+        return running;
+    }
+
+    private void onReturned(final int length)
+    {
+        processedLength += length;
+        progressNs = owner.clockNs();
+        if (executor != null)
+        {
+            executorNs.lazySet(progressNs);
+        }
+        if (progressNs - sampleNs >= SAMPLE_NS)
+        {
+            sampledRate = (processedLength - sampleLength) * SECOND_NS / (progressNs - sampleNs);
+            sampleNs = progressNs;
+            sampleLength = processedLength;
+        }
+    }
+
+    private void account(final long change)
+    {
+        queuedLength += change;
+        owner.account(change);
+        if (change > 0 && !isActive)
+        {
+            isActive = true;
+            owner.onActive(this);
+        }
+    }
+
+    @Override
+    public String toString()
+    {
+        return description;
+    }
+}

@@ -1,0 +1,181 @@
+package io.hearsay.internal.node.callback;
+
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.WeakHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+import org.agrona.ErrorHandler;
+
+/**
+ * Creates {@link Mailbox}es, and tracks the memory that they share. Thread-safe, except that only the
+ * {@code Conductor} may call {@link #advanceClock} and {@link #onTimer}.
+ * <p>
+ * A mailbox's share is a third of the unused budget, which is the dynamic threshold of Choudhury and Hahne (IEEE/ACM
+ * Transactions on Networking 6(2), 1998). One mailbox thus gets a quarter of the budget, and any number of them leave
+ * space for the others.
+ */
+public final class Mailboxes
+{
+    private static final int MIN_SHARE_DIVISOR = 256;
+    private static final int MIN_THRESHOLD_DIVISOR = 16_384;
+    private static final int MAX_PROBLEMS = 5;
+
+    /** A longer interval between two duty cycles is a pause of the whole process. */
+    private static final long MAX_STEP_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    public final CallbackPool pool;
+    public final ErrorHandler callbackErrors;
+    private final long budget;
+    private final AtomicLong length = new AtomicLong();
+
+    /** The mailboxes that have had a call since the previous timer. */
+    private final Queue<Mailbox> active = new ConcurrentLinkedQueue<>();
+
+    /** The time at which a call last returned on each executor. */
+    private final Map<Executor, AtomicLong> progressByExecutor = Collections.synchronizedMap(new WeakHashMap<>());
+    private volatile long clockNs;
+    private volatile int timerCount;
+    private volatile boolean isPoolSaturated;
+    private volatile boolean isClosed;
+    private long advancedNs;
+    private boolean wasActive;
+
+    /**
+     * Creates an empty set of mailboxes.
+     *
+     * @param budget the estimated bytes of heap that the queued calls should not exceed.
+     */
+    public Mailboxes(final CallbackPool pool, final long budget, final ErrorHandler callbackErrors)
+    {
+        this.pool = pool;
+        this.budget = budget;
+        this.callbackErrors = callbackErrors;
+    }
+
+    /**
+     * Creates a mailbox.
+     *
+     * @param description names the listener in health reports.
+     * @param executor    the listener's executor, or null for the shared pool.
+     */
+    Mailbox create(final String description, final Executor executor)
+    {
+        return new Mailbox(this, description, executor,
+            executor == null ? null : progressByExecutor.computeIfAbsent(executor, ignore -> new AtomicLong()));
+    }
+
+    public long budget()
+    {
+        return budget;
+    }
+
+    /** Returns the bytes by which the calls exceed the budget, which is negative while they do not. */
+    public long excess()
+    {
+        return length.get() - budget;
+    }
+
+    /** Returns the bytes that one mailbox may use at present. */
+    public long share()
+    {
+        return Math.max(-excess() / 3, budget / MIN_SHARE_DIVISOR);
+    }
+
+    /**
+     * Returns the bytes from which a mailbox limits its publishers. For one mailbox this is its share. Any number of
+     * them settle at half of the budget, which leaves space for the messages that are already on their way.
+     */
+    long threshold()
+    {
+        return Math.max(1, Math.max(budget / 2 - length.get(), budget / MIN_THRESHOLD_DIVISOR));
+    }
+
+    /** Returns the time of a clock that stands still while the process is paused, or while no mailbox is active. */
+    public long clockNs()
+    {
+        return clockNs;
+    }
+
+    public void advanceClock(final long nowNs)
+    {
+        if (wasActive)
+        {
+            clockNs += Math.min(MAX_STEP_NS, nowNs - advancedNs);
+        }
+        advancedNs = nowNs;
+        wasActive = !active.isEmpty();
+    }
+
+    public void onTimer()
+    {
+        timerCount++;
+        isPoolSaturated = pool.isSaturated();
+        for (final Iterator<Mailbox> mailboxes = active.iterator(); mailboxes.hasNext();)
+        {
+            if (!mailboxes.next().onTimer())
+            {
+                mailboxes.remove();
+            }
+        }
+    }
+
+    /** Describes the first few listeners that are blocked or far behind. */
+    public List<String> problems()
+    {
+        return active.isEmpty() ? List.of() :
+            active.stream().map(Mailbox::problem).filter(Objects::nonNull).limit(MAX_PROBLEMS).toList();
+    }
+
+    /** Returns true if no call is queued, not even for a blocked listener. */
+    public boolean isEmpty()
+    {
+        return active.stream().allMatch(Mailbox::isEmpty);
+    }
+
+    /** Returns true if no call is queued or running, ignoring the listeners that are blocked. */
+    public boolean isIdle()
+    {
+        return active.stream().allMatch(Mailbox::isIdleOrBlocked);
+    }
+
+    /** Discards all queued calls, and any that are submitted later. */
+    public void close()
+    {
+        isClosed = true;
+        active.forEach(mailbox -> mailbox.clear().forEach(Mailbox::discard));
+    }
+
+    public boolean isClosed()
+    {
+        return isClosed;
+    }
+
+    /** Returns true if the pool had no thread for a task at the last timer, and could not grow. */
+    boolean isPoolSaturated()
+    {
+        return isPoolSaturated;
+    }
+
+    int timerCount()
+    {
+        return timerCount;
+    }
+
+    void onActive(final Mailbox mailbox)
+    {
+        active.add(mailbox);
+    }
+
+    void account(final long change)
+    {
+        length.addAndGet(change);
+    }
+}

@@ -1,0 +1,103 @@
+package io.hearsay.internal.node.callback;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+import io.hearsay.internal.core.spi.EventLog;
+import io.hearsay.internal.host.ErrorLogger;
+import io.hearsay.internal.host.Host;
+import org.agrona.ErrorHandler;
+
+/**
+ * Passes errors to the application's error handler, and events to the logger. Both may block, so each has a mailbox.
+ * While the error handler is blocked, errors are also logged. Thread-safe.
+ */
+public final class Reporter implements EventLog
+{
+    /** The estimated heap usage of an exception in bytes. */
+    private static final int ERROR_LENGTH = 1024;
+    private static final long BUDGET = 16 * 1024 * ERROR_LENGTH;
+
+    /** These have their own budget, so that errors are still reported when the listeners have used up theirs. */
+    public final Mailboxes mailboxes;
+    private final Mailbox handlerCalls;
+    private final Mailbox loggerCalls;
+    private final ErrorHandler handler;
+    private final ErrorHandler callbackErrorHandler;
+    private final AtomicLong discardedCount = new AtomicLong();
+    private final boolean logsEvents;
+
+    /**
+     * Creates a reporter.
+     *
+     * @param handler the application's error handler, or null to log errors.
+     */
+    public Reporter(final ErrorHandler handler, final Host host, final CallbackPool pool)
+    {
+        this.handler = handler == null ? ErrorLogger.INSTANCE : handler;
+        callbackErrorHandler = handler == null ? host.errorHandler() : handler;
+        logsEvents = host == Host.REAL;
+        mailboxes = new Mailboxes(pool, BUDGET, ErrorLogger.INSTANCE);
+        handlerCalls = mailboxes.create("the error handler", null);
+        loggerCalls = mailboxes.create("the logger", null);
+    }
+
+    /** Reports an error that originated in the node rather than in application code. */
+    @Override
+    public void onError(final Throwable error)
+    {
+        if (handler != ErrorLogger.INSTANCE && handlerCalls.problem() != null)
+        {
+            trySubmit(loggerCalls, () -> ErrorLogger.INSTANCE.onError(error));
+        }
+        if (!trySubmit(handlerCalls, () -> handler.onError(error)))
+        {
+            discardedCount.incrementAndGet();
+        }
+    }
+
+    /** Logs an event at level INFO. A simulation logs no events, because its nodes would share one log. */
+    @Override
+    public void onEvent(final String message)
+    {
+        if (logsEvents)
+        {
+            trySubmit(loggerCalls, () -> ErrorLogger.INSTANCE.onEvent(message));
+        }
+    }
+
+    /** Reports an exception that application code has thrown. */
+    public void onCallbackError(final Throwable error)
+    {
+        if (callbackErrorHandler == handler)
+        {
+            onError(error);
+        }
+        else if (!mailboxes.isClosed())
+        {
+            callbackErrorHandler.onError(error); // A simulated test must see the error before it finishes.
+        }
+    }
+
+    public void onTimer()
+    {
+        mailboxes.onTimer();
+        if (discardedCount.get() > 0 && !handlerCalls.isFull())
+        {
+            onError(new IllegalStateException(
+                "Discarded " + discardedCount.getAndSet(0) +
+                " errors because the error handler was too slow. Avoid blocking in the handler."));
+        }
+    }
+
+    private boolean trySubmit(final Mailbox mailbox, final Runnable call)
+    {
+        if (mailbox.isFull())
+        {
+            return false;
+        }
+
+        mailbox.submit(ERROR_LENGTH, call);
+        mailboxes.pool.flush();
+        return true;
+    }
+}

@@ -1,0 +1,84 @@
+package io.hearsay.internal.node.message;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+import io.hearsay.Codec;
+import io.hearsay.CodecException;
+import io.hearsay.engine.TopicName;
+import io.hearsay.internal.core.wire.HeaderBlock;
+import io.hearsay.internal.core.wire.TopicPrefix;
+import io.hearsay.internal.host.ErrorLogger;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Applies an application's codec, and converts its failures to exceptions that name the affected topic or table.
+ *
+ * @param subject describes the values, such as <code>a message on topic "orders"</code>.
+ */
+public record Encoding<T>(Codec<T> codec, Supplier<String> subject)
+{
+    public Encoding
+    {
+        Objects.requireNonNull(codec, "codec");
+    }
+
+    public static byte[] copy(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final byte[] bytes = new byte[length];
+        buffer.getBytes(offset, bytes);
+        return bytes;
+    }
+
+    public byte[] encode(final T value)
+    {
+        Objects.requireNonNull(value, "value");
+        try
+        {
+            return Objects.requireNonNull(codec.encode(value), "The codec returned null.");
+        }
+        catch (final Exception | StackOverflowError ex)
+        {
+            throw new CodecException("Cannot encode " + subject.get() + ": " + ErrorLogger.describe(ex), ex);
+        }
+    }
+
+    /** Encodes the payload of a message on a named topic or endpoint. */
+    public DirectBuffer encode(final TopicName name, final T value, final Map<String, String> headers)
+    {
+        final byte[] bytes = encode(value);
+        if (headers.isEmpty())
+        {
+            final UnsafeBuffer payload = new UnsafeBuffer(new byte[name.prefixLength() + bytes.length]);
+            payload.putBytes(name.putPrefix(payload, 0), bytes);
+            return payload;
+        }
+
+        final byte[] block = HeaderBlock.encode(headers);
+        final UnsafeBuffer payload = new UnsafeBuffer(new byte[1 + name.prefixLength() + block.length + bytes.length]);
+        payload.putByte(0, TopicPrefix.HEADERS_MARKER);
+        payload.putBytes(name.putPrefix(payload, 1), block);
+        payload.putBytes(payload.capacity() - bytes.length, bytes);
+        return payload;
+    }
+
+    /**
+     * Decodes a value.
+     *
+     * @param source identifies the value in an error message, such as its sender or its key.
+     */
+    public T decode(final byte[] bytes, final Object source)
+    {
+        try
+        {
+            return Objects.requireNonNull(codec.decode(bytes), "The codec returned null.");
+        }
+        catch (final Throwable ex) // Invalid nesting or lengths can exhaust the stack or the heap.
+        {
+            throw new CodecException("Cannot decode " + subject.get() + " (" + source + ", " + bytes.length +
+                " bytes). Check that all nodes use the same codec. The codec threw " + ErrorLogger.describe(ex), ex);
+        }
+    }
+}

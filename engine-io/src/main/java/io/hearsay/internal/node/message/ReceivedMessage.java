@@ -1,0 +1,76 @@
+package io.hearsay.internal.node.message;
+
+import java.time.Instant;
+import java.util.Map;
+
+import io.hearsay.Codec;
+import io.hearsay.CodecException;
+import io.hearsay.Member;
+import io.hearsay.Message;
+import io.hearsay.engine.MessageHeader;
+import io.hearsay.engine.TopicName;
+import org.agrona.DirectBuffer;
+
+/**
+ * A message that the conductor creates with an encoded value, and that the listener's thread decodes.
+ *
+ * @param headers the headers, or null if they are malformed.
+ * @param isShared true if several listeners decode the same encoded value.
+ */
+public record ReceivedMessage<T>(
+    String topic, T value, Map<String, String> headers, Member sender, boolean isLocal, long publishedMs,
+    boolean isRedelivered, boolean isShared)
+    implements Message<T>
+{
+    /** Copies a payload, which must start with the prefix of the name, out of shared memory. */
+    public static ReceivedMessage<byte[]> copyOf(
+        final TopicName name, final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
+    {
+        final int value = name.valueOffset(buffer, offset, length);
+        Map<String, String> headers;
+        try
+        {
+            headers = name.headers(buffer, offset, length);
+        }
+        catch (final IllegalArgumentException ignore) // Each listener reports this like any undecodable message.
+        {
+            headers = null;
+        }
+        return new ReceivedMessage<>(
+            name.toString(), Encoding.copy(buffer, value, offset + length - value), headers, header.sender(),
+            header.isLocal(), header.publishedMs(), false, false);
+    }
+
+    public ReceivedMessage<T> shared()
+    {
+        return new ReceivedMessage<>(topic, value, headers, sender, isLocal, publishedMs, isRedelivered, true);
+    }
+
+    public static <T> Message<T> decode(final ReceivedMessage<byte[]> message, final Encoding<T> encoding)
+    {
+        if (message.headers == null)
+        {
+            throw new CodecException("Cannot decode the headers of " + encoding.subject().get() + " (" +
+                message.sender + "). Check the program that has sent it.", null);
+        }
+
+        // An application's codec may keep or modify the bytes.
+        final boolean needsCopy = message.isShared && encoding.codec() != Codec.text();
+        final T value = encoding.decode(needsCopy ? message.value.clone() : message.value, message.sender);
+        return new ReceivedMessage<>(
+            message.topic, value, message.headers, message.sender, message.isLocal, message.publishedMs,
+            message.isRedelivered, false);
+    }
+
+    public ReceivedMessage<T> redelivered(final boolean isRepeat)
+    {
+        return isRepeat ?
+            new ReceivedMessage<>(topic, value, headers, sender, isLocal, publishedMs, true, isShared) : this;
+    }
+
+    @Override
+    public Instant publishedAt()
+    {
+        return Instant.ofEpochMilli(publishedMs);
+    }
+}

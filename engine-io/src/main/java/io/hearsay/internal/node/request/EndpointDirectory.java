@@ -1,0 +1,233 @@
+package io.hearsay.internal.node.request;
+
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+import io.hearsay.Member;
+import io.hearsay.engine.SharedTable;
+import io.hearsay.engine.TopicName;
+import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.client.MemberMap;
+import io.hearsay.internal.core.table.TableLimits;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.MemberEndpoints;
+import io.hearsay.internal.core.wire.MemberEntry;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.member.MemberSnapshot;
+import io.hearsay.internal.node.callback.CallbackPool;
+import io.hearsay.internal.node.send.Operations;
+
+import static io.hearsay.internal.shm.ClientFileDescriptor.MAIN_RING;
+
+/**
+ * Advertises this node's endpoints and readiness in its member record, and reads those of other members. A node is
+ * ready while it is <code>RUNNING</code>, which implies that no handler is blocked. See {@link MemberEndpoints}.
+ * <p>
+ * An outdated advertisement is harmless, because its member declines requests. Thread-safe.
+ */
+public final class EndpointDirectory
+{
+    private final Host host;
+    private final EngineClient client;
+    private final Operations operations;
+    private final CallbackPool completions;
+    private final MemberMap members;
+    private final Set<TopicName> served = new LinkedHashSet<>();
+
+    /** Each receives null or the failure once the next advertisement has been settled. */
+    private final List<Consumer<Throwable>> unsettled = new ArrayList<>();
+    private final List<Waiter> waiters = new ArrayList<>();
+    private SharedTable table;
+    private boolean isClosed;
+    private boolean isWithdrawn;
+
+    /** The connection through which the engine has received the current advertisement, or null. */
+    private volatile Object advertisedConnection;
+    private volatile boolean isOutdated;
+    private volatile boolean hasWaiters;
+    private volatile boolean isReady;
+
+    private record Waiter(long deadlineNs, CompletableFuture<Void> future)
+    {
+    }
+
+    public EndpointDirectory(
+        final Host host,
+        final EngineClient client,
+        final Operations operations,
+        final CallbackPool completions,
+        final MemberMap members)
+    {
+        this.host = host;
+        this.client = client;
+        this.operations = operations;
+        this.completions = completions;
+        this.members = members;
+    }
+
+    synchronized void requireCapacity(final TopicName name)
+    {
+        if (served.size() >= MemberEndpoints.MAX_COUNT)
+        {
+            throw new IllegalStateException("Cannot serve endpoint \"" + name + "\", because this node already " +
+                "serves " + served.size() + " endpoints. Select the operation by a field of the request instead.");
+        }
+    }
+
+    synchronized void add(final TopicName name, final Consumer<Throwable> onSettled)
+    {
+        served.add(name);
+        unsettled.add(onSettled);
+        isOutdated = true;
+    }
+
+    synchronized void remove(final TopicName name)
+    {
+        isOutdated |= served.remove(name);
+    }
+
+    /** Stops or resumes advertising the endpoints. */
+    public synchronized void withdraw(final boolean value)
+    {
+        isOutdated |= value != isWithdrawn && !served.isEmpty();
+        isWithdrawn = value;
+    }
+
+    /**
+     * Returns true if another node that shares the engine executes the requests to an endpoint. All these nodes agree,
+     * because they read the changes of the member record and the requests in the same order. Only the
+     * {@code Conductor} thread may call this method.
+     */
+    boolean isStandby(final TopicName name)
+    {
+        return MemberEndpoints.lists(members.entryOf(client.nodeId()), name.number()) && !isServer(name);
+    }
+
+    /** Returns true if the member record lists this node for an endpoint, with the conditions of {@link #isStandby}. */
+    boolean isServer(final TopicName name)
+    {
+        return MemberEndpoints.lists(members.entryOf(client.nodeId()), name.number(), client.id());
+    }
+
+    /** Returns true if a member advertises an endpoint. The local member does so as soon as it has a handler. */
+    boolean isServedBy(final TopicName name, final Member member)
+    {
+        return member.nodeId() == client.nodeId() && isServedLocally(name) ||
+            MemberEndpoints.lists(entryOf(member), name.number());
+    }
+
+    /** Returns false if a member's latest record asks requesters to prefer other servers. */
+    boolean isReady(final Member member)
+    {
+        final String state = entryOf(member).get(MemberEntry.STATE);
+        return state.isEmpty() ? isReady : state.equals(MemberEntry.RUNNING);
+    }
+
+    private static MemberEntry entryOf(final Member member)
+    {
+        return ((MemberSnapshot)member).entry();
+    }
+
+    /** Sets whether this node is ready. */
+    public synchronized void ready(final boolean value)
+    {
+        isOutdated |= value != isReady && !served.isEmpty() && !isWithdrawn;
+        isReady = value;
+    }
+
+    private synchronized boolean isServedLocally(final TopicName name)
+    {
+        return served.contains(name) && !isWithdrawn;
+    }
+
+    public synchronized boolean isSynced()
+    {
+        table = table == null ? client.reservedTable(TableLimits.RESERVED_PREFIX) : table;
+        return table.awaitInitialSync(0);
+    }
+
+    /** Returns a future that completes once the initial sync has finished, at the deadline, or when the node closes. */
+    synchronized CompletableFuture<Void> whenSynced(final long deadlineNs)
+    {
+        final CompletableFuture<Void> future = host.newFuture();
+        if (isClosed)
+        {
+            future.complete(null);
+        }
+        else
+        {
+            waiters.add(new Waiter(deadlineNs, future));
+            hasWaiters = true;
+            client.wakePoller();
+        }
+        return future;
+    }
+
+    /** Replaces an outdated advertisement, and releases the waiters that are due. Never blocks. */
+    public void doWork(final long nowNs)
+    {
+        if (advertisedConnection != null && advertisedConnection != client.connection())
+        {
+            isOutdated = true;
+        }
+        if (isChanged())
+        {
+            synchronized (this)
+            {
+                if (isOutdated && !isClosed && client.isConnected())
+                {
+                    advertise();
+                }
+                final boolean isSynced = hasWaiters && isSynced();
+                releaseIf(waiter -> isSynced || nowNs - waiter.deadlineNs >= 0);
+            }
+        }
+    }
+
+    /** Returns true if {@link #doWork} has something to do. */
+    public boolean isChanged()
+    {
+        return isOutdated || hasWaiters;
+    }
+
+    public synchronized void close()
+    {
+        isClosed = true;
+        served.clear();
+        releaseIf(waiter -> true);
+    }
+
+    private void releaseIf(final Predicate<Waiter> condition)
+    {
+        waiters.stream().filter(condition).forEach(waiter -> completions.submit(() -> waiter.future.complete(null)));
+        waiters.removeIf(condition);
+        hasWaiters = !waiters.isEmpty();
+    }
+
+    private void advertise()
+    {
+        final Object connection = client.connection();
+        final List<Integer> topics = isWithdrawn ? List.of() : served.stream().map(TopicName::number).toList();
+        final long result = client.offer(
+            MAIN_RING, MemberEndpoints.encode(isReady, topics), BatchFlyweight.MEMBER_TOPIC);
+        if (result < 0)
+        {
+            return;
+        }
+
+        isOutdated = false;
+        advertisedConnection = topics.isEmpty() ? null : connection;
+        if (!unsettled.isEmpty())
+        {
+            final List<Consumer<Throwable>> handlers = List.copyOf(unsettled);
+            unsettled.clear();
+            operations.track(result)
+                .whenComplete((receipt, failure) -> handlers.forEach(handler -> handler.accept(failure)));
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package io.hearsay.internal.node.request;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+import io.hearsay.engine.TopicName;
+
+/**
+ * Tracks the unanswered requests of {@code requestAny} for each server of each endpoint. A server's load is the total
+ * time for which they have waited, so a server that has stopped responding soon outweighs one that is merely busy.
+ * Thread-safe.
+ */
+final class ServerLoads
+{
+    /** The time for which a server is avoided after a timeout, unless it responds to another request. */
+    private static final long AVOIDANCE_NS = TimeUnit.SECONDS.toNanos(5);
+
+    /** The load of a request that has just been sent. */
+    private static final long INITIAL_LOAD_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private final Map<Server, Pending> pending = new HashMap<>();
+    private final Map<Server, Long> timeoutsNs = new HashMap<>();
+
+    record Server(long nodeId, TopicName endpoint)
+    {
+    }
+
+    /** The sum of the start times may overflow, because only its difference to a multiple of the time is used. */
+    private record Pending(int count, long startSumNs)
+    {
+        Pending plus(final Pending other)
+        {
+            return count + other.count == 0 ? null : new Pending(count + other.count, startSumNs + other.startSumNs);
+        }
+    }
+
+    synchronized void onSent(final Server server, final long startNs)
+    {
+        pending.merge(server, new Pending(1, startNs), Pending::plus);
+    }
+
+    synchronized void onCompleted(final Server server, final long startNs, final boolean isTimeout, final long nowNs)
+    {
+        pending.merge(server, new Pending(-1, -startNs), Pending::plus);
+        if (isTimeout)
+        {
+            timeoutsNs.values().removeIf(timeoutNs -> nowNs - timeoutNs >= AVOIDANCE_NS);
+            timeoutsNs.put(server, nowNs);
+        }
+        else
+        {
+            timeoutsNs.remove(server);
+        }
+    }
+
+    synchronized boolean isAvoided(final Server server, final long nowNs)
+    {
+        final Long timeoutNs = timeoutsNs.get(server);
+        return timeoutNs != null && nowNs - timeoutNs < AVOIDANCE_NS;
+    }
+
+    synchronized long loadNs(final Server server, final long nowNs)
+    {
+        final Pending requests = pending.get(server);
+        return requests == null ? 0 : requests.count * (nowNs + INITIAL_LOAD_NS) - requests.startSumNs;
+    }
+}

@@ -1,0 +1,36 @@
+package io.hearsay.internal.node.send;
+
+import io.hearsay.internal.client.EngineClient;
+
+/**
+ * One publication ring of a node's client.
+ *
+ * @param index the ring's index in the client's file. The flows of the point-to-point ring are node IDs.
+ */
+record ClientRing(EngineClient client, int index) implements FairQueue.Ring
+{
+    /** Gives a single flow a queue as long as the ring, which is twice the longest message. */
+    @Override
+    public long budget()
+    {
+        return 8L * client.maxMessageLength();
+    }
+
+    @Override
+    public boolean isConnected()
+    {
+        return client.isConnected();
+    }
+
+    @Override
+    public long consumerPosition()
+    {
+        return client.publishedPosition(index);
+    }
+
+    @Override
+    public boolean isCongested(final Object flow)
+    {
+        return flow instanceof Long nodeId && client.isCongested(nodeId);
+    }
+}

@@ -1,0 +1,105 @@
+package io.hearsay.internal.node.send;
+
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+import io.hearsay.Member;
+import io.hearsay.engine.TopicName;
+import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.client.MemberMap;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.LimitCause;
+import io.hearsay.internal.core.counters.ReceiptFailure;
+import io.hearsay.internal.shm.ReceiptOutcome;
+import io.hearsay.internal.status.Amounts;
+import io.hearsay.internal.status.Limit;
+
+/**
+ * Explains what limits or fails a node's operations. Only the {@code Conductor} thread may call {@link #onTimer}, and
+ * any thread the other methods.
+ */
+public final class Diagnosis
+{
+    private static final long REPORT_AFTER_NS = TimeUnit.SECONDS.toNanos(3);
+
+    private final EngineClient client;
+    private final MemberMap members;
+    private final TopicRates rates;
+
+    public Diagnosis(final EngineClient client, final MemberMap members, final TopicRates rates)
+    {
+        this.client = client;
+        this.members = members;
+        this.rates = rates;
+    }
+
+    /** Tells the engine about a topic that has been waiting for a listener for several seconds. */
+    public void onTimer(final long nowNs)
+    {
+        rates.pacers().stream().filter(pacer -> pacer.hasDelayedFor(REPORT_AFTER_NS, nowNs)).findFirst()
+            .ifPresentOrElse(
+                pacer -> client.pacing(pacer.nodeId(), TopicName.of(pacer.topic).number()), () -> client.pacing(0, 0));
+    }
+
+    String explainPacing(final TopicPacer pacer)
+    {
+        return "the topic is at its rate limit. " + LimitCause.LISTENER.explain(pacer.topic, describe(pacer.nodeId())) +
+            ".";
+    }
+
+    String explainFullQueue(final Object flow)
+    {
+        return "the queue for " + describeFlow(flow) + " is full" + (flow instanceof Long ?
+            ", because that member is not receiving fast enough. Check its load and its network connection." :
+            explainLimit());
+    }
+
+    String explainPendingFutures(final Object flow)
+    {
+        return "too many futures are incomplete for " + describeFlow(flow) + ". Wait for some of them, and do not " +
+            "block in their stages.";
+    }
+
+    /** Describes the {@link ReceiptOutcome} of a receipt that has failed, which is pending after a timeout. */
+    String explainUnconfirmed(final int outcome, final long timeoutNs)
+    {
+        if (outcome == ReceiptOutcome.PENDING)
+        {
+            return "Delivery was not confirmed within " + TimeUnit.NANOSECONDS.toMillis(timeoutNs) + " ms" +
+                explainLimit() + " The message may still be delivered.";
+        }
+
+        final int memberCount = ReceiptOutcome.memberCount(outcome);
+        final int minMembers = client.minMembers();
+        if (memberCount > 0 && memberCount < minMembers)
+        {
+            return "Delivery was not confirmed: too few members acknowledged the message (" + memberCount +
+                " including this node, but hearsay.minMembers is " + minMembers +
+                "). Check that the other members are running and reachable.";
+        }
+        return "Delivery was not confirmed: " + (outcome == ReceiptOutcome.UNKNOWN ?
+            "the node was disconnected from its engine" :
+            ReceiptFailure.of(client.counter(CounterDescriptor.RECEIPT_FAILURE_CAUSE))
+                .explain(describe(client.counter(CounterDescriptor.RECEIPT_FAILURE_MEMBER)))) + ".";
+    }
+
+    /** Ends a sentence, and adds the cause that limits the broadcasts if the engine knows it. */
+    private String explainLimit()
+    {
+        final Limit limit = client.limit();
+        return limit == null || limit.cause() == LimitCause.LISTENER ? "." : ". " + limit.explain() + ".";
+    }
+
+    private String describeFlow(final Object flow)
+    {
+        return flow instanceof Long nodeId ? "member " + describe(nodeId) :
+            flow instanceof TopicName ? "topic \"" + flow + "\"" : flow.toString();
+    }
+
+    private String describe(final long nodeId)
+    {
+        return Stream.concat(members.present().stream(), client.members().stream())
+            .filter(member -> member.nodeId() == nodeId).findFirst()
+            .map(Member::toString).orElseGet(() -> Amounts.nodeId(nodeId));
+    }
+}

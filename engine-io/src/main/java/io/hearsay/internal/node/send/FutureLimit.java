@@ -1,0 +1,84 @@
+package io.hearsay.internal.node.send;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+
+import io.hearsay.internal.node.callback.CallbackPool;
+
+/**
+ * Limits the heap that a node's incomplete futures occupy. The engine's buffers cannot limit it, because a receipt or a
+ * request stays pending after its message has left them. One flow cannot use up the limit. Concurrent callers can
+ * exceed it by one future each. Thread-safe.
+ */
+public final class FutureLimit
+{
+    /** A pending request occupies as much heap as this many receipts. */
+    public static final int REQUEST_WEIGHT = 4;
+
+    /** The receipts for this many messages occupy about 40 MB. */
+    private static final int MAX_WEIGHT = 320 * 1024;
+
+    /** Futures are attributed to their flows only above this total, which keeps the usual case cheap. */
+    private static final int SHARED_WEIGHT = 128 * 1024;
+
+    private final CallbackPool completions;
+    private final BooleanSupplier isCallbackThread;
+    private final AtomicInteger totalWeight = new AtomicInteger();
+    private final Map<Object, Integer> weightByFlow = new ConcurrentHashMap<>();
+
+    /** The permission to have a future. The flow is null if the future is not attributed to it. */
+    public record Permit(Object flow, int weight)
+    {
+    }
+
+    public FutureLimit(final CallbackPool completions, final BooleanSupplier isCallbackThread)
+    {
+        this.completions = completions;
+        this.isCallbackThread = isCallbackThread;
+    }
+
+    /**
+     * Returns a permit, or null if the caller must wait. A flow may use twice as much as remains unused. Callback
+     * threads may also leave more futures waiting for their stages, because those stages may be waiting for them.
+     */
+    Permit tryAcquire(final Object flow, final int weight)
+    {
+        final int unused = MAX_WEIGHT - totalWeight.get();
+        final int uncompleted = completions.waitingCount();
+        if (unused + (uncompleted >= unused && isCallbackThread.getAsBoolean() ? MAX_WEIGHT : 0) <= uncompleted)
+        {
+            return null;
+        }
+        if (unused > MAX_WEIGHT - SHARED_WEIGHT)
+        {
+            return acquire(weight);
+        }
+        if (weightByFlow.getOrDefault(flow, 0) >= 2 * unused)
+        {
+            return null;
+        }
+
+        weightByFlow.merge(flow, weight, Integer::sum);
+        totalWeight.addAndGet(weight);
+        return new Permit(flow, weight);
+    }
+
+    /** Returns a permit regardless of the limit. */
+    Permit acquire(final int weight)
+    {
+        totalWeight.addAndGet(weight);
+        return new Permit(null, weight);
+    }
+
+    public void release(final Permit permit)
+    {
+        totalWeight.addAndGet(-permit.weight);
+        if (permit.flow != null)
+        {
+            weightByFlow.compute(
+                permit.flow, (flow, weight) -> weight == permit.weight ? null : weight - permit.weight);
+        }
+    }
+}

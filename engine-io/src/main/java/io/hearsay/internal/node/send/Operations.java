@@ -1,0 +1,602 @@
+package io.hearsay.internal.node.send;
+
+import java.util.Iterator;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+import io.hearsay.BackPressureException;
+import io.hearsay.HearsayException;
+import io.hearsay.NodeClosedException;
+import io.hearsay.NotConfirmedException;
+import io.hearsay.Receipt;
+import io.hearsay.TableFullException;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.OfferResult;
+import io.hearsay.engine.TopicName;
+import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.core.options.ProtocolParameters;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Wait;
+import io.hearsay.internal.node.callback.CallbackPool;
+import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
+
+import static io.hearsay.internal.shm.ClientFileDescriptor.MAIN_RING;
+import static io.hearsay.internal.shm.ClientFileDescriptor.POINT_TO_POINT_RING;
+import static io.hearsay.internal.shm.ClientFileDescriptor.TOPIC_RING;
+
+/**
+ * Offers a node's messages and table writes to the engine, and tracks their receipts. Any thread may start an
+ * operation. The {@code Conductor} thread detects whether each operation has succeeded or failed.
+ * <p>
+ * Table writes and cache invalidations go straight into the main ring, because a node reads its own writes from there.
+ * Topics and point-to-point messages each have a ring behind a {@link FairQueue}.
+ */
+public final class Operations
+{
+    private static final String NOT_ACCEPTED = "The operation was not accepted: ";
+
+    /** A form of back pressure: a slow listener limits the topic. */
+    static final long PACED = -101;
+
+    /** A form of back pressure: the flow has too many incomplete futures. */
+    static final long TOO_MANY_FUTURES = -102;
+
+    /** A form of back pressure: the client is waiting for its engine. */
+    static final long DETACHED = -103;
+
+    /**
+     * The time that a receipt's timeout allows for back pressure and for waiting in the node's queues. If a caller
+     * blocks for longer, the timeout is extended.
+     */
+    private static final long QUEUEING_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+    private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final String TABLE_FLOW = "the table writes and cache invalidations";
+
+    public final FutureLimit futureLimit;
+    private final Host host;
+    private final EngineClient client;
+    private final CallbackPool completions;
+    private final TopicRates rates;
+    private final Diagnosis diagnosis;
+    private final ErrorHandler errors;
+    private final FairQueue topics;
+    private final FairQueue destinations;
+    private final Receipts tableReceipts;
+    private final Receipts topicReceipts;
+    private final long maxBlockNs;
+    private final long receiptTimeoutNs;
+    private final AtomicLong unreportedCount = new AtomicLong();
+    private final AtomicLong droppedCount = new AtomicLong();
+    private volatile Throwable lastUnreported;
+    private long reportDeadlineNs;
+    private volatile boolean isAccepting = true;
+
+    /** A message on a topic. It has no future if its receipt is null. */
+    private final class Broadcast implements FairQueue.Outgoing
+    {
+        private final TopicName name;
+        private final DirectBuffer payload;
+        private Receipts.Pending receipt;
+
+        Broadcast(final TopicName name, final DirectBuffer payload)
+        {
+            this.name = name;
+            this.payload = payload;
+        }
+
+        @Override
+        public long offer()
+        {
+            final long result = client.offer(TOPIC_RING, payload, name.number());
+            if (result > 0 && receipt != null)
+            {
+                receipt.onWritten(result);
+            }
+            return result;
+        }
+
+        @Override
+        public void onDropped(final long result)
+        {
+            droppedCount.incrementAndGet();
+            if (receipt != null)
+            {
+                receipt.fail(new NotConfirmedException("Delivery was not confirmed: the node closed or lost its " +
+                    "engine while the message was queued for topic \"" + name + "\"."));
+                client.wakePoller();
+            }
+        }
+
+        @Override
+        public boolean onExpired()
+        {
+            if (receipt != null)
+            {
+                receipt.fail(topicReceipts.timeoutFailure());
+            }
+            return true;
+        }
+    }
+
+    public Operations(
+        final Host host,
+        final long maxBlockNs,
+        final long deliveryTimeoutNs,
+        final EngineClient client,
+        final CallbackPool completions,
+        final FutureLimit futureLimit,
+        final TopicRates rates,
+        final Diagnosis diagnosis,
+        final ErrorHandler errors)
+    {
+        this.client = client;
+        this.completions = completions;
+        this.futureLimit = futureLimit;
+        this.rates = rates;
+        this.diagnosis = diagnosis;
+        this.errors = errors;
+        this.host = host;
+        this.maxBlockNs = maxBlockNs;
+        receiptTimeoutNs = deliveryTimeoutNs + ProtocolParameters.GAP_TIMEOUT_NS + QUEUEING_TIMEOUT_NS;
+        reportDeadlineNs = host.nanoTime();
+        topics = new FairQueue(host, new ClientRing(client, TOPIC_RING), client::wakePoller);
+        destinations = new FairQueue(host, new ClientRing(client, POINT_TO_POINT_RING), client::wakePoller);
+        tableReceipts = newReceipts(MAIN_RING);
+        topicReceipts = newReceipts(TOPIC_RING);
+    }
+
+    private Receipts newReceipts(final int ring)
+    {
+        return new Receipts(
+            position -> client.outcome(ring, position),
+            outcome -> diagnosis.explainUnconfirmed(outcome, receiptTimeoutNs),
+            completions,
+            futureLimit,
+            client::wakePoller);
+    }
+
+    /**
+     * Runs an operation that throws if it is rejected. A rejection fails the future instead, and is also reported,
+     * because callers often ignore the future.
+     */
+    public CompletableFuture<Receipt> reporting(final Supplier<CompletableFuture<Receipt>> operation)
+    {
+        try
+        {
+            return operation.get();
+        }
+        catch (final HearsayException ex)
+        {
+            report(ex);
+            return failed(ex);
+        }
+    }
+
+    public <T> CompletableFuture<T> failed(final Throwable failure)
+    {
+        final CompletableFuture<T> future = host.newFuture();
+        future.completeExceptionally(failure);
+        return future;
+    }
+
+    /**
+     * Offers a table write or a cache invalidation, and returns the future of its receipt.
+     *
+     * @param tooLong explains the length limit that the operation has exceeded.
+     * @throws HearsayException if the operation is rejected.
+     */
+    public CompletableFuture<Receipt> write(
+        final LongSupplier action, final long timeoutNs, final Supplier<String> tooLong)
+    {
+        final long startNs = host.nanoTime();
+        final CompletableFuture<Receipt> future = host.newFuture();
+        final long result = offer(() -> withPermit(TABLE_FLOW, 1, permit ->
+        {
+            final long position = action.getAsLong();
+            if (position > 0)
+            {
+                tableReceipts.create(future, receiptDeadlineNs(startNs), permit).onWritten(position);
+            }
+            return position;
+        }), timeoutNs);
+        if (result < 0)
+        {
+            throw rejection(result, TABLE_FLOW, tooLong);
+        }
+        return future;
+    }
+
+    /** Returns the future of the receipt for a message that the node itself has just written to the main ring. */
+    public CompletableFuture<Receipt> track(final long position)
+    {
+        final CompletableFuture<Receipt> future = host.newFuture();
+        tableReceipts.create(future, receiptDeadlineNs(host.nanoTime()), futureLimit.acquire(1)).onWritten(position);
+        return future;
+    }
+
+    /**
+     * Publishes a message, and returns the future of its receipt.
+     *
+     * @throws HearsayException if the message is rejected.
+     */
+    public CompletableFuture<Receipt> publish(final TopicName name, final DirectBuffer payload)
+    {
+        final long startNs = host.nanoTime();
+        final CompletableFuture<Receipt> future = host.newFuture();
+        final Broadcast message = new Broadcast(name, payload);
+        final long result = offer(() -> withPermit(name, 1, permit ->
+        {
+            message.receipt = topicReceipts.create(future, receiptDeadlineNs(startNs), permit);
+            return tryOffer(message, message.receipt.deadlineNs);
+        }), Long.MAX_VALUE);
+        if (result < 0)
+        {
+            throw rejection(result, name, () -> explainTooLong(name, payload, 0));
+        }
+        return future;
+    }
+
+    /** Publishes a message without a receipt. Returns false during back pressure. */
+    public boolean tryPublish(final TopicName name, final DirectBuffer payload)
+    {
+        final long result = offer(() -> tryOffer(new Broadcast(name, payload), noDeadlineNs()), 0);
+        if (result < 0 && !isBackPressure(result))
+        {
+            throw rejection(result, name, () -> explainTooLong(name, payload, 0));
+        }
+        return result >= 0;
+    }
+
+    private long tryOffer(final Broadcast message, final long deadlineNs)
+    {
+        final int length = message.payload.capacity();
+        client.requirePublish(message.name.number(), message.payload);
+        return length > client.maxMessageLength() ? GossipClient.TOO_LONG : paced(
+            message.name, TopicRates.ALL_NODES, length,
+            () -> topics.offer(message.name, length, deadlineNs, false, message));
+    }
+
+    private long paced(final TopicName name, final long nodeId, final int length, final LongSupplier attempt)
+    {
+        final TopicPacer pacer = rates.pacer(name, nodeId);
+        if (pacer != null && !pacer.isOpen(host.nanoTime()))
+        {
+            return PACED;
+        }
+
+        final long result = attempt.getAsLong();
+        if (pacer != null && result >= 0)
+        {
+            pacer.onAccepted(length);
+        }
+        return result;
+    }
+
+    /** Sends a one-way message. */
+    public void send(final long nodeId, final TopicName name, final DirectBuffer payload)
+    {
+        final FairQueue.Outgoing message = new FairQueue.Outgoing()
+        {
+            @Override
+            public long offer()
+            {
+                return client.offerAuthorized(nodeId, payload, name.number());
+            }
+
+            @Override
+            public void onDropped(final long result)
+            {
+                droppedCount.incrementAndGet();
+            }
+        };
+        client.requirePublish(name.number(), payload);
+        rates.refresh();
+        final int length = payload.capacity();
+        final long result = length > client.maxMessageLength() ? GossipClient.TOO_LONG : offer(
+            () -> paced(name, nodeId, length, () -> offerTo(nodeId, length, noDeadlineNs(), false, message)),
+            Long.MAX_VALUE);
+        final TopicPacer pacer = result == PACED ? rates.pacer(name, nodeId) : null;
+        if (pacer != null)
+        {
+            throw new BackPressureException(NOT_ACCEPTED + diagnosis.explainPacing(pacer));
+        }
+        if (result < 0)
+        {
+            throw rejection(result, nodeId, () -> explainTooLong(name, payload, 0));
+        }
+    }
+
+    /** Makes one attempt to {@linkplain FairQueue#offer queue} a point-to-point message. */
+    public long offerTo(
+        final long nodeId,
+        final int length,
+        final long deadlineNs,
+        final boolean isResponse,
+        final FairQueue.Outgoing message)
+    {
+        return !isResponse && client.isRejoining() ?
+            DETACHED : destinations.offer(nodeId, length, deadlineNs, isResponse, message);
+    }
+
+    /** Returns true if the point-to-point messages to a member have filled their queue. */
+    public boolean isQueueFull(final long nodeId)
+    {
+        return destinations.isFull(nodeId);
+    }
+
+    public long nanoTime()
+    {
+        return host.nanoTime();
+    }
+
+    /** Returns a deadline that never passes. */
+    public long noDeadlineNs()
+    {
+        return host.nanoTime() + Long.MAX_VALUE / 4;
+    }
+
+    /** Makes one attempt at an operation with a future. The operation keeps the permit unless it is rejected. */
+    public long withPermit(final Object flow, final int weight, final ToLongFunction<FutureLimit.Permit> attempt)
+    {
+        final FutureLimit.Permit permit = futureLimit.tryAcquire(flow, weight);
+        long result = TOO_MANY_FUTURES;
+        try
+        {
+            result = permit == null ? result : attempt.applyAsLong(permit);
+            return result;
+        }
+        finally
+        {
+            if (result < 0 && permit != null)
+            {
+                futureLimit.release(permit);
+            }
+        }
+    }
+
+    private long receiptDeadlineNs(final long startNs)
+    {
+        return startNs + Math.max(0, host.nanoTime() - startNs - QUEUEING_TIMEOUT_NS) + receiptTimeoutNs;
+    }
+
+    /** Starts an operation for each item until one has failed. The result completes when all have succeeded. */
+    public <T> CompletableFuture<Void> all(final Iterator<T> items, final Function<T, CompletableFuture<?>> operation)
+    {
+        final CompletableFuture<Void> result = host.newFuture();
+        final AtomicInteger openCount = new AtomicInteger(1);
+        final BiConsumer<Object, Throwable> onDone = (ignore, failure) ->
+        {
+            if (failure != null)
+            {
+                result.completeExceptionally(failure);
+            }
+            else if (openCount.decrementAndGet() == 0)
+            {
+                result.complete(null);
+            }
+        };
+
+        while (items.hasNext() && !result.isDone())
+        {
+            openCount.incrementAndGet();
+            operation.apply(items.next()).whenComplete(onDone);
+        }
+        onDone.accept(null, null);
+        return result;
+    }
+
+    /** Returns a future without the receipt's value. A failure is first passed to a handler that must not block. */
+    public CompletableFuture<Void> onFailure(
+        final CompletableFuture<Receipt> receipt, final Consumer<Throwable> handler)
+    {
+        final CompletableFuture<Void> result = host.newFuture();
+        receipt.whenComplete((ignore, failure) ->
+        {
+            if (failure == null)
+            {
+                result.complete(null);
+            }
+            else
+            {
+                handler.accept(failure);
+                result.completeExceptionally(failure);
+            }
+        });
+        return result;
+    }
+
+    /**
+     * Returns the exception for a negative result code.
+     *
+     * @param flow a topic's name, a destination's node ID, or a description.
+     * @throws IllegalArgumentException with the supplied message if the operation was too long.
+     */
+    public HearsayException rejection(final long result, final Object flow, final Supplier<String> tooLong)
+    {
+        if (result == GossipClient.TOO_LONG)
+        {
+            throw new IllegalArgumentException(tooLong.get());
+        }
+        if (result == GossipClient.NOT_CONNECTED)
+        {
+            return new NotConfirmedException(
+                "The node lost the connection to its engine, so the operation may or may not have been accepted.");
+        }
+        if (result == GossipClient.CLOSED)
+        {
+            return new NodeClosedException("The node is closed.");
+        }
+
+        return result == GossipClient.TABLE_FULL ?
+            new TableFullException(NOT_ACCEPTED + OfferResult.TABLE_FULL.explanation() + ".") :
+            new BackPressureException(NOT_ACCEPTED + explainBackPressure(result, flow));
+    }
+
+    private String explainBackPressure(final long result, final Object flow)
+    {
+        final TopicPacer pacer =
+            result == PACED && flow instanceof TopicName name ? rates.pacer(name, TopicRates.ALL_NODES) : null;
+        return pacer != null ? diagnosis.explainPacing(pacer) :
+            result == DETACHED ? "the node is not attached to its engine. Check that the engine is running." :
+            result == TOO_MANY_FUTURES ? diagnosis.explainPendingFutures(flow) : diagnosis.explainFullQueue(flow);
+    }
+
+    public static OfferResult offerResult(final long result)
+    {
+        return isBackPressure(result) ? OfferResult.BACK_PRESSURED : OfferResult.of(result);
+    }
+
+    private static boolean isBackPressure(final long result)
+    {
+        return result == GossipClient.BACK_PRESSURED || result <= PACED;
+    }
+
+    /** Explains that a payload exceeds the client's limit, of which a header takes the given number of bytes. */
+    public String explainTooLong(final TopicName name, final DirectBuffer payload, final int headerLength)
+    {
+        return "The encoded value is too long: it has " + (payload.capacity() - name.prefixLength()) +
+            " bytes, but the limit is " + (client.maxMessageLength() - name.prefixLength() - headerLength) +
+            ". Increase hearsay.publicationRingLength.";
+    }
+
+    /**
+     * Makes an attempt, and repeats it during back pressure for the given time, but at most for the node's
+     * <code>maxBlockTime</code>.
+     *
+     * @return a negative result code if the operation was rejected. The code is {@link GossipClient#NOT_CONNECTED} only
+     *     if the connection was lost during the attempt, in which case the engine may have accepted the message.
+     */
+    public long offer(final LongSupplier attempt, final long timeoutNs)
+    {
+        final long startNs = host.nanoTime();
+        long token = Wait.FIRST;
+        while (isAccepting)
+        {
+            final long result = client.isConnected() ? attempt.getAsLong() : DETACHED;
+            if (isBackPressure(result))
+            {
+                final Wait wait = result == PACED || result == TOO_MANY_FUTURES || result == DETACHED ?
+                    client.spaceWait().polling() : client.spaceWait();
+                token = wait.pause(token, startNs, Math.min(timeoutNs, maxBlockNs));
+            }
+            if (!isBackPressure(result) || token == Wait.EXPIRED)
+            {
+                return result;
+            }
+        }
+
+        return GossipClient.CLOSED;
+    }
+
+    /** Includes a failure that the application may not see in the next summary for the error handler. */
+    public void report(final Throwable failure)
+    {
+        if (isAccepting)
+        {
+            lastUnreported = failure;
+            unreportedCount.incrementAndGet();
+        }
+    }
+
+    public void onTimer(final long nowNs)
+    {
+        if (unreportedCount.get() > 0 && (nowNs - reportDeadlineNs >= 0 || !isAccepting))
+        {
+            reportDeadlineNs = nowNs + REPORT_INTERVAL_NS;
+            final long count = unreportedCount.getAndSet(0);
+            final Throwable last = lastUnreported;
+            errors.onError(count == 1 ? last :
+                new IllegalStateException(count + " operations failed. The last failure was: " + last, last));
+        }
+        reportDropped();
+    }
+
+    private void reportDropped()
+    {
+        if (droppedCount.get() > 0)
+        {
+            errors.onError(new IllegalStateException("Dropped " + droppedCount.getAndSet(0) + " queued messages, " +
+                "because the node closed before other nodes acknowledged the earlier ones, or lost its engine. " +
+                "Wait for the receipts before closing, or increase hearsay.closeTimeout."));
+        }
+    }
+
+    public boolean hasPendingReceipts()
+    {
+        return !tableReceipts.isEmpty() || !topicReceipts.isEmpty();
+    }
+
+    /** Returns true if messages are waiting for space in a ring. */
+    public boolean hasBacklog()
+    {
+        return topics.hasBacklog() || destinations.hasBacklog();
+    }
+
+    public int queuedBroadcastCount()
+    {
+        return topics.size();
+    }
+
+    /** Returns the time until an operation may time out, or {@link Long#MAX_VALUE} if none is pending. */
+    public long idleNs(final long nowNs)
+    {
+        return Math.min(
+            Math.min(tableReceipts.idleNs(nowNs), topicReceipts.idleNs(nowNs)),
+            Math.min(topics.idleNs(nowNs), destinations.idleNs(nowNs)));
+    }
+
+    /** Feeds the rings, and completes the futures of the receipts that have an outcome. */
+    public int doWork(final long nowNs)
+    {
+        return topics.doWork(nowNs) + destinations.doWork(nowNs) +
+            tableReceipts.poll(nowNs) + topicReceipts.poll(nowNs);
+    }
+
+    /** Rejects all further operations. Any thread may call this method. */
+    public void stopAccepting()
+    {
+        isAccepting = false;
+        client.wakePoller();
+    }
+
+    public boolean isAccepting()
+    {
+        return isAccepting;
+    }
+
+    /** Moves as many queued messages to the rings as they can hold, now and from now on. */
+    public void flush()
+    {
+        topics.flush();
+        destinations.flush();
+    }
+
+    /** Closes the client and resolves every pending future. */
+    public void close()
+    {
+        try
+        {
+            topics.close();
+            destinations.close();
+            reportDropped();
+            doWork(host.nanoTime());
+            // Close the client before failing the pending requests, so that no request can be accepted afterwards.
+            client.close();
+        }
+        finally
+        {
+            client.failPendingRequests();
+            tableReceipts.close();
+            topicReceipts.close();
+        }
+    }
+}

@@ -1,0 +1,234 @@
+package io.hearsay.internal.node.table;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+import io.hearsay.Change;
+import io.hearsay.Codec;
+import io.hearsay.Receipt;
+import io.hearsay.Subscription;
+import io.hearsay.Table;
+import io.hearsay.engine.SharedTable;
+import io.hearsay.internal.client.ClientTable;
+import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.core.table.TableLimits;
+import io.hearsay.internal.node.message.Encoding;
+import io.hearsay.internal.node.send.Operations;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** Implements {@link Table}. */
+public final class NodeTable<V> implements Table<V>
+{
+    private static final byte[] EMPTY = new byte[0];
+
+    private final String name;
+    private final Encoding<V> encoding;
+    private final EngineClient client;
+    private final Operations operations;
+    private final Watchers watchers;
+    private final TableReads<V> reads;
+    private final Map<String, V> view;
+
+    /** The table through which all threads write, which is created on first use and guarded by {@link #reads}. */
+    private SharedTable writer;
+
+    @FunctionalInterface
+    private interface Write
+    {
+        long offer(SharedTable table, DirectBuffer key, DirectBuffer value);
+    }
+
+    public NodeTable(
+        final String name,
+        final Codec<V> codec,
+        final EngineClient client,
+        final Operations operations,
+        final Watchers watchers,
+        final TableCache cache)
+    {
+        TableLimits.requireValidName(name);
+        this.name = name;
+        this.client = client;
+        this.operations = operations;
+        this.watchers = watchers;
+        encoding = new Encoding<>(codec, () -> "a value of table \"" + name + "\"");
+        reads = new TableReads<>(name, encoding, client, cache);
+        view = new TableMap<>(
+            reads,
+            (key, value) -> writeOrThrow(key, encoding.encode(value), NodeTable::offerPut),
+            entries -> encodeAll(entries)
+                .forEach(entry -> writeOrThrow(entry.getKey(), entry.getValue(), NodeTable::offerPut)),
+            key -> writeOrThrow(key, EMPTY, NodeTable::offerRemoval),
+            operations::report);
+    }
+
+    @Override
+    public String name()
+    {
+        return name;
+    }
+
+    @Override
+    public V get(final String key)
+    {
+        return reads.get(key);
+    }
+
+    @Override
+    public CompletableFuture<Receipt> put(final String key, final V value)
+    {
+        return write(key, encoding.encode(value), NodeTable::offerPut);
+    }
+
+    @Override
+    public CompletableFuture<Receipt> put(final String key, final V value, final Duration ttl)
+    {
+        final long ttlNs = TimeUnit.NANOSECONDS.convert(ttl);
+        final long startNs = operations.nanoTime();
+        // The time for which back pressure blocks the caller counts too.
+        return write(key, encoding.encode(value), (table, keyBytes, bytes) -> table.put(
+            keyBytes, 0, keyBytes.capacity(), bytes, 0, bytes.capacity(),
+            ttlNs <= 0 ? ttlNs : Math.max(1, ttlNs - (operations.nanoTime() - startNs))));
+    }
+
+    @Override
+    public CompletableFuture<Receipt> putEphemeral(final String key, final V value)
+    {
+        return write(key, encoding.encode(value), (table, keyBytes, bytes) ->
+            table.putEphemeral(keyBytes, 0, keyBytes.capacity(), bytes, 0, bytes.capacity()));
+    }
+
+    @Override
+    public CompletableFuture<Void> putAll(final Map<String, ? extends V> entries)
+    {
+        return operations.all(
+            encodeAll(entries).iterator(), entry -> write(entry.getKey(), entry.getValue(), NodeTable::offerPut));
+    }
+
+    /** Encodes and validates all entries, so that an invalid entry cannot cause a partial write. */
+    private List<Map.Entry<String, byte[]>> encodeAll(final Map<? extends String, ? extends V> entries)
+    {
+        final List<Map.Entry<String, byte[]>> encoded = new ArrayList<>();
+        final ClientTable limits = client.isStarted() ? client.reservedTable(name) : null;
+        entries.forEach((key, value) ->
+        {
+            final byte[] keyBytes = keyBytes(key);
+            final Supplier<String> subject = () -> "the value of key " + quote(key) + " in table \"" + name + "\"";
+            Objects.requireNonNull(value, () -> "Cannot write " + subject.get() + ", because it is null.");
+            // A codec may return an array that it reuses for the next value.
+            final byte[] bytes = new Encoding<>(encoding.codec(), subject).encode(value).clone();
+            if (limits != null && limits.isTooLong(new UnsafeBuffer(keyBytes), bytes.length))
+            {
+                throw new IllegalArgumentException(
+                    "Cannot write " + subject.get() + ". " + TableLimits.explain(keyBytes.length, bytes.length));
+            }
+            encoded.add(Map.entry(key, bytes));
+        });
+        return encoded;
+    }
+
+    private static String quote(final String key)
+    {
+        final int limit = SharedTable.MAX_KEY_LENGTH;
+        return '"' + (key.length() > limit ? key.substring(0, limit) + "..." : key) + '"';
+    }
+
+    @Override
+    public CompletableFuture<Receipt> remove(final String key)
+    {
+        return write(key, EMPTY, NodeTable::offerRemoval);
+    }
+
+    @Override
+    public Map<String, V> asMap()
+    {
+        return view;
+    }
+
+    @Override
+    public Subscription watch(final Consumer<? super Change<V>> listener)
+    {
+        return add(listener, null);
+    }
+
+    @Override
+    public Subscription watch(final Consumer<? super Change<V>> listener, final Executor executor)
+    {
+        return add(listener, Objects.requireNonNull(executor, "executor"));
+    }
+
+    private Subscription add(final Consumer<? super Change<V>> listener, final Executor executor)
+    {
+        Objects.requireNonNull(listener, "listener");
+        return watchers.watch(name, () -> client.reservedTable(name), encoding, executor, listener);
+    }
+
+    private static long offerPut(final SharedTable table, final DirectBuffer key, final DirectBuffer value)
+    {
+        return table.put(key, 0, key.capacity(), value, 0, value.capacity());
+    }
+
+    private static long offerRemoval(final SharedTable table, final DirectBuffer key, final DirectBuffer ignored)
+    {
+        return table.remove(key, 0, key.capacity());
+    }
+
+    private CompletableFuture<Receipt> write(final String key, final byte[] value, final Write write)
+    {
+        return operations.reporting(() -> start(key, value, write));
+    }
+
+    private void writeOrThrow(final String key, final byte[] value, final Write write)
+    {
+        operations.onFailure(start(key, value, write), operations::report);
+    }
+
+    private CompletableFuture<Receipt> start(final String key, final byte[] value, final Write write)
+    {
+        final byte[] keyBytes = keyBytes(key);
+        return operations.write(
+            action(keyBytes, value, write), Long.MAX_VALUE, () -> TableLimits.explain(keyBytes.length, value.length));
+    }
+
+    private static byte[] keyBytes(final String key)
+    {
+        if (!TableReads.isValidKey(Objects.requireNonNull(key, "key")))
+        {
+            throw new IllegalArgumentException("The table key " + quote(key) + " contains an unpaired surrogate.");
+        }
+        return key.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private LongSupplier action(final byte[] key, final byte[] value, final Write write)
+    {
+        final DirectBuffer keyBuffer = new UnsafeBuffer(key);
+        final DirectBuffer valueBuffer = new UnsafeBuffer(value);
+        return () ->
+        {
+            synchronized (reads)
+            {
+                writer = writer == null ? client.reservedTable(name) : writer;
+                final long result = write.offer(writer, keyBuffer, valueBuffer);
+                client.onTableWrite();
+                return result;
+            }
+        };
+    }
+
+    @Override
+    public String toString()
+    {
+        return "table " + name;
+    }
+}

@@ -1,0 +1,261 @@
+package io.hearsay.internal.node.table;
+
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+
+import io.hearsay.Codec;
+import io.hearsay.internal.client.ClientTable;
+import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.shm.ReadStamp;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.collections.Hashing;
+
+/**
+ * Owns the heap that a node retains for table reads: the decoded immutable values of all tables, and the idle readers
+ * with their buffers. Thread-safe, and never blocks a reader.
+ * <p>
+ * A cached value carries a {@link ReadStamp}, which changes to other keys rarely invalidate. If the engine runs in this
+ * process and no value has changed at all, a counter on the heap saves checking the stamp in shared memory. A periodic
+ * sweep evicts the values whose stamps are not current. A full cache evicts the value that was added or swept first.
+ */
+public final class TableCache
+{
+    /** The estimated heap usage of a cached value's bookkeeping in bytes. */
+    private static final int ENTRY_OVERHEAD = 384;
+    private static final int HEAP_FRACTION = 16;
+    private static final int READER_SLOTS = 32;
+    private static final int CHECKS_PER_STEP = 1_024;
+    private static final long SWEEP_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+
+    private final EngineClient client;
+    private final long maxLength;
+    private final AtomicReferenceArray<Reader> idleReaders = new AtomicReferenceArray<>(READER_SLOTS);
+
+    /** The sections that have values, so that new instances of a table find them. */
+    private final Map<SectionKey, Section<?>> sections = new ConcurrentHashMap<>();
+
+    /** Guards the following fields and all changes to sections. No application code runs while it is held. */
+    private final Lock lock = new ReentrantLock();
+    private final Set<Cached<?>> evictionOrder = new LinkedHashSet<>();
+    private long length;
+    private long sweptGeneration = EngineClient.NO_GENERATION;
+    private long sweepDeadlineNs;
+    private int uncheckedCount;
+
+    record Reader(String name, ClientTable table, ExpandableArrayBuffer buffer)
+    {
+    }
+
+    /** The values that one codec has decoded from one table. Only the cache may modify the map. */
+    record Section<V>(SectionKey key, ConcurrentHashMap<String, Cached<V>> values)
+    {
+    }
+
+    /** Compares codecs by identity, because their own methods are application code. */
+    private record SectionKey(String name, Codec<?> codec)
+    {
+        @Override
+        public boolean equals(final Object other)
+        {
+            return other instanceof SectionKey key && codec == key.codec && name.equals(key.name);
+        }
+
+        @Override
+        public int hashCode()
+        {
+            return name.hashCode() ^ System.identityHashCode(codec);
+        }
+    }
+
+    static final class Cached<V>
+    {
+        final byte[] bytes;
+        final V value;
+        private final Section<V> section;
+        private final String key;
+        private final ReadStamp stamp;
+
+        /** A table generation that was read before the stamp was found to be current. */
+        private volatile long generation = EngineClient.NO_GENERATION;
+
+        Cached(final Section<V> section, final String key, final ReadStamp stamp, final byte[] bytes, final V value)
+        {
+            this.section = section;
+            this.key = key;
+            this.stamp = stamp;
+            this.bytes = bytes;
+            this.value = value;
+        }
+
+        boolean isCurrent(final long currentGeneration)
+        {
+            if (generation == currentGeneration)
+            {
+                return currentGeneration != EngineClient.NO_GENERATION || stamp.isCurrent();
+            }
+            if (!stamp.isCurrent())
+            {
+                return false;
+            }
+            if (!stamp.expires())
+            {
+                generation = currentGeneration;
+            }
+            return true;
+        }
+
+        /** Estimates the heap usage in bytes, assuming that a decoded value is twice as long as its encoding. */
+        private long length()
+        {
+            return ENTRY_OVERHEAD + 2L * key.length() + 3L * bytes.length;
+        }
+    }
+
+    public TableCache(final EngineClient client, final long tableLength, final long nowNs)
+    {
+        this.client = client;
+        maxLength = Math.min(2 * tableLength, Runtime.getRuntime().maxMemory() / HEAP_FRACTION);
+        sweepDeadlineNs = nowNs;
+    }
+
+    /** Returns a reader for exclusive use until it is passed to {@link #release}. */
+    Reader acquire(final String name)
+    {
+        final Reader idle = idleReaders.getAndSet(slot(name), null);
+        return idle != null && idle.name.equals(name) ?
+            idle : new Reader(name, client.reservedTable(name), new ExpandableArrayBuffer());
+    }
+
+    void release(final Reader reader)
+    {
+        idleReaders.setRelease(slot(reader.name), reader);
+    }
+
+    private static int slot(final String name)
+    {
+        return Hashing.hash(name.hashCode() + System.identityHashCode(Thread.currentThread()), READER_SLOTS - 1);
+    }
+
+    @SuppressWarnings("unchecked")
+    <V> Section<V> section(final String name, final Codec<V> codec)
+    {
+        final SectionKey key = new SectionKey(name, codec);
+        final Section<V> existing = (Section<V>)sections.get(key);
+        return existing == null ? new Section<>(key, new ConcurrentHashMap<>()) : existing;
+    }
+
+    /** Adds a value, unless another thread is changing the cache. */
+    <V> void offer(final Cached<V> added)
+    {
+        if (!lock.tryLock())
+        {
+            return;
+        }
+
+        try
+        {
+            evictionOrder.add(added);
+            length += added.length();
+            sections.putIfAbsent(added.section.key, added.section);
+            final Cached<V> replaced = added.section.values.put(added.key, added);
+            if (replaced != null)
+            {
+                evict(replaced);
+            }
+            while (length > maxLength)
+            {
+                evict(evictionOrder.iterator().next());
+            }
+            // The key may have been removed after it was read, but before the latest sweep.
+            sweptGeneration = EngineClient.NO_GENERATION;
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
+    /** Performs one short step of the sweep. Returns true if the sweep is incomplete. */
+    public boolean onTimer(final long nowNs)
+    {
+        if (!lock.tryLock())
+        {
+            return true;
+        }
+
+        try
+        {
+            final long generation = client.tableGeneration();
+            if (uncheckedCount == 0 && nowNs - sweepDeadlineNs >= 0)
+            {
+                final boolean isUnchanged = generation == sweptGeneration && generation != EngineClient.NO_GENERATION;
+                uncheckedCount = isUnchanged ? 0 : evictionOrder.size();
+                sweptGeneration = generation;
+                sweepDeadlineNs = nowNs + SWEEP_INTERVAL_NS;
+                releaseReaders();
+            }
+
+            uncheckedCount = Math.min(uncheckedCount, evictionOrder.size());
+            for (int i = 0; i < CHECKS_PER_STEP && uncheckedCount > 0; i++, uncheckedCount--)
+            {
+                final Cached<?> first = evictionOrder.iterator().next();
+                if (first.isCurrent(generation))
+                {
+                    evictionOrder.remove(first);
+                    evictionOrder.add(first);
+                }
+                else
+                {
+                    evict(first);
+                }
+            }
+            return uncheckedCount > 0;
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
+    public void clear()
+    {
+        lock.lock();
+        try
+        {
+            while (!evictionOrder.isEmpty())
+            {
+                evict(evictionOrder.iterator().next());
+            }
+            releaseReaders();
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
+    private void releaseReaders()
+    {
+        for (int i = 0; i < READER_SLOTS; i++)
+        {
+            idleReaders.setRelease(i, null);
+        }
+    }
+
+    private void evict(final Cached<?> cached)
+    {
+        final Section<?> section = cached.section;
+        length -= evictionOrder.remove(cached) ? cached.length() : 0;
+        section.values.remove(cached.key, cached);
+        if (section.values.isEmpty() && sections.get(section.key) == section)
+        {
+            sections.remove(section.key);
+        }
+    }
+}

@@ -1,0 +1,411 @@
+package io.hearsay.internal.node.table;
+
+import java.util.AbstractCollection;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Set;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+import io.hearsay.CodecException;
+import io.hearsay.Table;
+
+/**
+ * The view of a table that {@link Table#asMap()} returns. It rejects every operation whose write depends on a value
+ * that it has read, because another thread or node can write between the two steps.
+ */
+final class TableMap<V> extends AbstractMap<String, V>
+{
+    private static final String USE_PUT = "Give each key a single writer that calls Table.get and Table.put, with " +
+        "the time to live if the entry has one. For counters and locks, use a database.";
+    private static final String USE_REMOVE = "Remove the key unconditionally with remove(key) or through keySet().";
+
+    private final TableReads<V> reads;
+    private final BiConsumer<String, V> putAction;
+    private final Consumer<Map<? extends String, ? extends V>> putAllAction;
+    private final Consumer<String> removeAction;
+    private final Consumer<CodecException> onSkipped;
+
+    TableMap(
+        final TableReads<V> reads,
+        final BiConsumer<String, V> putAction,
+        final Consumer<Map<? extends String, ? extends V>> putAllAction,
+        final Consumer<String> removeAction,
+        final Consumer<CodecException> onSkipped)
+    {
+        this.reads = reads;
+        this.putAction = putAction;
+        this.putAllAction = putAllAction;
+        this.removeAction = removeAction;
+        this.onSkipped = onSkipped;
+    }
+
+    @Override
+    public int size()
+    {
+        return reads.size();
+    }
+
+    @Override
+    public boolean containsKey(final Object key)
+    {
+        return bytes(key) != null;
+    }
+
+    @Override
+    public V get(final Object key)
+    {
+        return key instanceof String text ? reads.get(text) : null;
+    }
+
+    @Override
+    public V getOrDefault(final Object key, final V defaultValue)
+    {
+        final V value = get(key);
+        return value == null ? defaultValue : value;
+    }
+
+    @Override
+    public V put(final String key, final V value)
+    {
+        final byte[] previous = bytes(key);
+        putAction.accept(key, value);
+        return previous == null ? null : tryDecode(key, previous);
+    }
+
+    @Override
+    public void putAll(final Map<? extends String, ? extends V> entries)
+    {
+        putAllAction.accept(entries);
+    }
+
+    @Override
+    public V remove(final Object key)
+    {
+        final byte[] previous = removeIfPresent(key);
+        return previous == null ? null : tryDecode((String)key, previous);
+    }
+
+    @Override
+    public void clear()
+    {
+        reads.copyKeys().forEach(removeAction);
+    }
+
+    @Override
+    public V putIfAbsent(final String key, final V value)
+    {
+        throw notAtomic("putIfAbsent", USE_PUT);
+    }
+
+    @Override
+    public boolean remove(final Object key, final Object value)
+    {
+        throw notAtomic("remove(key, value)", USE_REMOVE);
+    }
+
+    @Override
+    public V replace(final String key, final V value)
+    {
+        throw notAtomic("replace", USE_PUT);
+    }
+
+    @Override
+    public boolean replace(final String key, final V oldValue, final V newValue)
+    {
+        throw notAtomic("replace", USE_PUT);
+    }
+
+    @Override
+    public void replaceAll(final BiFunction<? super String, ? super V, ? extends V> function)
+    {
+        throw notAtomic("replaceAll", USE_PUT);
+    }
+
+    @Override
+    public V compute(final String key, final BiFunction<? super String, ? super V, ? extends V> function)
+    {
+        throw notAtomic("compute", USE_PUT);
+    }
+
+    @Override
+    public V computeIfAbsent(final String key, final Function<? super String, ? extends V> function)
+    {
+        throw notAtomic("computeIfAbsent", USE_PUT);
+    }
+
+    @Override
+    public V computeIfPresent(final String key, final BiFunction<? super String, ? super V, ? extends V> function)
+    {
+        throw notAtomic("computeIfPresent", USE_PUT);
+    }
+
+    @Override
+    public V merge(final String key, final V value, final BiFunction<? super V, ? super V, ? extends V> function)
+    {
+        throw notAtomic("merge", USE_PUT);
+    }
+
+    @Override
+    public Set<String> keySet()
+    {
+        return new Keys();
+    }
+
+    @Override
+    public Collection<V> values()
+    {
+        return new Decoded<>(Entry::getValue);
+    }
+
+    @Override
+    public Set<Entry<String, V>> entrySet()
+    {
+        return new Entries();
+    }
+
+    /** Compares copies, because looking up a value that cannot be decoded would throw. */
+    @Override
+    public boolean equals(final Object other)
+    {
+        return other == this ||
+            other instanceof Map<?, ?> map && map.size() == size() && new HashMap<>(this).equals(new HashMap<>(map));
+    }
+
+    @Override
+    public int hashCode()
+    {
+        return entrySet().hashCode();
+    }
+
+    private byte[] bytes(final Object key)
+    {
+        return key instanceof String text ? reads.bytes(text) : null;
+    }
+
+    private byte[] removeIfPresent(final Object key)
+    {
+        final byte[] previous = bytes(key);
+        if (previous != null)
+        {
+            removeAction.accept((String)key);
+        }
+        return previous;
+    }
+
+    /** Returns null and notifies the error handler if the value cannot be decoded. */
+    private V tryDecode(final String key, final byte[] bytes)
+    {
+        try
+        {
+            return reads.decode(key, bytes);
+        }
+        catch (final CodecException ex)
+        {
+            onSkipped.accept(ex);
+            return null;
+        }
+    }
+
+    private static UnsupportedOperationException notAtomic(final String operation, final String alternative)
+    {
+        return new UnsupportedOperationException("A replicated table does not support " + operation + ", because it " +
+            "cannot read and write atomically, and would lose concurrent updates. " + alternative);
+    }
+
+    /** The keys. Like the other views, its streams do not rely on the size, which can change at any time. */
+    private final class Keys extends AbstractSet<String>
+    {
+        @Override
+        public int size()
+        {
+            return reads.size();
+        }
+
+        @Override
+        public boolean contains(final Object key)
+        {
+            return containsKey(key);
+        }
+
+        @Override
+        public boolean remove(final Object key)
+        {
+            return removeIfPresent(key) != null;
+        }
+
+        @Override
+        public Spliterator<String> spliterator()
+        {
+            return Spliterators.spliteratorUnknownSize(iterator(), Spliterator.NONNULL | Spliterator.DISTINCT);
+        }
+
+        @Override
+        public Iterator<String> iterator()
+        {
+            final Iterator<String> keys = reads.copyKeys().iterator();
+            return new Iterator<>()
+            {
+                private String lastKey;
+
+                @Override
+                public boolean hasNext()
+                {
+                    return keys.hasNext();
+                }
+
+                @Override
+                public String next()
+                {
+                    lastKey = keys.next();
+                    return lastKey;
+                }
+
+                @Override
+                public void remove()
+                {
+                    keys.remove(); // Throws unless next() has been called.
+                    removeAction.accept(lastKey);
+                }
+            };
+        }
+    }
+
+    /** A collection with one element for each value that can be decoded. */
+    private class Decoded<E> extends AbstractCollection<E>
+    {
+        private final Function<Entry<String, V>, E> mapper;
+
+        Decoded(final Function<Entry<String, V>, E> mapper)
+        {
+            this.mapper = mapper;
+        }
+
+        @Override
+        public int size()
+        {
+            return reads.size();
+        }
+
+        @Override
+        public void clear()
+        {
+            TableMap.this.clear();
+        }
+
+        @Override
+        public Spliterator<E> spliterator()
+        {
+            return Spliterators.spliteratorUnknownSize(iterator(), Spliterator.NONNULL);
+        }
+
+        @Override
+        public Iterator<E> iterator()
+        {
+            final Iterator<E> elements = reads.copyAll().entrySet().stream()
+                .map(entry -> new ReadOnlyEntry<>(entry.getKey(), tryDecode(entry.getKey(), entry.getValue())))
+                .filter(entry -> entry.getValue() != null).map(mapper).iterator();
+            return new Iterator<>()
+            {
+                @Override
+                public boolean hasNext()
+                {
+                    return elements.hasNext();
+                }
+
+                @Override
+                public E next()
+                {
+                    return elements.next();
+                }
+
+                @Override
+                public void remove()
+                {
+                    throw notAtomic("removal by value", USE_REMOVE);
+                }
+            };
+        }
+
+        @Override
+        public boolean remove(final Object element)
+        {
+            throw notAtomic("removal by value", USE_REMOVE);
+        }
+
+        @Override
+        public boolean removeIf(final Predicate<? super E> filter)
+        {
+            throw notAtomic("removal by value", USE_REMOVE);
+        }
+
+        @Override
+        public boolean removeAll(final Collection<?> elements)
+        {
+            throw notAtomic("removal by value", USE_REMOVE);
+        }
+
+        @Override
+        public boolean retainAll(final Collection<?> elements)
+        {
+            throw notAtomic("removal by value", USE_REMOVE);
+        }
+    }
+
+    private final class Entries extends Decoded<Entry<String, V>> implements Set<Entry<String, V>>
+    {
+        Entries()
+        {
+            super(entry -> entry);
+        }
+
+        @Override
+        public boolean contains(final Object element)
+        {
+            if (!(element instanceof Entry<?, ?> entry))
+            {
+                return false;
+            }
+            final byte[] bytes = bytes(entry.getKey());
+            final V value = bytes == null ? null : tryDecode((String)entry.getKey(), bytes);
+            return value != null && value.equals(entry.getValue());
+        }
+
+        @Override
+        public boolean equals(final Object other)
+        {
+            return other == this || other instanceof Set<?> set && set.size() == size() && containsAll(set);
+        }
+
+        @Override
+        public int hashCode()
+        {
+            return stream().mapToInt(Entry::hashCode).sum();
+        }
+    }
+
+    private static final class ReadOnlyEntry<V> extends SimpleImmutableEntry<String, V>
+    {
+        private static final long serialVersionUID = 1L;
+
+        ReadOnlyEntry(final String key, final V value)
+        {
+            super(key, value);
+        }
+
+        @Override
+        public V setValue(final V value)
+        {
+            throw notAtomic("setValue", USE_PUT);
+        }
+    }
+}

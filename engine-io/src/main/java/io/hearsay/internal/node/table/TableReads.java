@@ -1,0 +1,147 @@
+package io.hearsay.internal.node.table;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+import io.hearsay.engine.SharedTable;
+import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.node.message.Encoding;
+import io.hearsay.internal.node.table.TableCache.Cached;
+import io.hearsay.internal.node.table.TableCache.Reader;
+import io.hearsay.internal.shm.ReadStamp;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Reads one table for any number of threads. Immutable values come from the node's {@link TableCache}. Once a cached
+ * value is not current, the next read copies the bytes again, but decodes them only if they differ.
+ */
+final class TableReads<V>
+{
+    private final String name;
+    private final Encoding<V> encoding;
+    private final EngineClient client;
+    private final TableCache cache;
+    private final TableCache.Section<V> section;
+    private final ConcurrentHashMap<String, Cached<V>> values;
+
+    private record Copy(ReadStamp stamp, byte[] bytes)
+    {
+    }
+
+    TableReads(final String name, final Encoding<V> encoding, final EngineClient client, final TableCache cache)
+    {
+        this.name = name;
+        this.encoding = encoding;
+        this.client = client;
+        this.cache = cache;
+        section = cache.section(name, encoding.codec());
+        values = section.values();
+    }
+
+    /** Returns false if a key has an unpaired surrogate, which UTF-8 would turn into a different key. */
+    static boolean isValidKey(final String key)
+    {
+        for (int i = 0; i < key.length(); i++)
+        {
+            if (Character.isSurrogate(key.charAt(i)))
+            {
+                return StandardCharsets.UTF_8.newEncoder().canEncode(key);
+            }
+        }
+        return true;
+    }
+
+    V get(final String key)
+    {
+        final Cached<V> cached = values.get(key);
+        return cached != null && cached.isCurrent(client.tableGeneration()) ? cached.value : refresh(key);
+    }
+
+    /** Returns a copy of the encoded value, or null. */
+    byte[] bytes(final String key)
+    {
+        final Copy copy = copy(key);
+        return copy == null ? null : copy.bytes;
+    }
+
+    int size()
+    {
+        return read(reader -> reader.table().size());
+    }
+
+    /** Copies the keys in their natural order. */
+    Set<String> copyKeys()
+    {
+        final Set<String> keys = new TreeSet<>();
+        read(reader -> reader.table().forEach((buffer, keyOffset, keyLength, valueOffset, valueLength) ->
+            keys.add(buffer.getStringWithoutLengthUtf8(keyOffset, keyLength))));
+        return keys;
+    }
+
+    /** Copies the encoded entries in key order, so that no application code runs while shared memory is in use. */
+    Map<String, byte[]> copyAll()
+    {
+        final Map<String, byte[]> entries = new TreeMap<>();
+        read(reader -> reader.table().forEach((buffer, keyOffset, keyLength, valueOffset, valueLength) -> entries.put(
+            buffer.getStringWithoutLengthUtf8(keyOffset, keyLength), Encoding.copy(buffer, valueOffset, valueLength))));
+        return entries;
+    }
+
+    /** Decodes a value, unless the cache has the value for the same bytes. The codec may keep or modify the bytes. */
+    V decode(final String key, final byte[] bytes)
+    {
+        final Cached<V> cached = values.get(key);
+        return cached != null && Arrays.equals(cached.bytes, bytes) ?
+            cached.value : encoding.decode(bytes, "key " + key);
+    }
+
+    private V refresh(final String key)
+    {
+        final Copy copy = copy(key);
+        if (copy == null)
+        {
+            return null;
+        }
+        if (!encoding.codec().hasImmutableValues())
+        {
+            return decode(key, copy.bytes);
+        }
+
+        final V value = decode(key, copy.bytes.clone());
+        cache.offer(new Cached<>(section, key, copy.stamp, copy.bytes, value));
+        return value;
+    }
+
+    private Copy copy(final String key)
+    {
+        if (!isValidKey(key))
+        {
+            return null;
+        }
+
+        final DirectBuffer keyBytes = new UnsafeBuffer(key.getBytes(StandardCharsets.UTF_8));
+        return read(reader ->
+        {
+            final int length = reader.table().get(keyBytes, 0, keyBytes.capacity(), reader.buffer(), 0);
+            return length == SharedTable.NO_VALUE ? null :
+                new Copy(reader.table().lastRead(), Encoding.copy(reader.buffer(), 0, length));
+        });
+    }
+
+    private <T> T read(final Function<Reader, T> query)
+    {
+        final Reader reader = cache.acquire(name);
+        final T result = query.apply(reader);
+        cache.release(reader);
+        // A closed client reads an empty table, which must not be mistaken for the actual contents.
+        client.requireNotClosed();
+        return result;
+    }
+}

@@ -1,0 +1,237 @@
+package io.hearsay.internal.node.table;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+import io.hearsay.Change;
+import io.hearsay.CodecException;
+import io.hearsay.engine.ChangeHandler;
+import io.hearsay.engine.RemovalCause;
+import io.hearsay.engine.SharedTable;
+import io.hearsay.internal.node.callback.Registrations.Registration;
+import io.hearsay.internal.node.message.Encoding;
+import org.agrona.DirectBuffer;
+
+/**
+ * Delivers the changes of a table to one listener. The next batch of changes is read only when the listener has
+ * nearly processed the previous ones, so changes never accumulate in memory. The subscription keeps the values that it
+ * has delivered, so that it can turn a new snapshot into the changes that a slow listener has missed.
+ */
+final class TableSubscription<V> implements ChangeHandler
+{
+    /** Fewer queued calls do not stop the reading, so a listener that keeps up never has to wake the conductor. */
+    private static final int MAX_QUEUED = 8;
+
+    private final AtomicInteger queuedCount = new AtomicInteger();
+    private final Registration registration;
+    private final Supplier<SharedTable> tableFactory;
+    private final Encoding<V> encoding;
+    private final Consumer<? super Change<V>> listener;
+
+    /** The entries that were missing from the latest snapshot, and whose removal has yet to be delivered. */
+    private final Queue<Map.Entry<String, byte[]>> missing = new ArrayDeque<>();
+    private Map<String, byte[]> delivered = new HashMap<>();
+
+    /** The delivered entries that the current snapshot has not contained so far. */
+    private Map<String, byte[]> unconfirmed = new HashMap<>();
+
+    /** The keys that are absent for the listener, because their values cannot be decoded. Only its calls use this. */
+    private final Set<String> undecodable = new HashSet<>();
+    private SharedTable table;
+    private boolean isSnapshotComplete;
+
+    /** True until the changes that were made during a snapshot have been read. The snapshot may have contained them. */
+    private boolean mayRepeat;
+    private boolean hasSnapshotEvent;
+
+    private record TableChange<V>(String key, V oldValue, V newValue, Cause cause, long writerId)
+        implements Change<V>
+    {
+    }
+
+    TableSubscription(
+        final Registration registration,
+        final Supplier<SharedTable> tableFactory,
+        final Encoding<V> encoding,
+        final Consumer<? super Change<V>> listener)
+    {
+        this.registration = registration;
+        this.tableFactory = tableFactory;
+        this.encoding = encoding;
+        this.listener = listener;
+    }
+
+    int poll(final int limit)
+    {
+        if (queuedCount.get() >= MAX_QUEUED)
+        {
+            return 0;
+        }
+
+        int count = 0;
+        for (; count < limit && !missing.isEmpty(); count++)
+        {
+            final Map.Entry<String, byte[]> entry = missing.remove();
+            submitChange(entry.getKey(), entry.getValue(), null, Change.Cause.REMOVED, 0);
+        }
+        if (count == 0 && isSnapshotComplete)
+        {
+            isSnapshotComplete = false;
+            submit(() -> registration.completeReady(null));
+            return 1;
+        }
+        if (count > 0)
+        {
+            return count;
+        }
+
+        hasSnapshotEvent = false;
+        table = table == null ? tableFactory.get() : table;
+        count = table.poll(this, limit);
+        mayRepeat = hasSnapshotEvent || mayRepeat && count == limit;
+        return hasSnapshotEvent || isSnapshotComplete ? count + 1 : count;
+    }
+
+    @Override
+    public void onChange(
+        final DirectBuffer buffer, final int keyOffset, final int keyLength, final int valueOffset,
+        final int valueLength)
+    {
+        throw new UnsupportedOperationException("Tables call onPut and onRemove.");
+    }
+
+    @Override
+    public void onPut(
+        final DirectBuffer buffer, final int keyOffset, final int keyLength, final int valueOffset,
+        final int valueLength, final long writerId)
+    {
+        final String key = buffer.getStringWithoutLengthUtf8(keyOffset, keyLength);
+        final byte[] value = Encoding.copy(buffer, valueOffset, valueLength);
+        final byte[] beforeSnapshot = unconfirmed.remove(key);
+        final byte[] replaced = delivered.put(key, value);
+        if (!Arrays.equals(value, beforeSnapshot) && !(mayRepeat && Arrays.equals(value, replaced)))
+        {
+            submitChange(key, replaced == null ? beforeSnapshot : replaced, value, Change.Cause.PUT, writerId);
+        }
+    }
+
+    @Override
+    public void onRemove(final DirectBuffer buffer, final int keyOffset, final int keyLength, final RemovalCause cause)
+    {
+        final String key = buffer.getStringWithoutLengthUtf8(keyOffset, keyLength);
+        final byte[] removed = delivered.remove(key);
+        if (removed != null)
+        {
+            submitChange(key, removed, null, switch (cause)
+            {
+                case REMOVED -> Change.Cause.REMOVED;
+                case EXPIRED -> Change.Cause.EXPIRED;
+                case OWNER_ABSENT -> Change.Cause.OWNER_ABSENT;
+            }, 0);
+        }
+    }
+
+    @Override
+    public void onSnapshotStart()
+    {
+        delivered.putAll(unconfirmed);
+        unconfirmed = delivered;
+        delivered = new HashMap<>();
+    }
+
+    @Override
+    public void onSnapshotEnd()
+    {
+        hasSnapshotEvent = true;
+        missing.addAll(unconfirmed.entrySet());
+        unconfirmed = new HashMap<>();
+    }
+
+    @Override
+    public void onInitialSync()
+    {
+        isSnapshotComplete = true;
+    }
+
+    private void submitChange(
+        final String key, final byte[] before, final byte[] after, final Change.Cause cause, final long writerId)
+    {
+        submit(() ->
+        {
+            final byte[] old = undecodable.remove(key) ? null : before;
+            final V newValue;
+            try
+            {
+                newValue = after == null ? null : decode(key, after);
+            }
+            catch (final CodecException ex)
+            {
+                undecodable.add(key);
+                if (old != null)
+                {
+                    listener.accept(new TableChange<>(key, decodeOld(key, old), null, Change.Cause.UNDECODABLE, 0));
+                }
+                throw ex;
+            }
+            if (old != null || after != null)
+            {
+                listener.accept(new TableChange<>(key, decodeOld(key, old), newValue, cause, writerId));
+            }
+        });
+    }
+
+    private V decodeOld(final String key, final byte[] bytes)
+    {
+        try
+        {
+            return bytes == null ? null : decode(key, bytes);
+        }
+        catch (final CodecException ignore) // The codec has accepted these bytes before. The change must not be lost.
+        {
+            return null;
+        }
+    }
+
+    /** Names a key in an error message, whose text is rarely needed. */
+    private record Source(String key)
+    {
+        @Override
+        public String toString()
+        {
+            return "key " + key;
+        }
+    }
+
+    private V decode(final String key, final byte[] bytes)
+    {
+        return encoding.decode(bytes.clone(), new Source(key));
+    }
+
+    /** The values do not count toward the mailbox's length, because this subscription retains them anyway. */
+    private void submit(final Runnable call)
+    {
+        queuedCount.incrementAndGet();
+        registration.submit(0, () ->
+        {
+            try
+            {
+                call.run();
+            }
+            finally
+            {
+                if (queuedCount.getAndDecrement() == MAX_QUEUED)
+                {
+                    registration.wakePoller();
+                }
+            }
+        });
+    }
+}

@@ -1,0 +1,142 @@
+package io.hearsay.internal.node.topic;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+import io.hearsay.Codec;
+import io.hearsay.Member;
+import io.hearsay.Message;
+import io.hearsay.Receipt;
+import io.hearsay.Subscription;
+import io.hearsay.SubscriptionOptions;
+import io.hearsay.Topic;
+import io.hearsay.engine.TopicName;
+import io.hearsay.internal.node.callback.GapListeners;
+import io.hearsay.internal.node.message.Encoding;
+import io.hearsay.internal.node.message.Interceptor;
+import io.hearsay.internal.node.message.ReceivedMessage;
+import io.hearsay.internal.node.send.Operations;
+import org.agrona.DirectBuffer;
+
+/** Implements {@link Topic}. */
+public final class NodeTopic<T> implements Topic<T>
+{
+    private final TopicName name;
+    private final Encoding<T> encoding;
+    private final Operations operations;
+    private final Subscriptions subscriptions;
+    private final GapListeners gaps;
+    private final Supplier<Interceptor> interceptors;
+
+    public NodeTopic(
+        final TopicName name,
+        final Codec<T> codec,
+        final Operations operations,
+        final Subscriptions subscriptions,
+        final GapListeners gaps,
+        final Supplier<Interceptor> interceptors)
+    {
+        this.name = name;
+        this.operations = operations;
+        this.subscriptions = subscriptions;
+        this.gaps = gaps;
+        this.interceptors = interceptors;
+        encoding = new Encoding<>(codec, () -> "a message on topic \"" + name + "\"");
+    }
+
+    @Override
+    public String name()
+    {
+        return name.toString();
+    }
+
+    @Override
+    public CompletableFuture<Receipt> publish(final T value)
+    {
+        return publish(value, Map.of());
+    }
+
+    @Override
+    public CompletableFuture<Receipt> publish(final T value, final Map<String, String> headers)
+    {
+        return intercept(value, headers, payload -> operations.reporting(() -> operations.publish(name, payload)));
+    }
+
+    @Override
+    public boolean tryPublish(final T value)
+    {
+        return intercept(value, Map.of(), payload -> operations.tryPublish(name, payload));
+    }
+
+    @Override
+    public void send(final Member member, final T value)
+    {
+        send(member, value, Map.of());
+    }
+
+    @Override
+    public void send(final Member member, final T value, final Map<String, String> headers)
+    {
+        intercept(value, headers, payload ->
+        {
+            gaps.onSending(member);
+            operations.send(member.nodeId(), name, payload);
+            return null;
+        });
+    }
+
+    @Override
+    public Subscription subscribe(final Consumer<? super Message<T>> listener)
+    {
+        return subscribe(listener, SubscriptionOptions.defaults());
+    }
+
+    @Override
+    public Subscription subscribe(final Consumer<? super Message<T>> listener, final Executor executor)
+    {
+        return subscribe(listener, SubscriptionOptions.defaults().executor(executor));
+    }
+
+    @Override
+    public Subscription subscribe(final Consumer<? super Message<T>> listener, final SubscriptionOptions options)
+    {
+        Objects.requireNonNull(listener, "listener");
+        return subscriptions.subscribe(
+            name, Objects.requireNonNull(options, "options"),
+            message -> deliver(listener, ReceivedMessage.decode(message, encoding)));
+    }
+
+    private void deliver(final Consumer<? super Message<T>> listener, final Message<T> message)
+    {
+        final Interceptor interceptor = interceptors.get();
+        if (interceptor == null)
+        {
+            listener.accept(message);
+            return;
+        }
+
+        interceptor.receive(false, message, () ->
+        {
+            listener.accept(message);
+            return null;
+        });
+    }
+
+    private <R> R intercept(final T value, final Map<String, String> headers, final Function<DirectBuffer, R> action)
+    {
+        final Interceptor interceptor = interceptors.get();
+        return interceptor == null ? action.apply(encoding.encode(name, value, headers)) :
+            interceptor.send(false, name(), headers, all -> action.apply(encoding.encode(name, value, all)));
+    }
+
+    @Override
+    public String toString()
+    {
+        return "topic " + name;
+    }
+}

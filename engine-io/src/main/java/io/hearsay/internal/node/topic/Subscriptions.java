@@ -1,0 +1,107 @@
+package io.hearsay.internal.node.topic;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import io.hearsay.Subscription;
+import io.hearsay.SubscriptionOptions;
+import io.hearsay.engine.MessageHandler;
+import io.hearsay.engine.MessageHeader;
+import io.hearsay.engine.TopicName;
+import io.hearsay.internal.client.DeliveredHeader;
+import io.hearsay.internal.node.callback.MessageGap;
+import io.hearsay.internal.node.callback.Registrations;
+import io.hearsay.internal.node.callback.Registrations.Registration;
+import io.hearsay.internal.node.message.ReceivedMessage;
+import org.agrona.DirectBuffer;
+
+/**
+ * Copies messages from shared memory and submits them to their listeners. Any thread may add and remove listeners.
+ * Only the conductor thread may call the other methods.
+ */
+public final class Subscriptions implements MessageHandler
+{
+    private final Registrations registrations;
+    private final TopicSubscription.Context context;
+    private final DurableTopics journal;
+
+    /** The subscribers by topic number. The lists are immutable, and can contain subscribers to different names. */
+    private final Map<Integer, List<TopicSubscription>> subscribers = new ConcurrentHashMap<>();
+    private final List<TopicSubscription> backlogged = new ArrayList<>();
+
+    public Subscriptions(
+        final Registrations registrations, final TopicSubscription.Context context, final DurableTopics journal)
+    {
+        this.journal = journal;
+        this.registrations = registrations;
+        this.context = context;
+    }
+
+    Subscription subscribe(
+        final TopicName name, final SubscriptionOptions options, final Consumer<ReceivedMessage<byte[]>> handler)
+    {
+        final Registration registration =
+            registrations.create("a listener for topic \"" + name + "\"", options.executor());
+        final TopicSubscription subscriber = new TopicSubscription(name, registration, options, handler, context);
+        journal.add(subscriber, () -> subscribers.merge(
+            name.number(), List.of(subscriber), (old, added) -> Stream.concat(old.stream(), added.stream()).toList()));
+        return registration.onClose(() -> subscribers.computeIfPresent(name.number(), (number, old) ->
+            old.equals(List.of(subscriber)) ? null : old.stream().filter(other -> other != subscriber).toList()));
+    }
+
+    @Override
+    public void onMessage(final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
+    {
+        final List<TopicSubscription> candidates = subscribers.getOrDefault(header.topic(), List.of());
+        ReceivedMessage<byte[]> message = null;
+        for (int i = 0; i < candidates.size(); i++)
+        {
+            final TopicSubscription subscriber = candidates.get(i);
+            if (!subscriber.name.matches(header.topic(), buffer, offset, length))
+            {
+                continue;
+            }
+
+            if (message == null)
+            {
+                message = ReceivedMessage.copyOf(subscriber.name, buffer, offset, length, header);
+                message = candidates.size() > 1 ? message.shared() : message;
+            }
+            if (subscriber.onMessage(message, (DeliveredHeader)header, length, journal))
+            {
+                backlogged.add(subscriber);
+            }
+        }
+    }
+
+    /** Passes a gap whose topics are unknown to every subscription. */
+    public void onGap(final MessageGap gap)
+    {
+        subscribers.values().forEach(list -> list.forEach(subscriber -> subscriber.onGap(gap)));
+    }
+
+    public boolean hasBacklog()
+    {
+        return !backlogged.isEmpty();
+    }
+
+    /**
+     * Adjusts the rates of slow listeners.
+     *
+     * @param isNodeBlocked true if the mailboxes have closed the node's receive window.
+     */
+    public void onTimer(final boolean isNodeBlocked)
+    {
+        backlogged.removeIf(subscriber -> !subscriber.onTimer(isNodeBlocked));
+    }
+
+    public void clear()
+    {
+        subscribers.clear();
+        backlogged.clear();
+    }
+}

@@ -1,0 +1,114 @@
+package io.hearsay.internal.node.topic;
+
+import java.util.HashMap;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+import io.hearsay.engine.TopicName;
+import io.hearsay.internal.node.callback.Mailbox;
+import io.hearsay.internal.node.send.TopicRates;
+
+/**
+ * Limits the publishers of a topic while one listener has a backlog. Only the {@code Conductor} thread uses it.
+ * <p>
+ * The limit begins when the mailbox reaches its threshold, and ends at half of it. The total rate is inversely
+ * proportional to the backlog, and equals the listener's measured rate at 80% of the threshold. It is divided by the
+ * effective number of publishers, which is the total traffic divided by that of the busiest one. Publishers that need
+ * less than the limit thus leave the rest to the others, so the rates converge to a max-min fair allocation.
+ */
+final class Throttle
+{
+    /** The load from which the publishers' traffic is measured. */
+    static final double MEASURED_LOAD = 0.25;
+
+    private static final double RELEASE_LOAD = 0.5;
+    private static final double TARGET_LOAD = 0.8;
+    private static final double MIN_FRACTION = 0.5;
+
+    /** A smaller relative change is advertised only with the next refresh. */
+    private static final double MIN_CHANGE = 0.2;
+
+    /** The traffic counts are halved once they cover this time, and this many messages per publisher. */
+    private static final long AGING_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final int AGING_MESSAGES = 16;
+
+    private final Mailbox mailbox;
+    private final TopicRates rates;
+    private final String key;
+    private final Map<Long, long[]> lengthByPublisher = new HashMap<>();
+    private int messageCount;
+    private long agedNs;
+    private boolean isLimiting;
+    private boolean isAdvertised;
+    private double advertisedRate;
+    private long advertisedNs;
+
+    Throttle(final Mailbox mailbox, final TopicRates rates, final TopicName topic, final long nowNs)
+    {
+        this.mailbox = mailbox;
+        this.rates = rates;
+        key = rates.newKey(topic);
+        agedNs = nowNs;
+    }
+
+    void onMessage(final long publisherId, final int length)
+    {
+        lengthByPublisher.computeIfAbsent(publisherId, ignore -> new long[1])[0] += Mailbox.CALL_OVERHEAD + length;
+        messageCount++;
+    }
+
+    /** Returns true if the listener holds the publishers back. */
+    boolean isLimiting()
+    {
+        return isLimiting;
+    }
+
+    /**
+     * Adjusts the limit. Returns false once the throttle is no longer needed.
+     *
+     * @param mayLimit false if the listener must not hold anybody back.
+     */
+    boolean update(final boolean mayLimit, final long nowNs)
+    {
+        final double load = mailbox.pressure();
+        isLimiting = mayLimit && load >= (isLimiting ? RELEASE_LOAD : 1);
+        if (isLimiting)
+        {
+            final double rate = mailbox.rate() * Math.max(MIN_FRACTION, TARGET_LOAD / load) / publisherCount();
+            final boolean isDue = !isAdvertised || nowNs - advertisedNs >= TopicRates.REFRESH_NS ||
+                Math.abs(rate - advertisedRate) > MIN_CHANGE * advertisedRate;
+            if (isDue && rates.advertise(key, (long)Math.ceil(rate)))
+            {
+                isAdvertised = true;
+                advertisedRate = rate;
+                advertisedNs = nowNs;
+            }
+        }
+        else
+        {
+            isAdvertised = isAdvertised && !rates.withdraw(key);
+        }
+
+        age(nowNs);
+        return isAdvertised || load >= MEASURED_LOAD;
+    }
+
+    private double publisherCount()
+    {
+        final LongSummaryStatistics lengths =
+            lengthByPublisher.values().stream().mapToLong(length -> length[0]).summaryStatistics();
+        return lengths.getCount() == 0 ? 1 : (double)lengths.getSum() / lengths.getMax();
+    }
+
+    private void age(final long nowNs)
+    {
+        if (nowNs - agedNs >= AGING_NS && messageCount >= AGING_MESSAGES * lengthByPublisher.size())
+        {
+            agedNs = nowNs;
+            messageCount /= 2;
+            lengthByPublisher.values().forEach(length -> length[0] /= 2);
+            lengthByPublisher.values().removeIf(length -> length[0] < Mailbox.CALL_OVERHEAD);
+        }
+    }
+}
