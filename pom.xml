@@ -20,14 +20,6 @@
         <module>engine-core/simnet</module>
         <module>engine-crypto</module>
         <module>engine-io</module>
-        <module>engine-io/aeron</module>
-        <module>engine-io/bom</module>
-        <module>engine-io/cli</module>
-        <module>engine-io/hibernate</module>
-        <module>engine-io/test-kit</module>
-        <module>engine-io/spring-boot-starter</module>
-        <module>engine-io/examples</module>
-        <module>engine-io/examples/spring</module>
     </modules>
 
     <properties>
@@ -116,6 +108,13 @@
     <dependencyManagement>
         <dependencies>
             <!-- Fixtures that the tests of several modules share. -->
+            <dependency>
+                <groupId>io.hearsay</groupId>
+                <artifactId>hearsay-runtime</artifactId>
+                <version>${project.version}</version>
+                <type>${hearsay.fixtures.type}</type>
+                <scope>test</scope>
+            </dependency>
             <dependency>
                 <groupId>io.hearsay</groupId>
                 <artifactId>hearsay-core</artifactId>
@@ -459,9 +458,9 @@
                                 <!-- TestCa seeds the SecureRandom that the JDK's key generators require. -->
                                 <exclude>io/hearsay/internal/core/testing/TestCa.class</exclude>
                                 <!-- Swarm is a program with a time budget, not a test. -->
-                                <exclude>io/hearsay/internal/sim/swarm/Swarm.class</exclude>
+                                <exclude>io/hearsay/system/swarm/Swarm.class</exclude>
                                 <!-- The fault tests run in real time, and record when each event occurs. -->
-                                <exclude>io/hearsay/perf/faults/RealTime.class</exclude>
+                                <exclude>io/hearsay/system/faults/RealTime.class</exclude>
                             </excludes>
                         </configuration>
                     </execution>

@@ -7,135 +7,32 @@
         <artifactId>hearsay-parent</artifactId>
         <version>1.0.0-rc2</version>
     </parent>
-    <artifactId>hearsay</artifactId>
-    <name>Hearsay</name>
-    <description>Reliable broadcast, replicated tables and cluster membership for the JVM, without a broker.</description>
+    <artifactId>hearsay-io</artifactId>
+    <packaging>pom</packaging>
+    <name>Hearsay I/O modules</name>
+    <description>Lists the modules that connect the protocol to machines and applications; not published.</description>
 
     <properties>
-        <hearsay.module>io.hearsay</hearsay.module>
-        <hearsay.javadoc.classpath>false</hearsay.javadoc.classpath>
-        <!-- Tests with real threads and sockets spend much of their time waiting. -->
-        <hearsay.test.forks>3</hearsay.test.forks>
+        <maven.deploy.skip>true</maven.deploy.skip>
+        <maven.install.skip>true</maven.install.skip>
+        <!-- The CLI writes and deletes target/hearsay.jar, and may be built before this POM. -->
+        <maven.clean.skip>true</maven.clean.skip>
     </properties>
 
-    <dependencies>
-        <dependency>
-            <groupId>io.hearsay</groupId>
-            <artifactId>hearsay-core</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.hearsay</groupId>
-            <artifactId>hearsay-crypto</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.prometheus</groupId>
-            <artifactId>prometheus-metrics-exporter-common</artifactId>
-            <optional>true</optional>
-        </dependency>
-        <dependency>
-            <groupId>net.openhft</groupId>
-            <artifactId>chronicle-bytes</artifactId>
-            <optional>true</optional>
-        </dependency>
-        <dependency>
-            <groupId>org.bouncycastle</groupId>
-            <artifactId>bcprov-jdk18on</artifactId>
-            <optional>true</optional>
-        </dependency>
-        <dependency>
-            <groupId>com.github.ben-manes.caffeine</groupId>
-            <artifactId>caffeine</artifactId>
-            <version>${caffeine.version}</version>
-            <optional>true</optional>
-        </dependency>
-        <!-- Codec.json works with either version of Jackson. -->
-        <dependency>
-            <groupId>tools.jackson.core</groupId>
-            <artifactId>jackson-databind</artifactId>
-            <version>${jackson3.version}</version>
-            <optional>true</optional>
-        </dependency>
-        <dependency>
-            <groupId>com.fasterxml.jackson.core</groupId>
-            <artifactId>jackson-databind</artifactId>
-            <version>${jackson2.version}</version>
-            <optional>true</optional>
-        </dependency>
-        <dependency>
-            <groupId>com.fasterxml.jackson.datatype</groupId>
-            <artifactId>jackson-datatype-jsr310</artifactId>
-            <version>${jackson2.version}</version>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.jspecify</groupId>
-            <artifactId>jspecify</artifactId>
-            <version>${jspecify.version}</version>
-            <optional>true</optional>
-        </dependency>
-        <dependency>
-            <groupId>com.google.guava</groupId>
-            <artifactId>guava-testlib</artifactId>
-            <version>${guava.version}</version>
-            <scope>test</scope>
-        </dependency>
-        <!-- chronicle-bytes logs through SLF4J, which prints a warning if there is no provider. -->
-        <dependency>
-            <groupId>org.slf4j</groupId>
-            <artifactId>slf4j-nop</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>io.hearsay</groupId>
-            <artifactId>hearsay-core</artifactId>
-            <type>${hearsay.fixtures.type}</type>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>com.code-intelligence</groupId>
-            <artifactId>jazzer-junit</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.hearsay</groupId>
-            <artifactId>hearsay-simnet</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>io.hearsay</groupId>
-            <artifactId>hearsay-simnet</artifactId>
-            <type>${hearsay.fixtures.type}</type>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.junit.jupiter</groupId>
-            <artifactId>junit-jupiter</artifactId>
-        </dependency>
-    </dependencies>
-
-    <build>
-        <plugins>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-compiler-plugin</artifactId>
-                <configuration>
-                    <!-- The API mentions JSpecify and Caffeine, which "requires transitive" would make mandatory. -->
-                    <compilerArgs combine.children="append">
-                        <arg>-Xlint:-exports</arg>
-                    </compilerArgs>
-                </configuration>
-            </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-jar-plugin</artifactId>
-                <executions>
-                    <execution>
-                        <id>test-fixtures</id>
-                        <goals>
-                            <goal>test-jar</goal>
-                        </goals>
-                    </execution>
-                </executions>
-            </plugin>
-        </plugins>
-    </build>
+    <modules>
+        <module>bom</module>
+        <module>runtime</module>
+        <module>api</module>
+        <module>examples/demo</module>
+        <module>integrations/cache</module>
+        <module>integrations/monitoring</module>
+        <module>integrations/spring-boot-starter</module>
+        <module>integrations/hibernate</module>
+        <module>integrations/aeron</module>
+        <module>cli</module>
+        <module>test-kit</module>
+        <module>examples</module>
+        <module>examples/spring</module>
+        <module>system-tests</module>
+    </modules>
 </project>

@@ -32,6 +32,12 @@
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay</artifactId>
         </dependency>
+        <!-- This dependency also makes this module the last one of a build, so nothing runs beside a benchmark. -->
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-system-tests</artifactId>
+            <version>${project.version}</version>
+        </dependency>
         <dependency>
             <groupId>org.openjdk.jmh</groupId>
             <artifactId>jmh-core</artifactId>
@@ -77,45 +83,6 @@
                 </exclusion>
             </exclusions>
         </dependency>
-        <!-- ModulesTest checks the dependencies of these modules too. -->
-        <dependency>
-            <groupId>io.hearsay</groupId>
-            <artifactId>hearsay-aeron</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>io.hearsay</groupId>
-            <artifactId>hearsay-cli</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <!-- These two dependencies make this module the last one of a parallel build. Nothing then runs beside a
-             benchmark or a fault test, and the build reports cover all modules. -->
-        <dependency>
-            <groupId>io.hearsay</groupId>
-            <artifactId>hearsay-examples</artifactId>
-            <version>${project.version}</version>
-            <type>pom</type>
-            <scope>test</scope>
-            <exclusions>
-                <exclusion>
-                    <groupId>*</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
-        <dependency>
-            <groupId>io.hearsay</groupId>
-            <artifactId>hearsay-spring-example</artifactId>
-            <version>${project.version}</version>
-            <type>pom</type>
-            <scope>test</scope>
-            <exclusions>
-                <exclusion>
-                    <groupId>*</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
         <dependency>
             <groupId>org.jacoco</groupId>
             <artifactId>org.jacoco.core</artifactId>
@@ -123,14 +90,6 @@
             <scope>test</scope>
         </dependency>
 
-        <!-- The fault tests use the simulator's checkers. -->
-        <dependency>
-            <groupId>io.hearsay</groupId>
-            <artifactId>hearsay-test</artifactId>
-            <version>${project.version}</version>
-            <type>${hearsay.fixtures.type}</type>
-            <scope>test</scope>
-        </dependency>
         <!-- The scale benchmarks run on the simulator and use test fixtures. -->
         <dependency>
             <groupId>io.hearsay</groupId>
@@ -177,9 +136,9 @@
             <artifactId>jcstress-core</artifactId>
         </dependency>
         <dependency>
-            <groupId>com.github.ben-manes.caffeine</groupId>
-            <artifactId>caffeine</artifactId>
-            <version>${caffeine.version}</version>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-runtime</artifactId>
+            <type>${hearsay.fixtures.type}</type>
             <scope>test</scope>
         </dependency>
     </dependencies>
@@ -220,24 +179,6 @@
                         <jmh.ignoreLock>true</jmh.ignoreLock>
                     </systemPropertyVariables>
                 </configuration>
-                <executions>
-                    <!-- The fault tests start five JVMs, so they run alone, after the other tests. -->
-                    <execution>
-                        <id>fault-tests</id>
-                        <phase>integration-test</phase>
-                        <goals>
-                            <goal>test</goal>
-                        </goals>
-                        <configuration>
-                            <forkCount>1</forkCount>
-                            <includes>
-                                <include>**/FaultCheck.java</include>
-                                <include>**/IsolationCheck.java</include>
-                                <include>**/RestartCheck.java</include>
-                            </includes>
-                        </configuration>
-                    </execution>
-                </executions>
             </plugin>
             <plugin>
                 <groupId>org.codehaus.mojo</groupId>
@@ -410,78 +351,6 @@
                                     <commandlineArgs>
                                         ${hearsay.jvm.flags} ${stress.main} ${stress.mode} "${stress.test}" stress
                                         -jvmArgsPrepend "${hearsay.jvm.flags}" ${stress.options}
-                                    </commandlineArgs>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-        <profile>
-            <!-- mvn -q -Pfaults injects faults into five real processes. It needs root on Linux. -->
-            <id>faults</id>
-            <properties>
-                <!-- 0 injects each fault once. -->
-                <faults.minutes>0</faults.minutes>
-                <!-- 0 derives the seed from the clock. -->
-                <faults.seed>0</faults.seed>
-                <!-- If true, the nodes have certificates and journals instead of a shared key. -->
-                <faults.certificates>false</faults.certificates>
-                <faults.main>-classpath %classpath io.hearsay.perf.faults.FaultRun</faults.main>
-            </properties>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.codehaus.mojo</groupId>
-                        <artifactId>exec-maven-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>faults</id>
-                                <phase>verify</phase>
-                                <goals>
-                                    <goal>exec</goal>
-                                </goals>
-                                <configuration>
-                                    <executable>${java.home}/bin/java</executable>
-                                    <workingDirectory>${project.build.directory}</workingDirectory>
-                                    <classpathScope>test</classpathScope>
-                                    <commandlineArgs>
-                                        ${hearsay.jvm.flags} ${faults.main}
-                                        ${faults.minutes} ${faults.seed} ${faults.certificates}
-                                    </commandlineArgs>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-        <profile>
-            <!-- mvn -q -Pupgrade -Dupgrade.baseline=COMMIT upgrades a cluster from that commit and rolls it back. -->
-            <id>upgrade</id>
-            <properties>
-                <upgrade.baseline>HEAD</upgrade.baseline>
-                <upgrade.main>-classpath %classpath io.hearsay.perf.faults.UpgradeRun</upgrade.main>
-            </properties>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.codehaus.mojo</groupId>
-                        <artifactId>exec-maven-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>upgrade</id>
-                                <phase>verify</phase>
-                                <goals>
-                                    <goal>exec</goal>
-                                </goals>
-                                <configuration>
-                                    <executable>${java.home}/bin/java</executable>
-                                    <workingDirectory>${hearsay.root}</workingDirectory>
-                                    <classpathScope>test</classpathScope>
-                                    <commandlineArgs>
-                                        ${hearsay.jvm.flags} ${upgrade.main} ${upgrade.baseline}
                                     </commandlineArgs>
                                 </configuration>
                             </execution>

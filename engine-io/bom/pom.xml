@@ -41,6 +41,16 @@
             </dependency>
             <dependency>
                 <groupId>io.hearsay</groupId>
+                <artifactId>hearsay-cache</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.hearsay</groupId>
+                <artifactId>hearsay-monitoring</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.hearsay</groupId>
                 <artifactId>hearsay-hibernate</artifactId>
                 <version>${project.version}</version>
             </dependency>
@@ -57,6 +67,11 @@
             <dependency>
                 <groupId>io.hearsay</groupId>
                 <artifactId>hearsay-crypto</artifactId>
+                <version>${project.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>io.hearsay</groupId>
+                <artifactId>hearsay-runtime</artifactId>
                 <version>${project.version}</version>
             </dependency>
             <dependency>

@@ -23,16 +23,28 @@
             <artifactId>hearsay</artifactId>
         </dependency>
         <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-monitoring</artifactId>
+        </dependency>
+        <!-- The programs in the guides run on hearsay.jar, and add Caffeine if they need it. -->
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-cache</artifactId>
+            <scope>runtime</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
             <groupId>info.picocli</groupId>
             <artifactId>picocli</artifactId>
         </dependency>
         <dependency>
             <groupId>com.fasterxml.jackson.jr</groupId>
             <artifactId>jackson-jr-objects</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>io.prometheus</groupId>
-            <artifactId>prometheus-metrics-exporter-common</artifactId>
         </dependency>
         <dependency>
             <groupId>net.openhft</groupId>
@@ -67,10 +79,27 @@
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter</artifactId>
         </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-runtime</artifactId>
+            <type>${hearsay.fixtures.type}</type>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>
         <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-clean-plugin</artifactId>
+                <configuration>
+                    <filesets>
+                        <fileset>
+                            <directory>${hearsay.root}/engine-io/target</directory>
+                        </fileset>
+                    </filesets>
+                </configuration>
+            </plugin>
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>

@@ -10,7 +10,7 @@
     </parent>
     <artifactId>hearsay-examples</artifactId>
     <name>Hearsay examples</name>
-    <description>The demos and the examples from the user guides. This module is not published.</description>
+    <description>The Aeron demo and the examples from the user guides. This module is not published.</description>
 
     <properties>
         <hearsay.module>io.hearsay.examples</hearsay.module>
@@ -27,6 +27,15 @@
         <dependency>
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-demo</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-cache</artifactId>
         </dependency>
         <dependency>
             <groupId>io.hearsay</groupId>
@@ -52,11 +61,6 @@
         <dependency>
             <groupId>org.slf4j</groupId>
             <artifactId>slf4j-nop</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>com.github.ben-manes.caffeine</groupId>
-            <artifactId>caffeine</artifactId>
-            <version>${caffeine.version}</version>
         </dependency>
         <dependency>
             <groupId>com.h2database</groupId>
@@ -99,6 +103,17 @@
             <artifactId>hibernate-core</artifactId>
             <version>${hibernate.version}</version>
         </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-runtime</artifactId>
+            <type>${hearsay.fixtures.type}</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-monitoring</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>
@@ -111,79 +126,10 @@
                     <proc>none</proc>
                 </configuration>
             </plugin>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-surefire-plugin</artifactId>
-                <configuration>
-                    <systemPropertyVariables>
-                        <maven.home>${maven.home}</maven.home>
-                        <maven.repo>${settings.localRepository}</maven.repo>
-                        <maven.versions>
-                            -Dversion=${project.version}
-                            -Djunit.version=${junit.version}
-                            -Dcompiler-plugin.version=${compiler-plugin.version}
-                            -Dresources-plugin.version=${resources-plugin.version}
-                            -Dsurefire-plugin.version=${surefire-plugin.version}
-                        </maven.versions>
-                    </systemPropertyVariables>
-                </configuration>
-                <executions>
-                    <execution>
-                        <id>published-jars</id>
-                        <phase>integration-test</phase>
-                        <goals>
-                            <goal>test</goal>
-                        </goals>
-                        <configuration>
-                            <includes>
-                                <include>**/*JarCheck.java</include>
-                            </includes>
-                        </configuration>
-                    </execution>
-                </executions>
-            </plugin>
         </plugins>
     </build>
 
     <profiles>
-        <profile>
-            <!-- mvn -q -Pdemo runs the demo in a separate JVM. -->
-            <id>demo</id>
-            <properties>
-                <demo.input>${hearsay.root}/engine-core/PROTOCOL.md</demo.input>
-                <demo.nodes>5</demo.nodes>
-                <demo.loss>5</demo.loss>
-                <demo.repeat>1</demo.repeat>
-                <demo.timeout>45</demo.timeout>
-                <demo.size>-Ddemo.nodes=${demo.nodes} -Ddemo.repeat=${demo.repeat}</demo.size>
-                <demo.network>-Ddemo.loss=${demo.loss} -Ddemo.timeout=${demo.timeout}</demo.network>
-                <demo.properties>"-Ddemo.input=${demo.input}" ${demo.size} ${demo.network}</demo.properties>
-                <demo.main>-classpath %classpath io.hearsay.examples.demo.Demo</demo.main>
-            </properties>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.codehaus.mojo</groupId>
-                        <artifactId>exec-maven-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>demo</id>
-                                <phase>verify</phase>
-                                <goals>
-                                    <goal>exec</goal>
-                                </goals>
-                                <configuration>
-                                    <executable>${java.home}/bin/java</executable>
-                                    <workingDirectory>${hearsay.root}</workingDirectory>
-                                    <classpathScope>runtime</classpathScope>
-                                    <commandlineArgs>${examples.flags} ${demo.properties} ${demo.main}</commandlineArgs>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
         <profile>
             <!-- mvn -q -Pdemo-aeron runs the Aeron bridge demo in a separate JVM with an embedded media driver. -->
             <id>demo-aeron</id>

@@ -81,7 +81,7 @@
                         <configuration>
                             <compileSourceRoots>
                                 <root>${project.basedir}/src/test/java</root>
-                                <root>${hearsay.root}/engine-io/spring-boot-starter/src/test/java</root>
+                                <root>${hearsay.root}/engine-io/integrations/spring-boot-starter/src/test/java</root>
                             </compileSourceRoots>
                             <testIncludes>
                                 <include>**/CachingTest.java</include>

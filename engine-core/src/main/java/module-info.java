@@ -5,14 +5,19 @@ module io.hearsay.core
 {
     requires transitive org.agrona;
 
-    exports io.hearsay.internal.core.agent to io.hearsay;
-    exports io.hearsay.internal.core.counters to io.hearsay, io.hearsay.cli, io.hearsay.spring;
-    exports io.hearsay.internal.core.env to io.hearsay;
-    exports io.hearsay.internal.core.hash to io.hearsay, io.hearsay.crypto;
+    exports io.hearsay.internal.core.agent to io.hearsay, io.hearsay.runtime;
+    exports io.hearsay.internal.core.counters to
+        io.hearsay, io.hearsay.cli, io.hearsay.monitoring, io.hearsay.runtime, io.hearsay.spring;
+    exports io.hearsay.internal.core.env to io.hearsay.runtime;
+    exports io.hearsay.internal.core.hash to io.hearsay.crypto, io.hearsay.runtime;
     exports io.hearsay.internal.core.options to
-        io.hearsay, io.hearsay.cli, io.hearsay.crypto, io.hearsay.hibernate, io.hearsay.spring, io.hearsay.test;
-    exports io.hearsay.internal.core.rings to io.hearsay, io.hearsay.cli;
-    exports io.hearsay.internal.core.spi to io.hearsay, io.hearsay.crypto, io.hearsay.simnet, io.hearsay.test;
-    exports io.hearsay.internal.core.table to io.hearsay, io.hearsay.cli;
-    exports io.hearsay.internal.core.wire to io.hearsay, io.hearsay.cli, io.hearsay.crypto, io.hearsay.simnet;
+        io.hearsay, io.hearsay.cli, io.hearsay.crypto, io.hearsay.hibernate, io.hearsay.runtime, io.hearsay.spring,
+        io.hearsay.test;
+    exports io.hearsay.internal.core.rings to io.hearsay, io.hearsay.cli, io.hearsay.runtime;
+    exports io.hearsay.internal.core.spi to
+        io.hearsay, io.hearsay.crypto, io.hearsay.runtime, io.hearsay.simnet, io.hearsay.test;
+    exports io.hearsay.internal.core.table to io.hearsay, io.hearsay.cli, io.hearsay.monitoring, io.hearsay.runtime;
+    exports io.hearsay.internal.core.wire to
+        io.hearsay, io.hearsay.cache, io.hearsay.cli, io.hearsay.crypto, io.hearsay.monitoring, io.hearsay.runtime,
+        io.hearsay.simnet;
 }

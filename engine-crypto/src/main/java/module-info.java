@@ -7,9 +7,9 @@ module io.hearsay.crypto
     requires jdk.security.auth;
     requires static org.bouncycastle.provider;
 
-    exports io.hearsay.internal.crypto.certificate to io.hearsay;
-    exports io.hearsay.internal.crypto.cipher to io.hearsay, io.hearsay.cli;
-    exports io.hearsay.internal.crypto.identity to io.hearsay;
-    exports io.hearsay.internal.crypto.keys to io.hearsay, io.hearsay.cli;
-    exports io.hearsay.internal.crypto.protection to io.hearsay, io.hearsay.cli;
+    exports io.hearsay.internal.crypto.certificate to io.hearsay.runtime;
+    exports io.hearsay.internal.crypto.cipher to io.hearsay, io.hearsay.cli, io.hearsay.runtime;
+    exports io.hearsay.internal.crypto.identity to io.hearsay.runtime;
+    exports io.hearsay.internal.crypto.keys to io.hearsay, io.hearsay.cli, io.hearsay.runtime;
+    exports io.hearsay.internal.crypto.protection to io.hearsay, io.hearsay.cli, io.hearsay.runtime;
 }

@@ -39,7 +39,9 @@ class TroubleshootingGuideTest
     private static String mainLiterals() throws IOException
     {
         final StringBuilder literals = new StringBuilder();
-        for (final String module : List.of("engine-core", "engine-crypto", "engine-io", "engine-io/cli"))
+        for (final String module : List.of(
+            "engine-core", "engine-crypto", "engine-io/runtime", "engine-io/api", "engine-io/cli",
+            "engine-io/integrations/cache", "engine-io/integrations/monitoring"))
         {
             try (Stream<Path> files = Files.walk(Documents.ROOT.resolve(module).resolve("src/main/java")))
             {

@@ -15,6 +15,7 @@ import io.hearsay.perf.rig.Results;
 import io.hearsay.perf.rig.Rig;
 import io.hearsay.perf.rig.RigOptions;
 import io.hearsay.perf.rig.Row;
+import io.hearsay.system.support.Build;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 

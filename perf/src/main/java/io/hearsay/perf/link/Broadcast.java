@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.hearsay.perf.link.Endpoint.Request;
 import io.hearsay.perf.rig.ChildJvm;
+import io.hearsay.system.support.SwitchedNetwork;
 
 /**
  * The processes of one protocol in a {@link SwitchedNetwork}. Host 0 publishes, and all other hosts receive. Not

@@ -8,6 +8,7 @@ import io.hearsay.perf.link.ShapedNetwork.QueueCounters;
 import io.hearsay.perf.rig.RigOptions;
 import io.hearsay.perf.rig.Row;
 import io.hearsay.perf.rig.Samples;
+import io.hearsay.system.support.Link;
 
 /**
  * The measurements of {@link ShapedLinkRig}. Each measurement uses new namespaces and processes.

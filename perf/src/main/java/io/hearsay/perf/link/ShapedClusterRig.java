@@ -14,6 +14,8 @@ import io.hearsay.perf.rig.Results;
 import io.hearsay.perf.rig.Rig;
 import io.hearsay.perf.rig.RigOptions;
 import io.hearsay.perf.rig.Row;
+import io.hearsay.system.support.Link;
+import io.hearsay.system.support.SwitchedNetwork;
 
 /**
  * Compares the broadcast throughput of Hearsay, Aeron and JGroups in a {@link SwitchedNetwork}, which requires root.

@@ -10,6 +10,7 @@ import io.hearsay.perf.rig.Results;
 import io.hearsay.perf.rig.Rig;
 import io.hearsay.perf.rig.RigOptions;
 import io.hearsay.perf.rig.Row;
+import io.hearsay.system.support.Link;
 
 /**
  * Compares Hearsay with TCP over a {@link ShapedNetwork}, which requires root. The protocol that runs first alternates

@@ -7,6 +7,8 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
+import io.hearsay.system.support.Link;
+import io.hearsay.system.support.Namespace;
 import org.agrona.CloseHelper;
 
 /**

@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import io.hearsay.perf.link.Endpoint.Request;
 import io.hearsay.perf.rig.ChildJvm;
 import io.hearsay.perf.rig.Samples;
+import io.hearsay.system.support.Namespace;
 
 /**
  * The receiver process and the sender processes of one protocol in a {@link ShapedNetwork}. Not thread-safe.

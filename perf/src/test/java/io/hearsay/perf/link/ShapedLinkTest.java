@@ -5,6 +5,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.perf.link.ShapedNetwork.QueueCounters;
+import io.hearsay.system.support.Link;
+import io.hearsay.system.support.SwitchedNetwork;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -56,7 +56,7 @@ public final class ArchitectureRules
         ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
         return new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
-            .withImportOption((location) -> !location.contains("-tests.jar"))
+            .withImportOption((location) -> !location.contains("-tests.jar") && !location.contains("/system-tests/"))
             .importPackages(packages);
     }
 

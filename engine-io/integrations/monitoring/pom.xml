@@ -1,0 +1,73 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+    <parent>
+        <groupId>io.hearsay</groupId>
+        <artifactId>hearsay-parent</artifactId>
+        <version>1.0.0-rc2</version>
+        <relativePath>../../../pom.xml</relativePath>
+    </parent>
+    <artifactId>hearsay-monitoring</artifactId>
+    <name>Hearsay monitoring</name>
+    <description>Serves Prometheus metrics, health probes and a status page over HTTP.</description>
+
+    <properties>
+        <hearsay.module>io.hearsay.monitoring</hearsay.module>
+        <hearsay.test.forks>1</hearsay.test.forks>
+        <hearsay.internal.phase>package</hearsay.internal.phase>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
+    </properties>
+
+    <dependencies>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.prometheus</groupId>
+            <artifactId>prometheus-metrics-exporter-common</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-core</artifactId>
+            <type>${hearsay.fixtures.type}</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-runtime</artifactId>
+            <type>${hearsay.fixtures.type}</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay</artifactId>
+            <type>${hearsay.fixtures.type}</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>com.code-intelligence</groupId>
+            <artifactId>jazzer-junit</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.junit.jupiter</groupId>
+            <artifactId>junit-jupiter</artifactId>
+        </dependency>
+    </dependencies>
+
+    <build>
+        <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-compiler-plugin</artifactId>
+                <configuration>
+                    <!-- Only other modules of Hearsay see the exported package. -->
+                    <compilerArgs combine.children="append">
+                        <arg>-Xlint:-exports</arg>
+                    </compilerArgs>
+                </configuration>
+            </plugin>
+        </plugins>
+    </build>
+</project>

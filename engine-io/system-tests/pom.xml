@@ -1,0 +1,350 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+    <modelVersion>4.0.0</modelVersion>
+    <parent>
+        <groupId>io.hearsay</groupId>
+        <artifactId>hearsay-parent</artifactId>
+        <version>1.0.0-rc2</version>
+        <relativePath>../../pom.xml</relativePath>
+    </parent>
+    <artifactId>hearsay-system-tests</artifactId>
+    <name>Hearsay system tests</name>
+    <description>Tests of whole clusters, in virtual time and on real processes. This module is not published.</description>
+
+    <properties>
+        <hearsay.module>io.hearsay.system</hearsay.module>
+        <!-- Simulations run long enough to need the optimizing compiler. With its default inlining, it spends as much
+             time compiling the duty cycle as a run of 30 seeds spends executing it. -->
+        <hearsay.test.flags>
+            -XX:+UseSerialGC -XX:MaxInlineLevel=4 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500
+        </hearsay.test.flags>
+        <maven.deploy.skip>true</maven.deploy.skip>
+        <maven.install.skip>true</maven.install.skip>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
+        <maven.source.skip>true</maven.source.skip>
+    </properties>
+
+    <dependencies>
+        <!-- The architecture rules and the coverage report include the modules in the scope "provided". -->
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-core</artifactId>
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-crypto</artifactId>
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-runtime</artifactId>
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay</artifactId>
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-cache</artifactId>
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-monitoring</artifactId>
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-simnet</artifactId>
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-test</artifactId>
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-aeron</artifactId>
+            <scope>provided</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-cli</artifactId>
+            <scope>provided</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-hibernate</artifactId>
+            <scope>provided</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-spring-boot-starter</artifactId>
+            <scope>provided</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <!-- The examples are built first, so that nothing runs beside the fault tests or the swarm. -->
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-examples</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-spring-example</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-core</artifactId>
+            <type>${hearsay.fixtures.type}</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-runtime</artifactId>
+            <type>${hearsay.fixtures.type}</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay</artifactId>
+            <type>${hearsay.fixtures.type}</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>tools.jackson.core</groupId>
+            <artifactId>jackson-databind</artifactId>
+            <version>${jackson3.version}</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>com.fasterxml.jackson.core</groupId>
+            <artifactId>jackson-databind</artifactId>
+            <version>${jackson2.version}</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>net.openhft</groupId>
+            <artifactId>chronicle-bytes</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.bouncycastle</groupId>
+            <artifactId>bcprov-jdk18on</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.slf4j</groupId>
+            <artifactId>slf4j-nop</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>com.tngtech.archunit</groupId>
+            <artifactId>archunit</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>org.junit.jupiter</groupId>
+            <artifactId>junit-jupiter</artifactId>
+        </dependency>
+    </dependencies>
+
+    <build>
+        <plugins>
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-surefire-plugin</artifactId>
+                <configuration>
+                    <systemPropertyVariables>
+                        <maven.home>${maven.home}</maven.home>
+                        <maven.repo>${settings.localRepository}</maven.repo>
+                        <maven.versions>
+                            -Dversion=${project.version}
+                            -Djunit.version=${junit.version}
+                            -Dcompiler-plugin.version=${compiler-plugin.version}
+                            -Dresources-plugin.version=${resources-plugin.version}
+                            -Dsurefire-plugin.version=${surefire-plugin.version}
+                        </maven.versions>
+                    </systemPropertyVariables>
+                </configuration>
+                <executions>
+                    <!-- These tests start up to five JVMs, so they run alone, after the other tests. -->
+                    <execution>
+                        <id>checks</id>
+                        <phase>integration-test</phase>
+                        <goals>
+                            <goal>test</goal>
+                        </goals>
+                        <configuration>
+                            <forkCount>1</forkCount>
+                            <includes>
+                                <include>**/*Check.java</include>
+                            </includes>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
+        </plugins>
+    </build>
+
+    <profiles>
+        <profile>
+            <!-- mvn -q -Pswarm -Dswarm.minutes=10: random fault scenarios from new seeds -->
+            <id>swarm</id>
+            <properties>
+                <swarm.minutes>5</swarm.minutes>
+                <!-- 0 derives the first seed from the clock. -->
+                <swarm.seed>0</swarm.seed>
+                <!-- The number of seeds to run. 0 runs for swarm.minutes instead. -->
+                <swarm.count>0</swarm.count>
+                <!-- If true, every scenario uses certificates instead of only some. -->
+                <swarm.certificates>false</swarm.certificates>
+                <!-- A commit whose totals for the same seeds are printed for comparison. -->
+                <swarm.baseline></swarm.baseline>
+                <swarm.main>-classpath %classpath io.hearsay.system.swarm.Swarm</swarm.main>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>exec-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>swarm</id>
+                                <phase>verify</phase>
+                                <goals>
+                                    <goal>exec</goal>
+                                </goals>
+                                <configuration>
+                                    <executable>${java.home}/bin/java</executable>
+                                    <workingDirectory>${hearsay.root}</workingDirectory>
+                                    <classpathScope>test</classpathScope>
+                                    <commandlineArgs>
+                                        ${hearsay.jvm.flags} ${hearsay.test.flags} -ea
+                                        -Dswarm.certificates=${swarm.certificates}
+                                        ${swarm.main} ${swarm.minutes} ${swarm.seed} ${swarm.count} ${swarm.baseline}
+                                    </commandlineArgs>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
+            <!-- mvn -q -Pfaults injects faults into five real processes. It needs root on Linux. -->
+            <id>faults</id>
+            <properties>
+                <!-- 0 injects each fault once. -->
+                <faults.minutes>0</faults.minutes>
+                <!-- 0 derives the seed from the clock. -->
+                <faults.seed>0</faults.seed>
+                <!-- If true, the nodes have certificates and journals instead of a shared key. -->
+                <faults.certificates>false</faults.certificates>
+                <faults.main>-classpath %classpath io.hearsay.system.faults.FaultRun</faults.main>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>exec-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>faults</id>
+                                <phase>verify</phase>
+                                <goals>
+                                    <goal>exec</goal>
+                                </goals>
+                                <configuration>
+                                    <executable>${java.home}/bin/java</executable>
+                                    <workingDirectory>${project.build.directory}</workingDirectory>
+                                    <classpathScope>test</classpathScope>
+                                    <commandlineArgs>
+                                        ${hearsay.jvm.flags} ${faults.main}
+                                        ${faults.minutes} ${faults.seed} ${faults.certificates}
+                                    </commandlineArgs>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
+            <!-- mvn -q -Pupgrade -Dupgrade.baseline=COMMIT upgrades a cluster from that commit and rolls it back. -->
+            <id>upgrade</id>
+            <properties>
+                <upgrade.baseline>HEAD</upgrade.baseline>
+                <upgrade.main>-classpath %classpath io.hearsay.system.faults.UpgradeRun</upgrade.main>
+            </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>exec-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>upgrade</id>
+                                <phase>verify</phase>
+                                <goals>
+                                    <goal>exec</goal>
+                                </goals>
+                                <configuration>
+                                    <executable>${java.home}/bin/java</executable>
+                                    <workingDirectory>${hearsay.root}</workingDirectory>
+                                    <classpathScope>test</classpathScope>
+                                    <commandlineArgs>
+                                        ${hearsay.jvm.flags} ${upgrade.main} ${upgrade.baseline}
+                                    </commandlineArgs>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+    </profiles>
+</project>

@@ -1,0 +1,476 @@
+package io.hearsay.system.check;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+import io.hearsay.GapCause;
+import io.hearsay.Member;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Shows that a correct history passes, and that every rule rejects a history that breaks it. */
+class CheckersTest
+{
+    private static final long A = 1;
+    private static final long B = 2;
+    private static final long RENEWED_A = 3;
+
+    private final History history = new History();
+    private final NodeHistory a = join("a", A, 0, null);
+    private final NodeHistory b = join("b", B, 0, null);
+    private final Map<String, String> tableOfA = new HashMap<>();
+    private final Map<String, String> tableOfB = new HashMap<>();
+    private final Set<Long> viewOfB = new HashSet<>(Set.of(A, B));
+    private final List<String> problemsOfB = new ArrayList<>();
+    private Map<String, String> watchedByB = tableOfB;
+    private History.Performance finalPerformance = new History.Performance(0, SECOND_NS, 1_000);
+    private long nowNs = SECOND_NS;
+
+    @Test
+    void shouldAcceptCorrectHistory()
+    {
+        deliver(b, publish());
+        store(write(Operation.Type.PUT));
+
+        assertEquals(Set.of(), brokenRules());
+    }
+
+    @Test
+    void shouldAcceptLossThatGapCovers()
+    {
+        loseTwoMessages();
+        gap(2);
+        deliver(b, publish());
+
+        assertEquals(Set.of(), brokenRules());
+    }
+
+    @Test
+    void shouldRejectGapLongAfterTheFault()
+    {
+        fault(Fault.Kind.PARTITION, b, 20);
+        nowNs += 60 * SECOND_NS;
+        deliver(b, publish());
+        gap(1);
+
+        assertEquals(Set.of(Rule.NEEDLESS_GAP), brokenRules());
+    }
+
+    @Test
+    void shouldRejectGapAndFailureDuringFaultOfThirdNode()
+    {
+        final NodeHistory c = join("c", 3, 0, null);
+        fault(Fault.Kind.PARTITION, c, 20);
+        nowNs += 10 * SECOND_NS;
+        gap(1);
+        request().fail(nowNs + 3 * SECOND_NS, "timed out");
+        c.onKilled(nowNs + 50 * SECOND_NS);
+
+        assertEquals(Set.of(Rule.NEEDLESS_GAP, Rule.NEEDLESS_FAILURE), brokenRules());
+    }
+
+    @Test
+    void shouldRejectReceiptThatFailsBeforeItsTimeout()
+    {
+        fault(Fault.Kind.PARTITION, b, 20);
+        write(Operation.Type.INVALIDATE).fail(nowNs + 2 * SECOND_NS, "not confirmed");
+
+        assertEquals(Set.of(Rule.NEEDLESS_FAILURE), brokenRules());
+    }
+
+    @Test
+    void shouldNotAcceptGracefulStopAsReason()
+    {
+        final NodeHistory c = join("c", 3, 0, null);
+        c.onClosing(nowNs);
+        c.onClosed(nowNs);
+        b.listener().add(new Subscriber.GapNotice(nowNs, 3, 1, GapCause.LOST));
+        a.cacheClears.add(Interval.at(nowNs));
+        warn("No other node acknowledged the latest messages");
+
+        assertEquals(Set.of(Rule.NEEDLESS_GAP, Rule.NEEDLESS_CACHE_CLEAR, Rule.NEEDLESS_WARNING), brokenRules());
+    }
+
+    @Test
+    void shouldAcceptCacheClearAfterCrash()
+    {
+        join("c", 3, 0, null).onKilled(nowNs);
+        b.cacheClears.add(Interval.at(nowNs + 5 * SECOND_NS));
+
+        assertEquals(Set.of(), brokenRules());
+    }
+
+    @Test
+    void shouldNotExcuseFalseReceiptByLaterGap()
+    {
+        deliver(b, publish());
+        publish();
+        deliver(b, publish());
+        b.listener().add(new Subscriber.GapNotice(nowNs, 0, 0, GapCause.DISCONNECTED));
+
+        assertTrue(brokenRules().contains(Rule.FALSE_RECEIPT));
+    }
+
+    @Test
+    void shouldNotExcuseFalseReceiptByGapOfOtherStream()
+    {
+        deliver(b, publish());
+        publish();
+        b.listener().add(new Subscriber.GapNotice(nowNs, B, 1, GapCause.INCOMPLETE));
+        deliver(b, publish());
+
+        assertTrue(brokenRules().contains(Rule.FALSE_RECEIPT));
+    }
+
+    @Test
+    void shouldAcceptRedeliveryAfterCrash()
+    {
+        final NodeHistory first = join("c", 3, 0, null);
+        final Operation message = publish();
+        deliver(b, message);
+        deliver(first, message);
+        first.onKilled(nowNs);
+        final NodeHistory second = join("d", 4, nowNs, first);
+        deliver(second, message);
+        second.onKilled(nowNs);
+        assertEquals(Set.of(Rule.JOURNAL_REDELIVERY), brokenRules());
+
+        second.listener().markAsRedelivered(message);
+
+        assertEquals(Set.of(), brokenRules());
+    }
+
+    @Test
+    void shouldRejectGapThatUnderstatesLoss()
+    {
+        loseTwoMessages();
+        gap(1);
+        deliver(b, publish());
+
+        assertEquals(Set.of(Rule.SILENT_LOSS), brokenRules());
+    }
+
+    @Test
+    void shouldRejectGapThatFollowsNextMessage()
+    {
+        loseTwoMessages();
+        deliver(b, publish());
+        gap(2);
+
+        assertEquals(Set.of(Rule.SILENT_LOSS), brokenRules());
+    }
+
+    @Test
+    void shouldAcceptGapOfPreviousNodeIdThatFollowsMessagesOfNewId()
+    {
+        loseTwoMessages();
+        loseMessageOfNewId(RENEWED_A);
+        gap(2);
+
+        assertFalse(brokenRules().contains(Rule.SILENT_LOSS));
+    }
+
+    @Test
+    void shouldRejectGapThatNamesPreviousNodeId()
+    {
+        loseMessageOfNewId(A);
+
+        assertTrue(brokenRules().contains(Rule.SILENT_LOSS));
+    }
+
+    private void loseMessageOfNewId(final long gapNodeId)
+    {
+        publishWithNewId(a, b);
+        publishWithNewId(a);
+        b.listener().add(new Subscriber.GapNotice(nowNs, gapNodeId, 1, GapCause.LOST));
+        publishWithNewId(a, b);
+    }
+
+    private void publishWithNewId(final NodeHistory... receivers)
+    {
+        final Operation message = write(Operation.Type.PUBLISH);
+        for (final NodeHistory node : receivers)
+        {
+            node.listener().add(new Subscriber.Delivery(nowNs, message, RENEWED_A, true));
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Rule.class)
+    void shouldDetectViolation(final Rule rule)
+    {
+        breach(rule).run();
+
+        final Set<Rule> broken = brokenRules();
+        assertTrue(broken.contains(rule), broken::toString);
+    }
+
+    private Runnable breach(final Rule rule)
+    {
+        return switch (rule)
+        {
+            case DUPLICATE_MESSAGE -> () -> deliver(a, publish());
+            case CORRUPT_MESSAGE -> () -> deliver(b, history.find(publish().payload() + "x"));
+            case REORDERED_MESSAGE -> this::reorder;
+            case SILENT_LOSS -> this::loseTwoMessages;
+            case NEEDLESS_GAP -> () -> gap(1);
+            case AVOIDABLE_LOSS -> this::loseMessageInShortOutage;
+            case STARTED_TOO_EARLY -> this::deliverToLaterProcess;
+            case STARTED_TOO_LATE, FAILURE_NOT_REPORTED -> this::publish;
+            case LOST_AT_RESTART -> this::crashInListener;
+            case JOURNAL_REDELIVERY -> this::repeatAfterGracefulRestart;
+            case JOURNALED_WRITE_LOST -> this::loseWriteAtRestart;
+            case SLOW_DELIVERY -> () -> b.listener().add(new Subscriber.Delivery(4 * SECOND_NS, publish(), A, true));
+            case SLOW_RESPONSE -> () -> request().succeed(nowNs + 2 * SECOND_NS, null);
+            case SLOW_RECEIPT -> () -> write(Operation.Type.INVALIDATE).succeed(nowNs + 2 * SECOND_NS, null);
+            case NEEDLESS_WARNING -> () -> warn("The table is full");
+            case NEEDLESS_CACHE_CLEAR -> () -> b.cacheClears.add(Interval.at(nowNs));
+            case READY_WITHOUT_TABLE -> this::becomeReadyWithoutValue;
+            case READY_BEFORE_CATCH_UP -> this::catchUpAfterBecomingReady;
+            case SERVED_BEFORE_READY -> this::serveBeforeBecomingReady;
+            case NEVER_READY -> () -> finish(start("c", 3, 0, null));
+            case LIMIT_NOT_REPORTED -> this::limitPublisherSilently;
+            case FALSE_RECEIPT -> this::confirmDuringPartition;
+            case LATE_COMPLETION -> () -> request().fail(nowNs + 5 * SECOND_NS, "timed out");
+            case NEEDLESS_FAILURE -> () -> request().fail(nowNs, "rejected");
+            case WRONG_RESPONSE -> () -> request().succeed(nowNs, "another payload");
+            case REPEATED_REQUEST -> () ->
+            {
+                final Operation request = request();
+                request.onExecuted(b);
+                request.onExecuted(b);
+                request.succeed(nowNs, request.payload());
+            };
+            case LEAKED_THREAD -> () -> b.onThreadsAfterClose(1);
+            case REPLICAS_DIVERGED -> () -> tableOfA.put("key", write(Operation.Type.PUT).payload());
+            case WRITE_LOST -> () -> keepOldValue(Operation.Type.PUT);
+            case KEY_RESURRECTED -> () -> keepOldValue(Operation.Type.REMOVE);
+            case VISIBLE_AFTER_EXPIRY -> () -> seeExpiringPut(NodeHistory.Sighting.Kind.READ, 6);
+            case EXPIRED_EARLY -> () -> seeExpiringPut(NodeHistory.Sighting.Kind.WATCHED_AS_EXPIRED, 3);
+            case UNAUTHORIZED_DELIVERY -> () -> b.unauthorizedDeliveries.add(nowNs);
+            case STALE_OWN_READ -> () -> a.ownReads.add(new NodeHistory.OwnRead(write(Operation.Type.PUT), "x", "x"));
+            case WATCHER_DIVERGED -> () -> watchedByB = Map.of("key", "stale");
+            case VIEW_DIVERGED -> () -> viewOfB.remove(A);
+            case NEEDLESS_VERDICT ->
+                () -> b.listener().add(new Subscriber.MemberChange(nowNs, Member.Event.FAILED, A));
+            case MESSAGE_BEFORE_JOIN -> () -> b.listener().add(new Subscriber.Delivery(nowNs, publish(), 7, true));
+            case INCONSISTENT_MEMBER_EVENT ->
+                () -> b.listener().add(new Subscriber.MemberChange(nowNs, Member.Event.JOINED, A));
+            case THROUGHPUT_NOT_RECOVERED -> () -> finalPerformance = new History.Performance(0, 5 * SECOND_NS, 1_000);
+            case SLOW_RAMP_UP -> () -> finalPerformance = new History.Performance(5 * SECOND_NS, SECOND_NS, 1_000);
+            case IDLE_TRAFFIC_NOT_RECOVERED -> () -> finalPerformance = new History.Performance(0, SECOND_NS, 20_000);
+            case HEALTH_NOT_RECOVERED -> () -> problemsOfB.add("stalled");
+            case INTERNAL_ERROR -> () -> b.errors.add(new NodeHistory.ErrorReport(nowNs, new NullPointerException()));
+        };
+    }
+
+    private void seeExpiringPut(final NodeHistory.Sighting.Kind kind, final int seconds)
+    {
+        final Operation put = write(Operation.Type.PUT_EXPIRING);
+        put.expireAfter(Duration.ofSeconds(5));
+        b.sightings.add(new NodeHistory.Sighting(kind, put, put.startNs() + seconds * SECOND_NS));
+    }
+
+    private void reorder()
+    {
+        final Operation first = publish();
+        deliver(b, publish());
+        deliver(b, first);
+    }
+
+    private void loseTwoMessages()
+    {
+        deliver(b, publish());
+        nowNs += SECOND_NS;
+        fault(Fault.Kind.PARTITION, b, 12);
+        publish().fail(nowNs + 10 * SECOND_NS, "not confirmed");
+        publish().fail(nowNs + 10 * SECOND_NS, "not confirmed");
+        nowNs += 10 * SECOND_NS;
+    }
+
+    private void loseMessageInShortOutage()
+    {
+        deliver(b, publish());
+        fault(Fault.Kind.PARTITION, b, 2);
+        publish().fail(nowNs, "not confirmed");
+        gap(1);
+    }
+
+    private void crashInListener()
+    {
+        final NodeHistory first = join("c", 3, 0, null);
+        deliver(first, publish());
+        final Operation message = publish();
+        deliver(first, message);
+        first.listener().process(message, () -> first.onKilled(nowNs), first::isRunning);
+        final NodeHistory second = join("d", 4, nowNs, first);
+        deliver(second, publish());
+        second.onKilled(nowNs);
+    }
+
+    private void repeatAfterGracefulRestart()
+    {
+        final NodeHistory first = join("c", 3, 0, null);
+        final Operation message = publish();
+        deliver(first, message);
+        first.onClosing(nowNs);
+        first.onClosed(nowNs);
+        deliver(finish(join("d", 4, nowNs, first)), message);
+    }
+
+    private void loseWriteAtRestart()
+    {
+        final NodeHistory first = join("c", 3, 0, null);
+        history.begin(first, Operation.Type.PUT, "key", 20, nowNs).succeed(nowNs, null);
+        first.onKilled(nowNs + SECOND_NS);
+        finish(join("d", 4, nowNs + SECOND_NS, first));
+    }
+
+    private void becomeReadyWithoutValue()
+    {
+        final Operation write = write(Operation.Type.PUT);
+        finish(join("c", 3, nowNs + SECOND_NS, null)).writesMissingWhenReady.add(write);
+    }
+
+    private void catchUpAfterBecomingReady()
+    {
+        final NodeHistory first = join("c", 3, 0, null);
+        first.onKilled(nowNs);
+        final Operation message = publish();
+        final NodeHistory second = finish(join("d", 4, nowNs + SECOND_NS, first));
+        nowNs += 5 * SECOND_NS;
+        deliver(second, message);
+    }
+
+    private void serveBeforeBecomingReady()
+    {
+        final Operation request = request();
+        request.onAddressed(null);
+        request.onExecuted(finish(start("c", 3, 0, null)));
+        request.succeed(nowNs, request.payload());
+    }
+
+    private void limitPublisherSilently()
+    {
+        fault(Fault.Kind.SLOW_LINK, b, 20);
+        history.begin(a, Operation.Type.PUBLISH, Subscriber.BULK, 1 << 20, nowNs).succeed(20 * SECOND_NS, null);
+    }
+
+    private void fault(final Fault.Kind kind, final NodeHistory node, final int seconds)
+    {
+        history.faults.add(new Fault(kind, Set.of(node), new Interval(nowNs, nowNs + seconds * SECOND_NS)));
+    }
+
+    private void warn(final String text)
+    {
+        b.errors.add(new NodeHistory.ErrorReport(nowNs, new IllegalStateException(text)));
+    }
+
+    private void deliverToLaterProcess()
+    {
+        final Operation message = publish();
+        final NodeHistory later = join("c", 3, nowNs + SECOND_NS, null);
+        deliver(later, message);
+        later.onKilled(nowNs + 2 * SECOND_NS);
+    }
+
+    private void confirmDuringPartition()
+    {
+        fault(Fault.Kind.PARTITION, b, 10);
+        deliver(b, publish());
+    }
+
+    private void keepOldValue(final Operation.Type ignoredWrite)
+    {
+        store(write(Operation.Type.PUT));
+        write(ignoredWrite);
+    }
+
+    private NodeHistory join(final String name, final long id, final long startNs, final NodeHistory predecessor)
+    {
+        final NodeHistory node = start(name, id, startNs, predecessor);
+        node.onReady(startNs);
+        return node;
+    }
+
+    private NodeHistory finish(final NodeHistory node)
+    {
+        node.onFinished(new NodeHistory.Snapshot(Set.of(A, B), tableOfA, tableOfA, List.of()));
+        return node;
+    }
+
+    private NodeHistory start(final String name, final long id, final long startNs, final NodeHistory predecessor)
+    {
+        final NodeHistory seed = id == A ? null : a;
+        final NodeHistory node = history.addNode(
+            name, startNs, new NodeHistory.Setup(seed, predecessor != null, predecessor, NodeHistory.Sizes.DEFAULT));
+        node.addNodeId(id);
+        node.subscribe("listener", Subscriber.Mode.LISTENERS, startNs);
+        node.listener().add(new Subscriber.MemberChange(startNs, Member.Event.JOINED, A));
+        node.listener().add(new Subscriber.MemberChange(startNs, Member.Event.JOINED, B));
+        return node;
+    }
+
+    private Operation publish()
+    {
+        final Operation message = write(Operation.Type.PUBLISH);
+        deliver(a, message);
+        return message;
+    }
+
+    private Operation write(final Operation.Type type)
+    {
+        nowNs += SECOND_NS;
+        final Operation operation = history.begin(a, type, "key", 20, nowNs);
+        operation.succeed(nowNs, null);
+        return operation;
+    }
+
+    private Operation request()
+    {
+        final Operation request = history.begin(a, Operation.Type.REQUEST, Responder.ECHO.name(), 20, nowNs);
+        request.onAddressed(b);
+        return request;
+    }
+
+    private void store(final Operation write)
+    {
+        tableOfA.put("key", write.payload());
+        tableOfB.put("key", write.payload());
+    }
+
+    private void deliver(final NodeHistory node, final Operation message)
+    {
+        node.listener().add(new Subscriber.Delivery(nowNs, message, A, true));
+    }
+
+    private void gap(final long count)
+    {
+        b.listener().add(new Subscriber.GapNotice(nowNs, A, count, GapCause.LOST));
+    }
+
+    private Set<Rule> brokenRules()
+    {
+        return violations().stream().map(Violation::rule).collect(Collectors.toSet());
+    }
+
+    private List<Violation> violations()
+    {
+        history.performance.addAll(List.of(new History.Performance(0, SECOND_NS, 1_000), finalPerformance));
+        finish(a);
+        b.onFinished(new NodeHistory.Snapshot(viewOfB, tableOfB, watchedByB, problemsOfB));
+        return history.check(nowNs + 100 * SECOND_NS);
+    }
+}

@@ -1,0 +1,207 @@
+package io.hearsay.system.check;
+
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+import io.hearsay.GapCause;
+
+/**
+ * Checks that gaps are rare. A gap may occur only if no peer can supply the messages within the gap timeout, or
+ * under the stall rule. Each gap needs a fault that affects its node and stream at that time, and each message that it
+ * covers must have been unavailable from every node.
+ */
+record GapChecker(History history, Consumer<Violation> report)
+{
+    /** The time by which a gap can follow the fault that caused it: each timeout that leads to it can expire once. */
+    private static final long AFTERMATH_NS = Timeouts.PEER_NS + Timeouts.DELIVERY_NS + Timeouts.GAP_NS;
+
+    void check()
+    {
+        for (final Subscriber subscriber : history.subscribers())
+        {
+            if (!subscriber.gaps().isEmpty())
+            {
+                checkGaps(subscriber);
+                history.streamsOf(subscriber).forEach(stream -> stream.missing()
+                    .filter(stream::hasStartedBefore).forEach(message -> checkLoss(subscriber, stream, message)));
+            }
+        }
+    }
+
+    private void checkGaps(final Subscriber subscriber)
+    {
+        final NodeHistory node = subscriber.node();
+        final Map<Long, Long> deliveredUpToNs = new HashMap<>();
+        for (final Subscriber.Event event : history.acrossRestarts(subscriber).events(Subscriber.Event.class))
+        {
+            if (event instanceof Subscriber.Delivery delivery && delivery.message() != null)
+            {
+                deliveredUpToNs.put(delivery.nodeId(), delivery.message().startNs());
+            }
+            else if (event instanceof Subscriber.GapNotice gap && gap.timeNs() >= subscriber.subscribedNs())
+            {
+                final NodeHistory publisher = history.nodeOf(gap.nodeId()).orElse(node);
+                final Interval recent = history.before(node, gap.timeNs(), AFTERMATH_NS);
+                final Interval period = gap.nodeId() == 0 ? recent :
+                    recent.span(Interval.at(deliveredUpToNs.getOrDefault(gap.nodeId(), publisher.startNs())));
+                if (!hasReason(subscriber, publisher, gap, recent, period))
+                {
+                    report.accept(new Violation(Rule.NEEDLESS_GAP, node, publisher, null, recent,
+                        subscriber + " got " + gap + " from " + publisher + ", which no fault explains"));
+                }
+            }
+        }
+    }
+
+    /** The period includes the recent past, and reaches back to the last message that was delivered. */
+    private boolean hasReason(
+        final Subscriber subscriber, final NodeHistory publisher, final Subscriber.GapNotice gap, final Interval recent,
+        final Interval period)
+    {
+        return switch (gap.cause())
+        {
+            // No peer repairs the messages that were addressed to the ID which a clock step has ended.
+            case LOST -> mayBeUnavailable(subscriber.node(), publisher, period) || history.faults
+                .has(subscriber.node(), Fault.Kind.CLOCK_STEP, history.before(subscriber.node(), gap.timeNs(), 0));
+            case INCOMPLETE -> subscriber.gaps().stream().anyMatch(other ->
+                other.cause() != GapCause.INCOMPLETE &&
+                (other.nodeId() == 0 || other.nodeId() == gap.nodeId()) &&
+                recent.extend(0, Timeouts.EVENT_DELAY_NS).covers(other.timeNs(), other.timeNs()));
+            // A client that has chosen to skip has a stall timeout of zero.
+            case SLOW_CONSUMER -> hasStalled(subscriber, gap, recent) ||
+                subscriber.skipsWhenSlow() && history.load().mayEvict(subscriber.node(), history.faults
+                .at(subscriber.node(), Fault.SLOW_READERS, recent).map(Fault::period).reduce(recent, Interval::span));
+            default -> false;
+        };
+    }
+
+    private boolean hasStalled(final Subscriber subscriber, final Subscriber.GapNotice gap, final Interval period)
+    {
+        return history.faults.at(subscriber.node(), EnumSet.of(Fault.Kind.BLOCKED_READER), period)
+            .anyMatch(fault -> subscriber.isReader(fault.target()) && gap.appliesTo(fault.target()) &&
+            fault.period().lengthNs() >= Timeouts.STALL_NS);
+    }
+
+    /** Returns true if a record of a publisher, which need not be a message of the application, may have been lost. */
+    private boolean mayBeUnavailable(final NodeHistory node, final NodeHistory publisher, final Interval period)
+    {
+        final List<Interval> outages = outagesAndDowntime(node, publisher, period);
+        final boolean isSlow = history.faults.delayNs(fault -> fault.affects(node, publisher), period) >=
+            Timeouts.CLOSE_NS;
+        return history.faults.has(publisher, Fault.FAILURES, period) ||
+            history.faults.any(Fault.Kind.FULL_ORIGIN_TABLE, period) ||
+            hasLostSeed(node, period) || hasLostSeed(publisher, period) ||
+            history.faults.hasOutage(node, publisher, period, Timeouts.PEER_NS) ||
+            (isSlow || publisher.hasExceededCloseTimeout() || !outages.isEmpty()) &&
+            publisher.stopNs() <= period.endNs() ||
+            outages.stream().anyMatch(outage -> history.load().mayEvict(publisher, outage.span(period))) ||
+            mayEvictBeforeFirstContact(node, publisher, period) ||
+            publisher.stopNs() <= period.endNs() && hasLeftBeforeVerifyingNewId(node, publisher);
+    }
+
+    /** A publisher serves a node's new ID only after a probe has verified it, which a lossy network delays. */
+    private boolean hasLeftBeforeVerifyingNewId(final NodeHistory node, final NodeHistory publisher)
+    {
+        final Interval stop = Interval.at(publisher.stopNs());
+        final long delayNs = history.faults.delayNs(fault -> fault.affects(node, publisher), stop);
+        return history.faults.has(node, Fault.Kind.CLOCK_STEP, stop.extend(delayNs, 0));
+    }
+
+    /** A publisher retains nothing for a member that it does not know yet, and a poor network delays their contact. */
+    private boolean mayEvictBeforeFirstContact(
+        final NodeHistory node, final NodeHistory publisher, final Interval period)
+    {
+        final Interval start = Interval.at(Math.max(node.startNs(), publisher.startNs()));
+        final Interval joining = // The contact with the seed and that with the other node can each be delayed.
+            start.extend(0, 2 * history.faults.delayNs(fault -> fault.affects(node, publisher), start));
+        return joining.covers(period.endNs(), period.endNs()) &&
+            history.load().mayEvict(publisher, start.span(Interval.at(period.endNs())));
+    }
+
+    /**
+     * A node that loses its seed while joining can know of a stream, but not of any node that has its messages. Other
+     * nodes can likewise know of its stream, but not its address.
+     */
+    private boolean hasLostSeed(final NodeHistory node, final Interval period)
+    {
+        final Interval start = Interval.at(node.startNs());
+        final long delayNs = history.faults.delayNs(fault -> fault.kind() == Fault.Kind.POOR_NETWORK, start);
+        final long contactNs = node.seed() == null ? node.startNs() : node.presenceOf(node.seed()).stream()
+            .mapToLong(Interval::startNs).reduce(node.startNs() + delayNs, Math::min);
+        final Interval joining = new Interval(node.startNs(), contactNs + Timeouts.SECOND_NS);
+        // On a lossy network, the seed can leave before the introductions have been repeated.
+        return node.seed() != null && history.faults.outages(node, node.seed(), joining).stream()
+            .reduce(joining, Interval::span).extend(0, AFTERMATH_NS).covers(period.endNs(), period.endNs()) &&
+            (history.isUnreachable(node, node.seed(), joining, Timeouts.GAP_NS) ||
+            node.seed().endNs() <= joining.endNs() && history.faults.during(
+            EnumSet.of(Fault.Kind.POOR_NETWORK), joining).anyMatch(fault -> fault.amountNs() > 0));
+    }
+
+    private List<Interval> outagesAndDowntime(final NodeHistory node, final NodeHistory peer, final Interval period)
+    {
+        final List<Interval> outages = new ArrayList<>();
+        for (NodeHistory process = node; process != null; process = process.journalPredecessor())
+        {
+            outages.addAll(history.faults.outages(process, peer, period));
+            if (process.journalPredecessor() != null && process.startNs() >= period.startNs())
+            {
+                outages.add(new Interval(process.journalPredecessor().stopNs(), process.startNs()));
+            }
+        }
+        return outages;
+    }
+
+    private void checkLoss(final Subscriber subscriber, final StreamView stream, final Operation message)
+    {
+        final NodeHistory node = subscriber.node();
+        NodeHistory supplier = null;
+        for (final Subscriber.GapNotice gap : stream.gapsOf(message))
+        {
+            supplier = gap.cause() != GapCause.LOST ? null : history.nodes.stream()
+                .filter(peer -> peer != node && couldSupply(peer, node, message, gap.timeNs()))
+                .findFirst().orElse(null);
+            if (supplier == null)
+            {
+                return;
+            }
+        }
+        if (supplier != null)
+        {
+            final Interval period = new Interval(message.startNs(), stream.gapsOf(message).get(0).timeNs());
+            report.accept(new Violation(Rule.AVOIDABLE_LOSS, node, supplier, message, period,
+                subscriber + " got a gap at " + History.format(period.endNs()) + " although " + supplier +
+                " could supply the message"));
+        }
+    }
+
+    /** Returns true if a peer retained a message, and was reachable for long enough before it was declared lost. */
+    private boolean couldSupply(
+        final NodeHistory peer, final NodeHistory node, final Operation message, final long gapNs)
+    {
+        final Interval waiting = history.before(node, gapNs, Timeouts.GAP_NS);
+        final long declaredNs = history.before(node, gapNs, 0).startNs();
+        if (peer.stopNs() <= gapNs || peer.startNs() > waiting.startNs() && peer != message.node() ||
+            history.storedNs(peer, message) > (peer == message.node() ? gapNs : declaredNs) ||
+            history.faults.any(Fault.Kind.FULL_ORIGIN_TABLE, waiting) ||
+            hasLostSeed(node, waiting) && node.presenceOf(peer).stream().noneMatch(waiting::overlaps) ||
+            history.faults.has(peer, Fault.Kind.CLOCK_STEP, waiting) ||
+            history.faults.has(node, Fault.Kind.CLOCK_STEP, waiting) ||
+            history.faults.hasOutage(node, peer, new Interval(declaredNs, gapNs), Timeouts.GAP_NS))
+        {
+            return false;
+        }
+
+        // Earlier traffic counts if a fault has kept it from the peer until after the message.
+        final Interval retention = history.faults
+            .at(peer, Fault.OUTAGES, Interval.at(message.startNs()).extend(AFTERMATH_NS, 0)).map(Fault::period)
+            .map(outage -> Interval.at(outage.startNs()))
+            .reduce(new Interval(message.startNs(), gapNs), Interval::span);
+        return peer.hasJournal() && !history.faults.has(
+            peer, Fault.DISK_FAULTS, retention.extend(Timeouts.TOLERANCE_NS, 0)) ||
+            peer.listener().hasReceived(message) && !history.load().mayEvict(peer, retention);
+    }
+}

@@ -1,0 +1,288 @@
+package io.hearsay.system.check;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+import static java.time.Duration.ofSeconds;
+
+/**
+ * The operations, observations and injected faults of one cluster run.
+ */
+public final class History
+{
+    public static final long NEVER = Long.MAX_VALUE;
+    public static final Duration REQUEST_TIMEOUT = ofSeconds(3);
+    private static final long ABSENCE_NS = 3_000 * Timeouts.SECOND_NS;
+
+    /**
+     * A performance measurement: the time that each of two consecutive message bursts took to be confirmed and
+     * delivered to all nodes, and the traffic per node while the cluster is idle.
+     */
+    public record Performance(long firstBurstNs, long burstNs, long idleBytesPerSecond)
+    {
+    }
+
+    public final List<NodeHistory> nodes = new ArrayList<>();
+    public final List<Operation> operations = new ArrayList<>();
+    public final Faults faults = new Faults();
+    /** The performance on a fault-free network, measured once before and once after the faults. */
+    public final List<Performance> performance = new ArrayList<>();
+
+    private final Map<Subscriber, Map<NodeHistory, StreamView>> streams = new HashMap<>();
+    private final Map<Subscriber, Subscriber> lineages = new HashMap<>();
+    private final long schedulingDelayNs;
+    private Load load;
+    private long endNs;
+    private boolean mayHavePurged;
+
+    /** Creates the history of a simulation, in which threads run without delay. */
+    public History()
+    {
+        this(Duration.ZERO);
+    }
+
+    /** Creates the history of real processes. The checkers extend their time limits by the scheduling delay. */
+    public History(final Duration schedulingDelay)
+    {
+        schedulingDelayNs = schedulingDelay.toNanos();
+    }
+
+    public NodeHistory addNode(final String name, final long nowNs, final NodeHistory.Setup setup)
+    {
+        final NodeHistory node = new NodeHistory(faults, name, nowNs, setup);
+        nodes.add(node);
+        return node;
+    }
+
+    public Operation begin(
+        final NodeHistory node, final Operation.Type type, final String key, final int length, final long nowNs)
+    {
+        final Operation operation = new Operation(operations.size(), node, type, key, length, nowNs);
+        operations.add(operation);
+        if (type == Operation.Type.PUBLISH)
+        {
+            node.publications.add(operation);
+        }
+        return operation;
+    }
+
+    /** Returns the operation with exactly this payload, or null. */
+    public Operation find(final String payload)
+    {
+        try
+        {
+            final Operation operation = operations.get(Integer.parseInt(payload, 0, payload.indexOf(':'), 10));
+            return operation.payload().equals(payload) ? operation : null;
+        }
+        catch (final NumberFormatException | IndexOutOfBoundsException ex)
+        {
+            return null;
+        }
+    }
+
+    /** Records that so many keys are removed that replicas may purge tombstones. */
+    public void onKeyChurn()
+    {
+        mayHavePurged = true;
+    }
+
+    boolean mayHavePurged()
+    {
+        return mayHavePurged;
+    }
+
+    /** Returns true if an outage has outlasted the time for which the entries of an absent owner are kept. */
+    boolean mayHaveEvictedEntries()
+    {
+        return mayRefuseWrite(new Interval(0, endNs)) ||
+            faults.during(Fault.OUTAGES, Interval.ALWAYS).anyMatch(fault -> fault.period().lengthNs() > ABSENCE_NS);
+    }
+
+    /** Ends the history and runs every checker. */
+    public List<Violation> check(final long nowNs)
+    {
+        endNs = nowNs;
+        load = new Load(this);
+        final List<Violation> violations = new ArrayList<>();
+        new DeliveryChecker(this, violations::add).check();
+        new GapChecker(this, violations::add).check();
+        new StartPositionChecker(this, violations::add).check();
+        new DurabilityChecker(this, violations::add).check();
+        new IsolationChecker(this, violations::add).check();
+        new SilenceChecker(this, violations::add).check();
+        new ReadinessChecker(this, violations::add).check();
+        new ReceiptChecker(this, violations::add).check();
+        new CompletionChecker(this, violations::add).check();
+        new TableChecker(this, violations::add).check();
+        new MembershipChecker(this, violations::add).check();
+        new RecoveryChecker(this, violations::add).check();
+        new HealthChecker(this, violations::add).check();
+        return violations;
+    }
+
+    public static String format(final long timeNs)
+    {
+        return timeNs == NEVER ? "never" : String.format(Locale.ROOT, "%.4f s", timeNs / 1e9);
+    }
+
+    List<NodeHistory> survivors()
+    {
+        return nodes.stream().filter(NodeHistory::isRunning).toList();
+    }
+
+    public List<Subscriber> subscribers()
+    {
+        return nodes.stream().flatMap(node -> node.subscribers.stream()).toList();
+    }
+
+    public Optional<NodeHistory> nodeOf(final long nodeId)
+    {
+        return nodes.stream().filter(node -> node.hasNodeId(nodeId)).findFirst();
+    }
+
+    Optional<NodeHistory> nodeNamed(final String name)
+    {
+        return nodes.stream().filter(node -> node.toString().equals(name)).findFirst();
+    }
+
+    Load load()
+    {
+        return load;
+    }
+
+    Collection<StreamView> streamsOf(final Subscriber subscriber)
+    {
+        return streams.computeIfAbsent(subscriber, ignore -> StreamView.of(this, subscriber)).values();
+    }
+
+    /** Returns the events of a durable listener in all processes that used its journal, or else the subscriber. */
+    Subscriber acrossRestarts(final Subscriber subscriber)
+    {
+        return subscriber != subscriber.node().listener() || subscriber.node().journalPredecessor() == null ?
+            subscriber : lineages.computeIfAbsent(subscriber, Subscriber::withPredecessors);
+    }
+
+    /** Returns the time at which a node or its journal is known to have had a message, or {@link #NEVER}. */
+    long storedNs(final NodeHistory node, final Operation message)
+    {
+        long storedNs = NEVER;
+        long keptUntilNs = NEVER;
+        for (NodeHistory process = node; process != null; process = process.journalPredecessor())
+        {
+            if (process != node)
+            {
+                keptUntilNs = Math.min(keptUntilNs, journaledUntilNs(process));
+            }
+            final long receivedNs = process.listener().receivedNs(message);
+            storedNs = receivedNs < keptUntilNs ? receivedNs : storedNs;
+        }
+        return storedNs;
+    }
+
+    boolean hasStored(final NodeHistory node, final Operation message)
+    {
+        return storedNs(node, message) != NEVER;
+    }
+
+    /** Returns the time before which everything that a process has received is still in its journal after its end. */
+    long journaledUntilNs(final NodeHistory node)
+    {
+        final Interval life = new Interval(node.startNs(), node.endNs());
+        final long writtenNs = faults.at(node, Fault.DISK_FAULTS, life.extend(Timeouts.EVENT_DELAY_NS, 0))
+            .mapToLong(fault -> fault.period().startNs()).min().orElse(node.endNs());
+        final boolean hasLostPower = faults.has(node, Fault.Kind.POWER_FAILURE, Interval.ALWAYS);
+        return node.beforeRunning(writtenNs, Timeouts.TOLERANCE_NS + (hasLostPower ? Timeouts.JOURNAL_SYNC_NS : 0));
+    }
+
+    /**
+     * Returns the period in which the cause of a callback lies, if the cause precedes its effect by at most the given
+     * time. The period allows for the delay of the callback, and for pauses of the node.
+     */
+    Interval before(final NodeHistory node, final long callbackNs, final long durationNs)
+    {
+        final Interval recent = new Interval(node.beforeRunning(callbackNs, Timeouts.TOLERANCE_NS), callbackNs);
+        final long delayedNs = faults.at(node, Fault.SLOW_READERS, recent)
+            .mapToLong(fault -> fault.period().startNs()).filter(startNs -> startNs < callbackNs).min()
+            .orElse(callbackNs);
+        final long reportedNs = faults
+            .at(node, EnumSet.of(Fault.Kind.BLOCKED_STAGE), Interval.at(delayedNs).extend(Timeouts.TOLERANCE_NS, 0))
+            .mapToLong(fault -> fault.period().startNs()).min().orElse(delayedNs);
+        return new Interval(
+            node.beforeRunning(reportedNs, durationNs + Timeouts.EVENT_DELAY_NS + schedulingDelayNs), callbackNs);
+    }
+
+    /**
+     * Returns true if a fault made a member unresponsive to a node at some time in a period. A member that has failed
+     * counts until it must have been declared failed, and an outage counts if it lasted at least the given time.
+     */
+    boolean isUnreachable(final NodeHistory node, final NodeHistory member, final Interval period, final long minNs)
+    {
+        // Each of up to three pauses of the node adds one suspicion period, as in Lifeguard.
+        final long pauseCount = faults
+            .at(node, EnumSet.of(Fault.Kind.PAUSE), period.extend(2 * Timeouts.PEER_NS, 0)).limit(3).count();
+        final Interval undetected =
+            before(node, period.startNs(), (2 + pauseCount) * Timeouts.PEER_NS / 2).span(period);
+        return member.startNs() <= period.endNs() && member.endNs() >= undetected.startNs() &&
+            (faults.has(member, Fault.FAILURES, undetected) || faults.hasOutage(node, member, period, minNs) ||
+            mayHaveMissedDeparture(node, member, period.endNs()));
+    }
+
+    /** Returns true if a fault entitles a node to consider a member failed at some time in a period. */
+    boolean maySeemFailed(final NodeHistory node, final NodeHistory member, final Interval period)
+    {
+        final Interval past = new Interval(node.startNs(), period.endNs()).extend(Timeouts.PEER_NS, 0);
+        return member.startNs() <= period.endNs() &&
+            (isUnreachable(node, member, period, Timeouts.PEER_NS) || faults.has(member, Fault.FAILURES, past) ||
+            mayHaveMissedDeparture(node, member, period.endNs()));
+    }
+
+    /** A restarted node misses a departure if its predecessor failed before the journal had stored that. */
+    private boolean mayHaveMissedDeparture(final NodeHistory node, final NodeHistory member, final long timeNs)
+    {
+        if (member.stopNs() > timeNs)
+        {
+            return false;
+        }
+
+        final Interval departure = new Interval(member.stopNs(), member.endNs());
+        final boolean hasReachedNoPeer = member.joinedNs() == NEVER && faults
+            .during(EnumSet.of(Fault.Kind.POOR_NETWORK), departure).anyMatch(fault -> fault.amountNs() > 0);
+        return hasReachedNoPeer || faults.hasOutage(node, member, departure, 0) || node.journalPredecessor() != null &&
+            faults.has(node.journalPredecessor(), Fault.FAILURES, departure.extend(0, 2 * Timeouts.SECOND_NS));
+    }
+
+    /** Returns true if a member may have refused a table write in a period, because its table could not grow. */
+    boolean mayRefuseWrite(final Interval period)
+    {
+        // A table file grows on demand, so a full file system can fill the table at any size. The node tries
+        // again once per second.
+        final Interval recent = period.extend(Timeouts.SECOND_NS + Timeouts.TOLERANCE_NS + schedulingDelayNs, 0);
+        return load().mayFillTable(period.endNs()) || nodes.stream().anyMatch(node ->
+            faults.has(node, Fault.Kind.FULL_DISK, recent) && node.errors.stream()
+            .anyMatch(report -> report.timeNs() <= period.endNs() + Timeouts.TOLERANCE_NS &&
+            report.error().toString().contains("The table cannot grow")));
+    }
+
+    /** Returns the timeout of requests, which does not expire merely because the machine is busy. */
+    long requestTimeoutNs()
+    {
+        return REQUEST_TIMEOUT.toNanos() + schedulingDelayNs;
+    }
+
+    long schedulingDelayNs()
+    {
+        return schedulingDelayNs;
+    }
+
+    long endNs()
+    {
+        return endNs;
+    }
+}

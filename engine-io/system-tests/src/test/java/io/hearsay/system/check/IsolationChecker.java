@@ -1,0 +1,175 @@
+package io.hearsay.system.check;
+
+import java.util.EnumSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Checks that a flow without a backlog is not delayed by other flows or by a third member. Between two healthy members,
+ * a message reaches its listener and a request gets its response within a second. A receipt takes no longer if all
+ * members are reachable. Slow links and processors extend the limit by the time that they need for a short queue: for a
+ * request, only those on its path, and for a broadcast all, because broadcasts share the slowest member's bandwidth.
+ */
+record IsolationChecker(History history, Consumer<Violation> report)
+{
+    private static final long LIMIT_NS = Timeouts.SECOND_NS;
+
+    void check()
+    {
+        history.nodes.forEach(node -> node.listener().events(Subscriber.Delivery.class).stream()
+            .filter(delivery -> delivery.message() != null).forEach(delivery -> checkDelivery(node, delivery)));
+        history.operations.stream().filter(Operation::isConfirmed).forEach(operation ->
+        {
+            if (operation.type() == Operation.Type.REQUEST)
+            {
+                checkResponse(operation);
+            }
+            else
+            {
+                checkReceipt(operation);
+            }
+        });
+    }
+
+    private void checkDelivery(final NodeHistory node, final Subscriber.Delivery delivery)
+    {
+        final Operation message = delivery.message();
+        final Interval period = new Interval(message.startNs(), delivery.timeNs());
+        if (isLate(message, period, fault -> true) && areHealthy(message.node(), node, period) &&
+            !history.faults.hasSlowReaderOf(message.key(), period) && !isBehindOutage(message.node(), node, period) &&
+            !sharesSlowLinkWithCatchUp(message.node(), period))
+        {
+            report(Rule.SLOW_DELIVERY, node, message, period);
+        }
+    }
+
+    private void checkResponse(final Operation request)
+    {
+        final Interval period = request.period();
+        final NodeHistory server = request.server();
+        if (isLate(request, period, fault -> fault.affects(request.node(), server)) &&
+            areHealthy(request.node(), server, period) && !history.faults.hasSlowReaderOf(request.key(), period) &&
+            !mayHaveTriedClosingServer(request))
+        {
+            report(Rule.SLOW_RESPONSE, server, request, period);
+        }
+    }
+
+    /** The history has only the server that executed a request, and not an unhealthy one that declined it first. */
+    private boolean mayHaveTriedClosingServer(final Operation request)
+    {
+        return request.isForAnyServer() && history.nodes.stream().anyMatch(node ->
+            request.period().overlaps(node.stopNs(), node.endNs()) &&
+            !areHealthy(request.node(), node, request.period()));
+    }
+
+    private void checkReceipt(final Operation operation)
+    {
+        final Interval period = operation.period();
+        final NodeHistory node = operation.node();
+        // A member that has crashed delays receipts until it is declared failed.
+        if (isLate(operation, period, fault -> true) && areHealthy(node, node, period) && !node.hasFullLog(period) &&
+            history.nodes.stream().noneMatch(member ->
+            history.isUnreachable(node, member, period, 0) || history.faults.isStarved(member, period) ||
+            member != node && period.overlaps(member.startNs(), member.endNs()) &&
+            isBehindOutage(node, member, period)) &&
+            !history.faults.hasSlowReaderOf(operation.flow(), period) && !mayProbeFailedMemberAlone(node, period))
+        {
+            report(Rule.SLOW_RECEIPT, node, operation, period);
+        }
+    }
+
+    /** A new node confirms nothing alone until it has probed the address of a member that others consider failed. */
+    private boolean mayProbeFailedMemberAlone(final NodeHistory node, final Interval period)
+    {
+        return period.endNs() <= node.startNs() + Timeouts.PEER_NS + Timeouts.TOLERANCE_NS &&
+            history.nodes.stream().anyMatch(member -> member.killedNs() < node.startNs()) &&
+            history.nodes.stream().noneMatch(member ->
+            member != node && member.startNs() < period.startNs() && member.stopNs() > period.endNs());
+    }
+
+    private boolean isLate(final Operation operation, final Interval period, final Predicate<Fault> isOnPath)
+    {
+        final long excessNs = period.lengthNs() - LIMIT_NS - history.schedulingDelayNs();
+        return excessNs > 0 && excessNs > history.faults.delayNs(isOnPath, period) + fanOutNs(operation, period) +
+            missedTurnsNs(period, isOnPath) + competitionNs(operation, period, isOnPath) &&
+            !history.load().hasBacklog(operation, period) &&
+            // The completion of a future is observed by a dependent stage.
+            !(period.equals(operation.period()) &&
+            history.faults.has(operation.node(), Fault.Kind.BLOCKED_STAGE, period));
+    }
+
+    /**
+     * Returns true if a backlog has entered the sender's stream during an outage, so that it precedes all later
+     * messages. The outage is that of the receiver, that of all peers, or a path that drops only the long datagrams. A
+     * new node starts at the oldest unconfirmed message, so it inherits the backlog of an earlier outage of any member.
+     */
+    private boolean isBehindOutage(final NodeHistory sender, final NodeHistory receiver, final Interval period)
+    {
+        // A backlog ends when its receipts fail, but the receiver may take much longer to get it.
+        final long oldestNs = receiver.listener().events(Subscriber.Delivery.class).stream()
+            .filter(delivery -> delivery.timeNs() > period.startNs() && delivery.message() != null)
+            .filter(delivery -> delivery.message().node() == sender)
+            .mapToLong(delivery -> delivery.message().startNs()).reduce(period.startNs(), Math::min);
+        final Interval pending = new Interval(oldestNs, period.endNs());
+        return history.load().backlogs(pending).filter(backlog -> backlog.node() == sender).anyMatch(backlog ->
+        {
+            final Interval past = pending.span(Interval.at(backlog.period().startNs()));
+            final boolean isInherited = pending.startNs() < receiver.startNs() && history.nodes.stream().anyMatch(
+                node -> history.isUnreachable(sender, node, new Interval(past.startNs(), receiver.startNs()), 0));
+            return isInherited || history.faults.any(Fault.Kind.LOW_MTU, past) || history.nodes.stream()
+                .filter(node -> node != sender && (node == receiver || receiver == sender))
+                .filter(node -> past.overlaps(node.startNs(), node.endNs()))
+                .allMatch(node -> history.isUnreachable(sender, node, past, 0));
+        });
+    }
+
+    /** Broadcasts slow down so that a returning member can gain on them, which takes long on a poor link. */
+    private boolean sharesSlowLinkWithCatchUp(final NodeHistory sender, final Interval period)
+    {
+        return history.nodes.stream().anyMatch(member ->
+            sender.presenceOf(member).stream().skip(1).anyMatch(presence ->
+            period.extend(period.lengthNs(), 0).overlaps(Interval.at(presence.startNs()))) &&
+            history.faults.limitsThroughput(fault -> fault.affects(sender, member), period));
+    }
+
+    /** A starved node that also pauses misses its turns on the processor, until the others stop waiting for it. */
+    private long missedTurnsNs(final Interval period, final Predicate<Fault> isOnPath)
+    {
+        return history.faults.during(EnumSet.of(Fault.Kind.PAUSE), period.extend(Timeouts.TOLERANCE_NS, 0))
+            .filter(isOnPath)
+            .filter(pause -> pause.nodes().stream().anyMatch(node -> history.faults.isStarved(node, pause.period())))
+            .mapToLong(pause -> Math.min(Timeouts.TOLERANCE_NS, pause.period().lengthNs())).sum();
+    }
+
+    /** A publisher's own link carries the queue once more for each further peer. */
+    private long fanOutNs(final Operation operation, final Interval period)
+    {
+        final long peerCount = history.nodes.stream()
+            .filter(node -> period.overlaps(node.startNs(), node.endNs())).count() - 1;
+        return Math.max(0, peerCount - 1) * history.faults.delayNs(
+            fault -> fault.kind() == Fault.Kind.SLOW_LINK && fault.affects(operation.node()), period);
+    }
+
+    /** Each other publisher with a backlog adds one flow to the queue of a slow link. */
+    private long competitionNs(final Operation operation, final Interval period, final Predicate<Fault> isOnPath)
+    {
+        final long count = history.load().backlogs(period)
+            .map(Load.Backlog::node).filter(node -> node != operation.node()).distinct().count();
+        return count * history.faults.delayNs(isOnPath.and(fault -> fault.kind() == Fault.Kind.SLOW_LINK), period) /
+            Fault.QUEUED_FLOWS;
+    }
+
+    private boolean areHealthy(final NodeHistory sender, final NodeHistory receiver, final Interval period)
+    {
+        return Math.max(sender.readyNs(), receiver.readyNs()) <= period.startNs() &&
+            !history.faults.isStarved(sender, period) && !history.faults.isStarved(receiver, period) &&
+            !history.isUnreachable(sender, receiver, period, 0) && !history.isUnreachable(receiver, sender, period, 0);
+    }
+
+    private void report(final Rule rule, final NodeHistory node, final Operation operation, final Interval period)
+    {
+        report.accept(new Violation(
+            rule, node, operation.node(), operation, period, "took " + History.format(period.lengthNs())));
+    }
+}

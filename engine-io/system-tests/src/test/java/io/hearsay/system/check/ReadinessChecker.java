@@ -1,0 +1,92 @@
+package io.hearsay.system.check;
+
+import java.util.function.Consumer;
+
+/**
+ * Checks that a node first becomes <code>RUNNING</code> when it has the tables and has caught up, that every node
+ * becomes <code>RUNNING</code>, and that <code>requestAny</code> prefers such members.
+ */
+record ReadinessChecker(History history, Consumer<Violation> report)
+{
+    void check()
+    {
+        for (final NodeHistory node : history.nodes)
+        {
+            if (node.readyNs() != History.NEVER)
+            {
+                checkTable(node);
+                checkCatchUp(node);
+            }
+            else if (node.isRunning() && node.snapshot().problems().isEmpty())
+            {
+                report.accept(new Violation(Rule.NEVER_READY, node, null, "is healthy, but was never RUNNING"));
+            }
+        }
+        // The requester serves the endpoint too, so a RUNNING requester always knows a RUNNING server.
+        history.operations.stream()
+            .filter(request -> request.isForAnyServer() && request.server() != null)
+            .filter(request -> request.node().readyNs() <= request.startNs() &&
+            request.server().readyNs() - Timeouts.TOLERANCE_NS - history.schedulingDelayNs() > request.endNs())
+            .forEach(request -> report.accept(new Violation(
+                Rule.SERVED_BEFORE_READY, request.server(), request, "was sent to a member that was not RUNNING")));
+    }
+
+    /** The node must have each confirmed value that its seed had at its start, unless that value may have changed. */
+    private void checkTable(final NodeHistory node)
+    {
+        final Interval startup = new Interval(node.startNs(), node.readyNs());
+        for (final Operation write : node.writesMissingWhenReady)
+        {
+            final Interval period = write.period().span(startup);
+            if (write.type() == Operation.Type.PUT && write.isConfirmed() && write.endNs() < node.startNs() &&
+                !history.load().mayFillTable(node.readyNs()) && !mayBeReplaced(write, node.readyNs()) &&
+                history.faults.during(Fault.OUTAGES, period).findAny().isEmpty() &&
+                node.seed().stopNs() > node.readyNs() && !hasJoinedOtherSide(node, startup))
+            {
+                report.accept(new Violation(Rule.READY_WITHOUT_TABLE, node, node.seed(), write, startup,
+                    "was missing when the node became RUNNING at " + History.format(node.readyNs())));
+                return;
+            }
+        }
+    }
+
+    /**
+     * Crashes can split a cluster into sides that have never met. A node that reuses an address can then get the tables
+     * of the other side before its seed has responded.
+     */
+    private boolean hasJoinedOtherSide(final NodeHistory node, final Interval startup)
+    {
+        return node.presenceOf(node.seed()).stream().noneMatch(startup::overlaps) && history.nodes.stream()
+            .filter(member -> member.readyNs() < node.startNs())
+            .filter(member -> node.presenceOf(member).stream().anyMatch(startup::overlaps))
+            .anyMatch(member -> node.seed().presenceOf(member).stream().allMatch(p -> p.startNs() > node.startNs()));
+    }
+
+    private boolean mayBeReplaced(final Operation write, final long untilNs)
+    {
+        return history.operations.stream().anyMatch(other ->
+            other != write && other.isWrite() && other.key().equals(write.key()) && other.startNs() <= untilNs &&
+            (!other.isConfirmed() || other.endNs() + Timeouts.TOLERANCE_NS >= write.startNs() ||
+            history.faults.has(other.node(), Fault.Kind.WRONG_CLOCK, other.period())));
+    }
+
+    /** The messages from before the start must not still be arriving from a reachable publisher a second later. */
+    private void checkCatchUp(final NodeHistory node)
+    {
+        final long dueNs = node.afterRunning(node.readyNs(), Timeouts.SECOND_NS + history.schedulingDelayNs());
+        for (final Subscriber.Delivery delivery : node.listener().events(Subscriber.Delivery.class))
+        {
+            final Operation message = delivery.message();
+            final Interval period = new Interval(node.startNs(), delivery.timeNs());
+            if (node.journalPredecessor() != null && delivery.timeNs() > dueNs && message != null &&
+                message.period().endNs() < node.startNs() && !history.isUnreachable(node, message.node(), period, 0) &&
+                !history.faults.has(node, Fault.SLOW_READERS, period))
+            {
+                report.accept(new Violation(Rule.READY_BEFORE_CATCH_UP, node, message.node(), message, period,
+                    "arrived at " + History.format(delivery.timeNs()) + ", but the node was RUNNING at " +
+                    History.format(node.readyNs())));
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.hearsay.system.check;
+
+/** The ways in which a guarantee can be broken, grouped by guarantee. */
+public enum Rule
+{
+    // Delivery
+    DUPLICATE_MESSAGE,
+    CORRUPT_MESSAGE,
+    REORDERED_MESSAGE,
+    SILENT_LOSS,
+
+    // Gaps are rare
+    NEEDLESS_GAP,
+    AVOIDABLE_LOSS,
+
+    // Start position
+    STARTED_TOO_EARLY,
+    STARTED_TOO_LATE,
+
+    // Durability
+    LOST_AT_RESTART,
+    JOURNAL_REDELIVERY,
+    JOURNALED_WRITE_LOST,
+
+    // Isolation
+    SLOW_DELIVERY,
+    SLOW_RESPONSE,
+    SLOW_RECEIPT,
+
+    // Silent operations
+    NEEDLESS_WARNING,
+    NEEDLESS_CACHE_CLEAR,
+
+    // Readiness
+    READY_WITHOUT_TABLE,
+    READY_BEFORE_CATCH_UP,
+    SERVED_BEFORE_READY,
+    NEVER_READY,
+
+    // Receipt
+    FALSE_RECEIPT,
+
+    // Completion
+    LATE_COMPLETION,
+    NEEDLESS_FAILURE,
+    WRONG_RESPONSE,
+    REPEATED_REQUEST,
+    LEAKED_THREAD,
+
+    // Table
+    REPLICAS_DIVERGED,
+    WRITE_LOST,
+    KEY_RESURRECTED,
+    VISIBLE_AFTER_EXPIRY,
+    EXPIRED_EARLY,
+    STALE_OWN_READ,
+    WATCHER_DIVERGED,
+
+    // Membership
+    VIEW_DIVERGED,
+    NEEDLESS_VERDICT,
+    MESSAGE_BEFORE_JOIN,
+    INCONSISTENT_MEMBER_EVENT,
+
+    // Authorization
+    UNAUTHORIZED_DELIVERY,
+
+    // Recovery
+    THROUGHPUT_NOT_RECOVERED,
+    SLOW_RAMP_UP,
+    IDLE_TRAFFIC_NOT_RECOVERED,
+
+    // Health and diagnosis
+    LIMIT_NOT_REPORTED,
+    FAILURE_NOT_REPORTED,
+    HEALTH_NOT_RECOVERED,
+    INTERNAL_ERROR
+}

@@ -1,0 +1,142 @@
+package io.hearsay.system.faults;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.io.ObjectOutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * The file in which a process records its events. Each line has a timestamp, an event type and the event's fields,
+ * separated by tabs. Lines are not buffered, so that they survive <code>kill -9</code>.
+ */
+final class EventLog
+{
+    enum Type
+    {
+        /** The operation's name, type, key and length. */
+        BEGIN,
+        /** The operation's name, and the name in the response to a request. */
+        CONFIRMED,
+        /** The operation's name and the exception. */
+        FAILED,
+        /** The name of a put, and the names of the key's values before and after it. */
+        OWN_READ,
+        /** The name of the message, the sender's node ID, and whether the sender is fully known. */
+        DELIVERY,
+        /** The publisher's node ID, the message count and the cause. */
+        GAP,
+        /** The member event and the node ID. */
+        MEMBER,
+        /** A node ID of this process. */
+        NODE_ID,
+        /** A serialized exception that was passed to the error handler. */
+        ERROR,
+        /** The name of a request and the node ID of the member to which it is addressed. */
+        ADDRESSED,
+        /** The name of a request that this process executes. */
+        EXECUTED,
+        /** The node has become RUNNING. */
+        READY,
+        CLOSING,
+        CLOSED,
+        /** The number of Hearsay's threads that outlived the node. */
+        THREADS,
+        /** The node IDs of the members, the replica, the watched entries and the health problems. */
+        SNAPSHOT
+    }
+
+    /** One line of the file. */
+    record Event(long timeNs, Type type, List<String> fields)
+    {
+        String text(final int index)
+        {
+            return fields.get(index);
+        }
+
+        long number(final int index)
+        {
+            return Long.parseLong(text(index));
+        }
+
+        Throwable error()
+        {
+            final byte[] bytes = Base64.getDecoder().decode(text(0));
+            try (ObjectInputStream in = new ObjectInputStream(new ByteArrayInputStream(bytes)))
+            {
+                return (Throwable)in.readObject();
+            }
+            catch (final IOException | ClassNotFoundException ex)
+            {
+                throw new IllegalStateException("Cannot read a recorded exception.", ex);
+            }
+        }
+    }
+
+    /** Unlike a channel, this stream stays open when Hearsay interrupts a callback. */
+    private final FileOutputStream out;
+
+    EventLog(final Path file) throws IOException
+    {
+        out = new FileOutputStream(file.toFile());
+    }
+
+    /** Reads a file. A last line that was cut short by <code>kill -9</code> is ignored. */
+    static void read(final Path file, final Consumer<Event> handler) throws IOException
+    {
+        try (Stream<String> lines = Files.lines(file))
+        {
+            lines.filter(line -> line.endsWith("\t."))
+                .map(line -> List.of(line.split("\t")))
+                .map(words -> new Event(
+                    Long.parseLong(words.get(0)), Type.valueOf(words.get(1)), words.subList(2, words.size() - 1)))
+                .forEach(handler);
+        }
+    }
+
+    void add(final Type type, final Object... fields)
+    {
+        final StringBuilder line = new StringBuilder().append('\t').append(type);
+        for (final Object field : fields)
+        {
+            line.append('\t').append(field.toString().replace('\t', ' ').replace('\n', ' '));
+        }
+        write(line.append("\t.\n"));
+    }
+
+    void addError(final Throwable error)
+    {
+        final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (ObjectOutputStream objects = new ObjectOutputStream(bytes))
+        {
+            objects.writeObject(error);
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+        add(Type.ERROR, Base64.getEncoder().encodeToString(bytes.toByteArray()));
+    }
+
+    private synchronized void write(final StringBuilder line)
+    {
+        try
+        {
+            out.write(line.insert(0, RealTime.nowNs()).toString().getBytes(UTF_8));
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
+    }
+}

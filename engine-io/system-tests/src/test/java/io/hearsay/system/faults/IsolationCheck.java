@@ -1,0 +1,190 @@
+package io.hearsay.system.faults;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+import io.hearsay.internal.core.counters.LimitCause;
+import org.agrona.CloseHelper;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+/**
+ * Checks on real processes that one faulty member does not delay the others. A publishes a bulk topic, and exchanges
+ * small messages, table writes, cache invalidations and requests with B. Only C is faulty.
+ */
+@Tag("long")
+class IsolationCheck
+{
+    private static final Duration DURATION = ofSeconds(10);
+    private static final long MAX_DELAY_MS = 1_000;
+
+    private Deployment deployment;
+    private NodeProcess a;
+    private NodeProcess b;
+    private NodeProcess c;
+
+    @BeforeEach
+    void createHosts(@TempDir final Path directory) throws IOException
+    {
+        final Optional<String> unavailableReason = Deployment.unavailableReason();
+        assumeTrue(unavailableReason.isEmpty(), unavailableReason::get);
+        deployment = new Deployment(directory, false, System.out);
+        deployment.prepare();
+    }
+
+    @AfterEach
+    void close()
+    {
+        CloseHelper.close(deployment);
+    }
+
+    @Test
+    void shouldIsolateASlowListener() throws IOException
+    {
+        start();
+        c.call("probe slow 1500");
+        load(4_000, 1_000);
+        RealTime.pass(DURATION);
+        assertLimited(LimitCause.LISTENER);
+        assertEquals("0 []", c.call("probe failures"));
+        assertIsolated();
+    }
+
+    @Test
+    void shouldIsolateAMemberBehindAThinLink() throws IOException
+    {
+        start();
+        deployment.network().limitRate(2, 5);
+        load(4_000, 1_000);
+        RealTime.pass(DURATION);
+        assertLimited(LimitCause.LINK);
+        assertIsolated();
+    }
+
+    @Test
+    void shouldIsolateAMemberAtItsCpuLimit() throws IOException
+    {
+        start();
+        load(2_000, 1_000);
+        RealTime.pass(ofSeconds(3)); // An interpreted node with 2% of a core could not even process the small traffic.
+        final Faults.Active limit = c.limitCpu();
+        try (limit)
+        {
+            RealTime.pass(DURATION);
+            assertIsolated();
+        }
+    }
+
+    @Test
+    void shouldIsolateRequestsToAKilledMember() throws IOException
+    {
+        start();
+        load(100, 1_000);
+        a.call("probe requests " + c);
+        RealTime.pass(ofSeconds(1));
+        c.kill();
+        RealTime.pass(DURATION);
+        assertIsolated();
+    }
+
+    @Test
+    void shouldIsolateABulkTopicThatFillsTheUplink() throws IOException
+    {
+        start();
+        deployment.network().limitRate(0, 20);
+        load(100_000, 1_000);
+        RealTime.pass(DURATION);
+        assertLimited(LimitCause.LINK);
+        assertIsolated();
+    }
+
+    @Test
+    void shouldIsolateAPausedAndFlappingMember() throws IOException
+    {
+        start();
+        load(2_000, 1_000);
+        for (final int seconds : List.of(7, 2, 6))
+        {
+            RealTime.pass(ofSeconds(1));
+            c.pause(ofSeconds(seconds));
+        }
+        RealTime.pass(ofSeconds(2));
+        assertIsolated();
+    }
+
+    @Test
+    void shouldIsolateAMemberWithAFullTable() throws IOException
+    {
+        start("-Dhearsay.tableLength=256k");
+        load(100, 1_000);
+        a.call("probe fill");
+        RealTime.pass(DURATION);
+        assertEquals(1, c.number("counter table-degraded"));
+        assertIsolated();
+    }
+
+    @Test
+    void shouldIsolateAMemberWithAFullDisk() throws IOException
+    {
+        start("-Dhearsay.journal=/dev/shm/journal");
+        deployment.network().host(2).run("for i in 1 2 3 4 5; do mount -o remount,size=$(df --output=used -k " +
+            "/dev/shm | tail -1 | tr -d ' ')k /dev/shm && exit; done; exit 1");
+        load(600, 16_000);
+        assertTrue(RealTime.await(() -> c.number("counter journal-skipped") > 0, FaultRun.TIMEOUT));
+        RealTime.pass(DURATION);
+        assertIsolated();
+    }
+
+    private void start(final String... optionsOfC) throws IOException
+    {
+        a = deployment.start(0);
+        b = deployment.start(1);
+        c = deployment.start(2, optionsOfC);
+        for (final NodeProcess node : List.of(a, b, c))
+        {
+            assertTrue(RealTime.await(() -> node.call("state").startsWith("RUNNING [], 3"), FaultRun.TIMEOUT));
+            node.call("probe listen");
+        }
+    }
+
+    private void load(final int bulkRate, final int bulkLength)
+    {
+        a.call("probe small " + b);
+        a.call("probe bulk " + bulkRate + " " + bulkLength);
+    }
+
+    private void assertLimited(final LimitCause cause)
+    {
+        assertEquals(cause, LimitCause.of(a.number("probe limit")));
+    }
+
+    private void assertIsolated()
+    {
+        deployment.log("B received " + b.call("probe received") + " bulk messages");
+        final Map<String, String> delays = new TreeMap<>(Map.of("request", a.call("probe request")));
+        Stream.of("message", "put", "invalidation").forEach(kind -> delays.put(kind, b.call("probe " + kind)));
+        deployment.log("count, and the median, p99 and maximum delay in ms: " + delays);
+
+        assertEquals("0 []", a.call("probe failures"));
+        assertEquals("0 []", b.call("probe failures"));
+        for (final String figures : delays.values())
+        {
+            final String[] words = figures.split(" ");
+            assertTrue(Long.parseLong(words[0]) > 100 && Long.parseLong(words[3]) < MAX_DELAY_MS, delays::toString);
+        }
+    }
+}

@@ -1,0 +1,467 @@
+package io.hearsay.system.journal;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+import io.hearsay.Hearsay;
+import io.hearsay.Message;
+import io.hearsay.Subscription;
+import io.hearsay.SubscriptionOptions;
+import io.hearsay.Topic;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.sim.SimulatedDisk;
+import io.hearsay.internal.sim.SimulatedHost;
+import io.hearsay.system.fixture.SimulatedFixture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Tests what the listeners and the tables of a node with a journal have after its restarts. */
+class DurableSubscriptionTest extends SimulatedFixture
+{
+    private static final String TOPIC = "orders";
+
+    private final SimulatedDisk disk = simulation.newDisk("journal");
+    private final List<Message<String>> processed = new ArrayList<>();
+    private String seedAddress = "";
+    private SimulatedHost process;
+    private Hearsay node;
+    private Duration listenerTime = Duration.ZERO;
+    private boolean isQueueSmall;
+
+    private Hearsay startPublisher()
+    {
+        final Hearsay publisher = join("publisher");
+        seedAddress = host("publisher").address();
+        return publisher;
+    }
+
+    /** Starts a process with the journal. Each has a new address, so no member finds it by itself. */
+    private void start(final Consumer<Hearsay> beforeStart)
+    {
+        process = simulation.newHost("journaled", simulation.newAddress(), seedAddress, Map.of());
+        process.mount(disk);
+        node = process.call(() -> Hearsay.builder().journal(disk.directory()).onError(errors::add)
+            .option("hearsay.deliveryRingLength", isQueueSmall ? "64k" : "4m").build());
+        beforeStart.accept(node);
+        node.start();
+    }
+
+    private void startListening()
+    {
+        start(created -> created.topic(TOPIC).subscribe(this::process));
+        await(() -> node.state() == Hearsay.State.RUNNING, "the node to be ready");
+    }
+
+    private void process(final Message<String> message)
+    {
+        final SimulatedHost host = (SimulatedHost)Host.CURRENT.get();
+        if (!listenerTime.isZero())
+        {
+            host.pause(listenerTime.toNanos());
+        }
+        if (!host.isDead())
+        {
+            processed.add(message);
+        }
+    }
+
+    /** Publishes numbers. Every seventh message has many fragments. */
+    private static void publish(final Hearsay publisher, final int from, final int to)
+    {
+        IntStream.range(from, to).mapToObj(i -> publisher.topic(TOPIC).publish(i + " ".repeat(i % 7 == 0 ? 9_000 : 0)))
+            .toList().forEach(CompletableFuture::join);
+    }
+
+    private List<Integer> numbers()
+    {
+        return processed.stream().map(message -> Integer.valueOf(message.value().strip())).toList();
+    }
+
+    private static List<Integer> range(final int from, final int to)
+    {
+        return IntStream.range(from, to).boxed().toList();
+    }
+
+    @Test
+    void shouldWaitForFormerPeersBeforeANodeWithoutSeedsIsReady()
+    {
+        final Hearsay publisher = startPublisher();
+        startListening();
+        node.close();
+        get(publisher.topic(TOPIC).publish("missed"));
+
+        seedAddress = "";
+        start(created -> created.topic(TOPIC).subscribe(this::process));
+        simulation.network().partition(List.of(process.address()), List.of(host("publisher").address()));
+        simulation.run(ofMillis(3_500));
+        assertEquals(Hearsay.State.SYNCING, node.state());
+
+        simulation.network().heal();
+        await(() -> node.state() == Hearsay.State.RUNNING, "the node to be ready");
+        await(() -> processed.size() == 1, "the missed message");
+        node.close();
+    }
+
+    @Test
+    void shouldDeliverABacklogOnceAcrossGracefulRestarts()
+    {
+        final Hearsay publisher = startPublisher();
+        listenerTime = ofMillis(20);
+        startListening();
+        publish(publisher, 0, 300);
+
+        node.close();
+        publish(publisher, 300, 310);
+        start(created -> created.topic(TOPIC).subscribe(this::process));
+        simulation.run(ofMillis(500));
+        assertEquals(Hearsay.State.SYNCING, node.state());
+        node.close();
+        assertTrue(processed.size() < 300);
+        startListening();
+        await(() -> processed.size() >= 310, "the backlog");
+        node.close();
+
+        assertEquals(range(0, 310), numbers());
+        assertTrue(processed.stream().noneMatch(Message::isRedelivered));
+        assertTrue(processed.stream().allMatch(message -> message.sender().name().equals("publisher")));
+        assertEquals(List.of(), List.copyOf(errors));
+    }
+
+    /** Catching up does not observe topic rates, so the backlog exceeds all mailboxes. One restart ends a spill. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 500, 800})
+    void shouldLoseNothingOfABacklogThatOverflowsTheMailbox(final int restartCount)
+    {
+        final Hearsay publisher = startPublisher();
+        final Hearsay other = join("other");
+        isQueueSmall = true;
+        startListening();
+        node.close();
+        for (int i = 0; i < 1_200; i += 4)
+        {
+            publish(publisher, i, i + 2);
+            publish(other, i + 2, i + 4);
+        }
+        listenerTime = ofMillis(20);
+
+        start(created -> created.topic(TOPIC).subscribe(this::process));
+        await(() -> processed.size() >= restartCount, "a part of the backlog");
+        node.close();
+        start(created -> created.topic(TOPIC).subscribe(this::process));
+        await(() -> processed.size() >= 1_200, "the backlog");
+        publish(publisher, 1_200, 1_201);
+        await(() -> processed.size() > 1_200, "a live message");
+        node.close();
+
+        assertEquals(range(0, 1_201).stream().filter(i -> i % 4 < 2).toList(),
+            numbers().stream().filter(i -> i % 4 < 2).toList());
+        assertEquals(range(0, 1_201).stream().filter(i -> i % 4 >= 2).toList(),
+            numbers().stream().filter(i -> i % 4 >= 2).toList());
+        assertTrue(processed.stream().noneMatch(Message::isRedelivered));
+    }
+
+    @Test
+    void shouldLoseNothingWhileTheListenerIsBlocked()
+    {
+        final Hearsay publisher = startPublisher();
+        isQueueSmall = true;
+        start(created -> created.topic(TOPIC).subscribe(message ->
+        {
+            block();
+            process(message);
+        }));
+        await(() -> node.state() == Hearsay.State.RUNNING, "the node to be ready");
+
+        publish(publisher, 0, 2_000);
+        simulation.run(ofSeconds(12));
+        publish(publisher, 2_000, 3_000);
+        release();
+        publish(publisher, 3_000, 4_000);
+        await(() -> processed.size() >= 4_000, "the backlog");
+        node.close();
+
+        assertEquals(range(0, 4_000), numbers());
+        assertFalse(errors.toString().contains("Delivery gap"), errors::toString);
+    }
+
+    @Test
+    void shouldNameAPublisherThatHasBeenReplacedMeanwhile()
+    {
+        startPublisher();
+        final Hearsay replaced = join("replaced");
+        startListening();
+        simulation.run(ofSeconds(1));
+        node.close();
+        publish(replaced, 0, 1);
+        replaced.close();
+        create("replaced", builder -> builder.name("successor")).start();
+        simulation.run(ofSeconds(10));
+
+        startListening();
+        await(() -> !processed.isEmpty(), "the message");
+        node.close();
+
+        assertEquals("replaced", processed.get(0).sender().name());
+    }
+
+    @Test
+    void shouldMarkWhatACrashRepeats()
+    {
+        final Hearsay publisher = startPublisher();
+        listenerTime = ofMillis(10);
+        startListening();
+        publish(publisher, 0, 300);
+        simulation.run(ofMillis(1_150));
+        process.kill();
+        final Set<Integer> before = new HashSet<>(numbers());
+        processed.clear();
+
+        startListening();
+        simulation.run(ofSeconds(1));
+        publish(publisher, 300, 301);
+        await(() -> numbers().contains(300), "the new message");
+        node.close();
+
+        final int first = numbers().get(0);
+        assertTrue(first > 0 && before.contains(first - 1), "resumed at " + first);
+        assertEquals(range(first, 301), numbers());
+        assertTrue(processed.subList(0, 300 - first).stream().allMatch(Message::isRedelivered));
+        assertFalse(processed.get(300 - first).isRedelivered());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldResumeATopicAtItsSlowestListener(final boolean exceedsCloseTimeout)
+    {
+        final Hearsay publisher = startPublisher();
+        final List<Message<String>> fast = new ArrayList<>();
+        final Consumer<Hearsay> subscribe = created ->
+        {
+            created.topic(TOPIC).subscribe(fast::add);
+            created.topic(TOPIC).subscribe(this::process);
+        };
+        listenerTime = ofMillis(exceedsCloseTimeout ? 55 : 20);
+        start(subscribe);
+        assertTrue(node.awaitInitialSync(LONG));
+        publish(publisher, 0, 100);
+        node.close();
+        fast.clear();
+
+        start(subscribe);
+        await(() -> numbers().contains(99), "the backlog");
+        node.close();
+
+        assertEquals(range(0, 100), numbers());
+        assertEquals(exceedsCloseTimeout, !fast.isEmpty());
+        assertTrue(fast.stream().allMatch(Message::isRedelivered));
+    }
+
+    @Test
+    void shouldKeepThePositionOfASubscriptionThatClosesBeforeItsNode()
+    {
+        final Hearsay publisher = startPublisher();
+        final List<Subscription> subscriptions = new ArrayList<>();
+        start(created -> subscriptions.add(created.topic(TOPIC).subscribe(this::process)));
+        assertTrue(node.awaitInitialSync(LONG));
+        publish(publisher, 0, 5);
+        await(() -> processed.size() == 5, "the first messages");
+
+        subscriptions.get(0).close();
+        publish(publisher, 5, 10);
+        simulation.run(ofSeconds(2));
+        node.close();
+        startListening();
+        node.close();
+
+        assertEquals(range(0, 10), numbers());
+    }
+
+    @Test
+    void shouldWarnOnceIfATopicLosesItsPosition()
+    {
+        startListening();
+        node.close();
+
+        for (int i = 0; i < 2; i++)
+        {
+            start(created -> {});
+            node.close();
+        }
+
+        assertEquals(1, errors.size());
+        assertTrue(errors.remove().getMessage().contains("\"orders\" had no listener"));
+    }
+
+    @Test
+    void shouldReportAGapIfThePositionsAreDamaged() throws IOException
+    {
+        startListening();
+        node.close();
+        Files.write(disk.directory().resolve("subscriptions"), new byte[40]);
+
+        start(created -> created.topic(TOPIC).subscribe(
+            this::process, SubscriptionOptions.defaults().onGap(gap -> events.add(gap.cause().name()))));
+
+        assertEquals("NOT_IN_JOURNAL", take(events));
+        awaitError("subscriptions is damaged");
+        node.close();
+    }
+
+    @Test
+    void shouldReplayFromATimeWhileMessagesArrive()
+    {
+        final Hearsay publisher = startPublisher();
+        start(created -> {});
+        assertTrue(node.awaitInitialSync(LONG));
+        publish(publisher, 0, 10);
+        simulation.run(ofSeconds(1));
+        final Instant time = Instant.ofEpochMilli(process.time());
+        simulation.run(ofMillis(1)); // The engine's clock is accurate only to a millisecond.
+
+        for (int i = 10; i < 400; i++)
+        {
+            publish(publisher, i, i + 1);
+            simulation.run(ofMillis(1));
+            if (i == 150)
+            {
+                node.topic(TOPIC).subscribe(this::process, SubscriptionOptions.defaults().replaySince(time));
+            }
+        }
+        await(() -> processed.size() >= 390, "the replay");
+        assertEquals(range(10, 400), numbers());
+
+        processed.clear();
+        node.topic(TOPIC).subscribe(this::process, SubscriptionOptions.defaults().replaySince(Instant.MIN));
+        await(() -> processed.size() >= 400, "the replay of an idle topic");
+        node.close();
+        assertEquals(range(0, 400), numbers());
+        assertEquals(List.of(), List.copyOf(errors));
+    }
+
+    @Test
+    void shouldRejectAReplayWithoutAJournal()
+    {
+        final Topic<String> topic = join("a").topic(TOPIC);
+        final SubscriptionOptions options = SubscriptionOptions.defaults().replaySince(Instant.EPOCH);
+
+        assertTrue(assertThrows(IllegalStateException.class, () -> topic.subscribe(this::process, options))
+            .getMessage().contains("has no journal"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20, -1})
+    void shouldSetADamagedCheckpointAsideAndFetchTheTables(final int length) throws IOException
+    {
+        get(startPublisher().table("limits").put("EURUSD", "1"));
+        startListening();
+        node.close();
+        final byte[] bytes = Files.readAllBytes(disk.directory().resolve("table.checkpoint"));
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(disk.directory().resolve("table.checkpoint"), length < 0 ? bytes : Arrays.copyOf(bytes, length));
+
+        startListening();
+
+        assertEquals("1", node.table("limits").get("EURUSD"));
+        assertTrue(Files.exists(disk.directory().resolve("table.checkpoint.damaged")));
+        awaitError("table.checkpoint is damaged");
+        node.close();
+    }
+
+    @Test
+    void shouldKeepTheTablesOfItsInitialSyncAcrossAPowerFailure()
+    {
+        get(startPublisher().table("limits").put("EURUSD", "1"));
+        simulation.run(ofSeconds(1));
+        startListening();
+
+        host("publisher").kill();
+        process.kill();
+        disk.losePower();
+        start(created -> {});
+
+        assertEquals("1", node.table("limits").get("EURUSD"));
+        process.kill();
+    }
+
+    @Test
+    void shouldRejoinWhileItsSeedIsDead()
+    {
+        startPublisher();
+        join("other");
+        startListening();
+        await(() -> node.members().size() == 3, "all members");
+        node.close();
+        host("publisher").kill();
+
+        startListening();
+
+        assertTrue(node.member("other").isPresent());
+        node.close();
+    }
+
+    static IntStream operations()
+    {
+        return IntStream.range(0, 150);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @MethodSource("operations")
+    void shouldSurviveAPowerFailureAtEveryWriteAndSync(final int operationCount)
+    {
+        shouldSurviveAPowerFailureDuringAWriteOrSync(operationCount);
+    }
+
+    /** The load fills several segments, so the operations include checkpoints, indexes and positions. */
+    @ParameterizedTest
+    @ValueSource(ints = {7, 40, 95})
+    void shouldSurviveAPowerFailureDuringAWriteOrSync(final int operationCount)
+    {
+        listenerTime = ofMillis(500);
+        startListening();
+        disk.hangAfter(operationCount);
+        int count = 0;
+        for (; !disk.isHung(); count++)
+        {
+            node.table("limits").put("key-" + count, "v");
+            node.topic(TOPIC).publish(count + " ".repeat(150_000));
+            simulation.run(ofMillis(250));
+        }
+        process.kill();
+        disk.losePower();
+        final int before = processed.size();
+        listenerTime = Duration.ZERO;
+
+        startListening();
+
+        // The journal syncs once a second, and the failure may have interrupted that sync.
+        final List<Integer> synced = range(0, Math.max(0, count - 6));
+        assertTrue(numbers().containsAll(synced), numbers() + " of " + count);
+        assertTrue(synced.stream().allMatch(i -> node.table("limits").get("key-" + i) != null));
+        assertTrue(processed.subList(before, processed.size()).stream().allMatch(Message::isRedelivered));
+        node.close();
+        errors.removeIf(error -> error.getMessage().contains("more than five seconds behind"));
+        assertEquals(List.of(), List.copyOf(errors));
+    }
+}

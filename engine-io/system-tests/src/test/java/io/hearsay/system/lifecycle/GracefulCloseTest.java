@@ -1,0 +1,161 @@
+package io.hearsay.system.lifecycle;
+
+import java.util.List;
+import java.util.stream.IntStream;
+
+import io.hearsay.Hearsay;
+import io.hearsay.Member;
+import io.hearsay.engine.CloseReason;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.system.fixture.PollingFixture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+/**
+ * Tests graceful shutdown. Messages offered before the shutdown must be delivered or reported as lost, and the other
+ * nodes must learn of the departure immediately.
+ */
+class GracefulCloseTest extends PollingFixture
+{
+    @Test
+    void shouldDeliverMessagesOfferedImmediatelyBeforeClose()
+    {
+        closeUnderLoss(8);
+    }
+
+    @Tag("long")
+    @Test
+    void shouldDeliverMessagesOfferedImmediatelyBeforeEachOfManyCloses()
+    {
+        closeUnderLoss(200);
+    }
+
+    private void closeUnderLoss(final int closeCount)
+    {
+        final List<Client> subscribers = List.of(attach(join("a")), attach(join("b")));
+        simulation.network().defaultLink(SimulatedLink.LAN.withLoss(0.05));
+        int total = 0;
+        for (int i = 0; i < closeCount; i++)
+        {
+            final int count = 1 << i % 8;
+            final Hearsay node = build("c", context -> context).start();
+            attach(node).from(total).publish(TOPIC, count);
+            close(node);
+
+            total += count;
+            for (final Client subscriber : subscribers)
+            {
+                subscriber.awaitReceived(total);
+                assertEquals(numbers(0, total), subscriber.received);
+            }
+        }
+        assertEquals(List.of(), List.copyOf(errors));
+    }
+
+    @Test
+    void shouldNotWaitForOrListAMemberThatHasLeft()
+    {
+        final Client publisher = attach(join("a"));
+        join("b");
+        final Hearsay c = join("c");
+        simulation.network().defaultLink(SimulatedLink.LAN.withReordering(0.2, 50_000_000));
+        attach(c).publish(TOPIC, 200);
+
+        close(c);
+
+        assertEquals(0, time(() -> publisher.publish(TOPIC, 1).awaitConfirmed()).toSeconds());
+        simulation.run(ofMillis(100)); // Reordered datagrams from the departed node arrive during this interval.
+        nodes.forEach(node -> assertEquals(2, node.members().stream().filter(Member::isPresent).count()));
+    }
+
+    /** Unacknowledged messages may fill only half of the log, so some are still in the client's ring. */
+    @Test
+    void shouldReportAllMessagesAsLostIfNoPeerEverJoined()
+    {
+        host("absent seed");
+        final Hearsay a = build("a", PollingFixture::smallLog).start();
+        final Client client = attach(a);
+        long offered = 0;
+        for (int i = 0; i < 10; i++)
+        {
+            offered += IntStream.range(0, 100).filter(number -> client.offer(TOPIC)).count();
+            simulation.run(ofMillis(500));
+        }
+
+        close(a);
+
+        awaitError("lost: " + offered + ".");
+    }
+
+    @Test
+    void shouldCloseImmediatelyAfterAllPeersHaveFailed()
+    {
+        final Hearsay a = join("a");
+        kill(join("b"));
+        simulation.run(ofSeconds(6));
+        attach(a).publish(TOPIC, 10);
+
+        assertEquals(0, time(() -> close(a)).toSeconds());
+    }
+
+    @Test
+    void shouldNotReportLossOfMessagesThatAReturningPeerHasFetched()
+    {
+        final Hearsay a = join("a");
+        final Client subscriber = attach(join("b"));
+        separate("a", "b");
+        simulation.run(ofSeconds(6));
+        attach(a).publish(TOPIC, 10);
+        simulation.run(ofMillis(10));
+        simulation.network().heal();
+        simulation.run(ofSeconds(2));
+
+        close(a);
+
+        assertEquals(numbers(0, 10), subscriber.received);
+        assertFalse(errors.toString().contains("lost: "), errors::toString);
+    }
+
+    @Test
+    void shouldReportLossOfMessagesThatAreUnconfirmedAtCloseTimeout()
+    {
+        final Hearsay a = join("a", context -> context.option("hearsay.closeTimeout", "1s"));
+        join("b");
+        simulation.network().block(host("a").address(), host("b").address());
+        attach(a).publish(TOPIC, 10);
+
+        assertEquals(1, time(() -> close(a)).toSeconds());
+
+        awaitError("lost: 10.");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldDeliverJournaledBacklogAtCloseOrNotifyTheClient(final boolean isStalled)
+    {
+        final Client publisher = attach(join("a"));
+        final Hearsay b = join("b", context -> context.journal(simulation.directory().resolve("journal")));
+        final Client client = attach(b).stall();
+        publisher.publish(TOPIC, 500).awaitConfirmed();
+        if (!isStalled)
+        {
+            client.pollEvery(ofMillis(100));
+        }
+
+        close(b);
+
+        assertEquals(isStalled ? CloseReason.TOO_SLOW : CloseReason.ENGINE_CLOSED, client.api.closeReason());
+        assertEquals(isStalled, !errors.isEmpty(), errors::toString);
+        if (!isStalled)
+        {
+            client.awaitReceived(500);
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.hearsay.system.request;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import io.hearsay.Codec;
+import io.hearsay.CodecException;
+import io.hearsay.Endpoint;
+import io.hearsay.Hearsay;
+import io.hearsay.Member;
+import io.hearsay.MemberUnreachableException;
+import io.hearsay.Message;
+import io.hearsay.NoResponderException;
+import io.hearsay.NodeClosedException;
+import io.hearsay.RemoteFailureException;
+import io.hearsay.Subscription;
+import io.hearsay.TableFullException;
+import io.hearsay.system.fixture.SimulatedFixture;
+import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Tests requests and the choice of their responders. */
+class EndpointTest extends SimulatedFixture
+{
+    private static final Codec<Integer> NUMBER = Codec.json(Integer.class);
+
+    private static Subscription serveName(final Hearsay node)
+    {
+        final Subscription subscription = node.endpoint("name").serveSync(request -> node.self().name());
+        get(subscription.ready());
+        return subscription;
+    }
+
+    @Test
+    void shouldServeRequestsWhileEarlierResponsesArePending()
+    {
+        final Hearsay a = join("a");
+        final Hearsay b = join("b");
+        final CompletableFuture<Integer> slow = new CompletableFuture<>();
+        b.endpoint("square", NUMBER, NUMBER).serve(request ->
+            request.value() == 0 ? slow : CompletableFuture.completedFuture(request.value() * request.value()));
+        final Endpoint<Integer, Integer> square = a.endpoint("square", NUMBER, NUMBER);
+
+        final CompletableFuture<Integer> first = square.request(b.self(), 0, NEVER);
+        assertEquals(49, get(square.request(b.self(), 7, NEVER)));
+        slow.complete(0);
+
+        assertEquals(0, get(first));
+    }
+
+    @Test
+    void shouldReportEachKindOfFailureWithItsOwnType()
+    {
+        final Hearsay a = join("a");
+        final Hearsay b = join("b");
+        final Member member = b.self();
+        b.endpoint("silent").serve(request -> new CompletableFuture<>());
+        b.endpoint("failing").serve(request -> CompletableFuture.failedFuture(new IOException("disk")));
+        b.endpoint("plumless").serveSync(Message::value);
+        b.endpoint("typed", NUMBER, NUMBER).serveSync(Message::value);
+
+        assertFails(TimeoutException.class, a.endpoint("silent").request(member, "", Duration.ofMillis(20)));
+        assertTrue(assertFails(RemoteFailureException.class, a.endpoint("failing").request(member, "", NEVER))
+            .getMessage().contains("IOException: disk"));
+        assertFails(NoResponderException.class, a.endpoint("buckeroo").request(member, "", NEVER));
+        assertFails(NoResponderException.class, a.endpoint("absent").requestAny("", NEVER));
+        assertFails(RemoteFailureException.class, a.endpoint("typed").request(member, "x", NEVER));
+        assertFails(CodecException.class, a.endpoint("plumless", Codec.text(), NUMBER).request(member, "x", NEVER));
+        b.close();
+        await(() -> a.members().size() == 1, "b to leave");
+        assertFails(MemberUnreachableException.class, a.endpoint("silent").request(member, "", NEVER));
+    }
+
+    @Test
+    void shouldSpreadRequestsOverTheMembersThatServe()
+    {
+        final Endpoint<String, String> name = join("a").endpoint("name");
+        final Subscription b = serveName(join("b"));
+        serveName(join("c"));
+        join("d");
+
+        assertEquals(Set.of("b", "c"), responders(name));
+        assertEquals(
+            Map.of("b", "b", "c", "c"),
+            name.requestAll("", NEVER).entrySet().stream()
+                .collect(Collectors.toMap(entry -> entry.getKey().name(), entry -> get(entry.getValue()))));
+
+        b.close();
+        assertEquals(Set.of("c"), responders(name));
+        await(() -> name.servers().size() == 1, "the advertisement to be removed");
+    }
+
+    private static Set<String> responders(final Endpoint<String, String> endpoint)
+    {
+        return IntStream.range(0, 100).mapToObj(i -> get(endpoint.requestAny("", NEVER))).collect(Collectors.toSet());
+    }
+
+    @Test
+    void shouldFindAServerImmediatelyAfterStart()
+    {
+        serveName(join("a"));
+
+        assertEquals("a", get(build("b", context -> context).start().endpoint("name").requestAny("", NEVER)));
+    }
+
+    @Test
+    void shouldAllowOneHandlerAtATime()
+    {
+        final Hearsay a = join("a");
+        final Subscription first = serveName(a);
+
+        assertThrows(IllegalStateException.class, () -> serveName(a));
+        first.close();
+        a.endpoint("name").serve(request -> CompletableFuture.completedFuture("second"), Runnable::run);
+
+        assertEquals("second", get(a.endpoint("name").requestAny("", NEVER)));
+    }
+
+    @Test
+    void shouldFailAPendingRequestWhenItsMemberLeaves()
+    {
+        final Hearsay a = join("a");
+        final Hearsay b = join("b");
+        b.endpoint("slow").serve(request ->
+        {
+            events.add(request.value());
+            return new CompletableFuture<>();
+        });
+        final CompletableFuture<String> response = request(a, "b", "slow", "received", NEVER);
+        assertEquals("received", take(events));
+
+        b.close();
+
+        assertFails(MemberUnreachableException.class, response);
+        assertThrows(NodeClosedException.class, () -> b.endpoint("slow").requestAll("", NEVER));
+    }
+
+    @Test
+    void shouldAdvertiseAnEndpointWhileTheTablesAreFull()
+    {
+        final Hearsay a = join("a", context -> context.option("hearsay.tableLength", "64k"));
+        final Hearsay b = join("b", context -> context.option("hearsay.tableLength", "64k"));
+        assertTrue(IntStream.range(0, 10_000).anyMatch(i ->
+            get(b.table("t").put("" + i, "").handle((receipt, error) -> error instanceof TableFullException))));
+
+        get(b.endpoint("echo").serveSync(Message::value).ready());
+
+        assertEquals("1", get(a.endpoint("echo").requestAny("1", NEVER)));
+    }
+}

@@ -1,0 +1,592 @@
+package io.hearsay.system.swarm;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.EngineProperty;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.sim.SimulatedDisk;
+import io.hearsay.internal.sim.SimulatedHost;
+import io.hearsay.internal.sim.Simulation;
+import io.hearsay.system.check.Fault;
+import io.hearsay.system.check.History;
+import io.hearsay.system.check.Interval;
+import io.hearsay.system.check.NodeHistory;
+import io.hearsay.system.check.Subscriber;
+import io.hearsay.system.check.Violation;
+import org.agrona.CloseHelper;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofNanos;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/**
+ * A simulated deployment with numbered node positions, called slots. Each slot runs one process at a time. A process
+ * starts with one seed address, and uses default options unless the scenario overrides them.
+ */
+final class Cluster implements AutoCloseable
+{
+    /** Time allowed for recovery from faults. It exceeds the sum of the peer, delivery and gap timeouts. */
+    private static final Duration SETTLING_TIME = ofSeconds(35);
+    /** Time allowed for a full sender table to drain. Entries stay until their packets are too old to replay. */
+    private static final Duration SENDER_EXPIRY = ofMinutes(5);
+    /** Time for the peers to notice that an address no longer responds, and to validate the new one. */
+    private static final Duration ADDRESS_VALIDATION = ofSeconds(5);
+    /** The largest step of a clock that cannot change the node ID, and the largest skew that peers accept. */
+    private static final Duration MAX_CLOCK_STEP = ofMillis(900);
+    private static final Duration MAX_CLOCK_SKEW = ofSeconds(55);
+    private static final Duration STEP = ofMillis(20);
+    /**
+     * Sleep interval of idle threads while a long period is simulated. It must be shorter than the timeout after which
+     * a client considers its engine dead.
+     */
+    private static final long COARSE_IDLE_NS = TimeUnit.MILLISECONDS.toNanos(400);
+
+    private final Simulation simulation;
+    private final History history = new History();
+    private final NetworkFaults network;
+    private final Map<String, String> options = new TreeMap<>();
+    private final Map<String, Long> sizes = new HashMap<>();
+    private final List<Application> slots = new ArrayList<>();
+    private final Map<Application, String> seedByProcess = new LinkedHashMap<>();
+    private final Map<Integer, SimulatedDisk> disks = new HashMap<>();
+    private final Map<Application, List<Duration>> skews = new HashMap<>();
+    private final Map<Integer, Long> diskFaultEndsNs = new HashMap<>();
+    private final BitSet retired = new BitSet();
+    private final List<String> log = new ArrayList<>();
+    private final LogCapture logCapture = new LogCapture(this::onLogged);
+    private Certificates certificates;
+    private long faultsEndNs;
+    private int zoneCount;
+    private int initialSize;
+    private int nodeIdCount;
+    private boolean isFinishing;
+
+    Cluster(final long seed)
+    {
+        simulation = Simulation.withCoroutines(seed);
+        network = new NetworkFaults(this, simulation.network());
+    }
+
+    Cluster option(final String name, final long value)
+    {
+        sizes.put(EngineOption.PREFIX + name, value);
+        return option(name, Long.toString(value));
+    }
+
+    Cluster option(final String name, final String value)
+    {
+        log("option " + name + "=" + value);
+        options.put(EngineOption.PREFIX + name, value);
+        return this;
+    }
+
+    boolean hasOption(final String name)
+    {
+        return options.containsKey(EngineOption.PREFIX + name);
+    }
+
+    /** Assigns later nodes round-robin to zones, so that their broadcasts are relayed. */
+    Cluster zones(final int count)
+    {
+        log("nodes are in " + Math.max(1, count) + " zones");
+        zoneCount = count;
+        return this;
+    }
+
+    /** Gives each node a certificate. Call this before {@link #start}. */
+    Certificates useCertificates()
+    {
+        log("nodes have certificates");
+        certificates = new Certificates(simulation.directory());
+        return certificates;
+    }
+
+    Cluster useJournal(final int slot)
+    {
+        log("slot " + slot + " has a journal");
+        disks.put(slot, simulation.newDisk("journal-" + slot));
+        return this;
+    }
+
+    Cluster useJournals(final int count)
+    {
+        IntStream.range(0, count).forEach(this::useJournal);
+        return this;
+    }
+
+    boolean hasJournal(final int slot)
+    {
+        return disks.containsKey(slot);
+    }
+
+    /** Starts nodes that all have the first one as their seed, and measures the fault-free performance. */
+    Cluster start(final int count)
+    {
+        initialSize = count;
+        for (int slot = 0; slot < count; slot++)
+        {
+            slots.add(launch(slot, simulation.newAddress(), slot == 0 ? null : node(0)));
+        }
+        runUntil(() -> slots.stream().allMatch(node -> node.hearsay().awaitMembers(count, Duration.ZERO)));
+        run(ofSeconds(1));
+        history.performance.add(PerformanceProbe.measure(this));
+        return this;
+    }
+
+    /** Returns the process most recently started at the given node index. */
+    Application node(final int slot)
+    {
+        return slots.get(slot);
+    }
+
+    int size()
+    {
+        return slots.size();
+    }
+
+    List<Application> running()
+    {
+        return slots.stream().filter(process -> process.node().isRunning()).toList();
+    }
+
+    History history()
+    {
+        return history;
+    }
+
+    NetworkFaults network()
+    {
+        return network;
+    }
+
+    /** Returns the sum of a counter over all processes, including those that have ended. */
+    long counter(final String name)
+    {
+        return seedByProcess.keySet().stream().mapToLong(process -> GossipEngine.of(process.hearsay()).counter(name))
+            .sum();
+    }
+
+    /** Runs an action after a delay in virtual time, regardless of the state of any node. */
+    void schedule(final Duration delay, final Runnable action)
+    {
+        simulation.network().schedule(delay.toNanos(), action);
+    }
+
+    void kill(final int slot)
+    {
+        if (node(slot).node().isRunning())
+        {
+            log(node(slot) + " is killed");
+            node(slot).kill();
+        }
+    }
+
+    void stop(final int slot)
+    {
+        if (node(slot).node().isRunning())
+        {
+            log(node(slot) + " closes");
+            node(slot).close();
+        }
+    }
+
+    /** Starts a new process at the address of one that has ended. */
+    Application restart(final int slot)
+    {
+        return relaunch(slot, node(slot).host().address());
+    }
+
+    /** Starts a new process at a new address, in place of one that has ended. */
+    Application replace(final int slot)
+    {
+        return relaunch(slot, simulation.newAddress());
+    }
+
+    /** Starts a process in a new slot. */
+    Application scaleUp()
+    {
+        slots.add(launch(size(), simulation.newAddress(), oldest().orElse(null)));
+        return node(size() - 1);
+    }
+
+    /** Closes a process that is not replaced. */
+    void scaleDown(final int slot)
+    {
+        stop(slot);
+        retired.set(slot);
+    }
+
+    private boolean isRetired(final int slot)
+    {
+        return retired.get(slot);
+    }
+
+    /** Restarts a process as a deployment tool does: it closes the process, and waits until the next one is ready. */
+    void redeploy(final int slot, final Duration downtime)
+    {
+        stop(slot);
+        if (runUntil(node(slot)::hasEnded))
+        {
+            run(downtime);
+            awaitReady(restart(slot));
+        }
+    }
+
+    void awaitReady(final Application process)
+    {
+        runUntil(() -> process.node().readyNs() != History.NEVER);
+    }
+
+    /** Changes the source address of a running node, as a NAT does when its mapping changes. */
+    void move(final int slot)
+    {
+        inject(Fault.Kind.NEW_ADDRESS, slot, "changes its address", ADDRESS_VALIDATION);
+        node(slot).host().transport().move(simulation.newAddress());
+        network.attach(node(slot).host().transport().address(), node(slot).node());
+    }
+
+    void pause(final int slot, final Duration duration)
+    {
+        inject(Fault.Kind.PAUSE, slot, "pauses", duration);
+        node(slot).host().suspend(duration);
+    }
+
+    /** Steps the wall clock of a node, and corrects it after a time. */
+    void skewClock(final int slot, final Duration skew, final Duration duration)
+    {
+        final Application process = node(slot);
+        final Interval period = step("the clock of " + process + " is wrong by " + skew, duration);
+        history.faults.add(new Fault(Fault.Kind.WRONG_CLOCK, Set.of(process.node()), period, skew.toNanos(), ""));
+        if (history.faults.maxSkewNs(skew.toNanos(), period) > MAX_CLOCK_SKEW.toNanos())
+        {
+            history.faults.add(new Fault(Fault.Kind.EXCESSIVE_SKEW, Set.of(process.node()), period));
+        }
+        stepClock(process, skew);
+        schedule(duration, () -> stepClock(process, Duration.ZERO));
+    }
+
+    private void stepClock(final Application process, final Duration skew)
+    {
+        // An idle node adopts a small step late, so it can see several steps as one.
+        final List<Duration> recent = skews.computeIfAbsent(process, ignore -> new ArrayList<>(List.of(Duration.ZERO)));
+        if (recent.stream().anyMatch(earlier -> skew.minus(earlier).abs().compareTo(MAX_CLOCK_STEP) > 0))
+        {
+            final Interval renewal =
+                new Interval(nowNs(), process.node().afterRunning(nowNs(), ofSeconds(1).toNanos()));
+            history.faults.add(new Fault(Fault.Kind.CLOCK_STEP, Set.of(process.node()), renewal));
+            onNewNodeId(process.node());
+            recent.removeIf(earlier -> skew.minus(earlier).abs().compareTo(MAX_CLOCK_STEP.multipliedBy(2)) > 0);
+        }
+        // An ID can last for less than the interval at which the application samples it.
+        process.node().addNodeId(GossipEngine.of(process.hearsay()).nodeId());
+        recent.add(skew);
+        process.host().clock().skewUs(skew.toNanos() / 1_000);
+    }
+
+    void slowListener(final int slot, final String topic, final Duration perMessage, final Duration duration)
+    {
+        node(slot).slowDown(
+            topic, perMessage, step("the " + topic + " listener of " + node(slot) + " takes " + perMessage, duration));
+    }
+
+    /** Lets a process run for only a part of each period, like a container at its CPU limit. */
+    void limitCpu(final int slot, final Duration runTime, final Duration period, final Duration duration)
+    {
+        // A message and its ACK can each wait for a period, and so can a short queue before them.
+        history.faults.add(new Fault(
+            Fault.Kind.SLOW_CPU, Set.of(node(slot).node()),
+            step(node(slot) + " runs for " + runTime + " of every " + period, duration), 4 * period.toNanos(), ""));
+        node(slot).host().limitCpu(runTime, period, duration);
+    }
+
+    void fillDisk(final int slot, final Duration duration)
+    {
+        injectAtDisk(Fault.Kind.FULL_DISK, slot, "is full", duration);
+        disks.get(slot).fill(duration);
+    }
+
+    void hangDisk(final int slot, final Duration duration)
+    {
+        injectAtDisk(Fault.Kind.HUNG_DISK, slot, "hangs", duration);
+        disks.get(slot).hang(duration);
+    }
+
+    /** Kills a process, and discards the writes that its disk has not synced. */
+    void losePower(final int slot)
+    {
+        kill(slot);
+        inject(Fault.Kind.POWER_FAILURE, slot, "loses power", Duration.ZERO);
+        disks.get(slot).losePower();
+    }
+
+    /** Returns true if a slot's disk is neither full nor hung. A process is started only on such a disk. */
+    private boolean isDiskUsable(final int slot)
+    {
+        return nowNs() >= diskFaultEndsNs.getOrDefault(slot, 0L);
+    }
+
+    private void injectAtDisk(final Fault.Kind kind, final int slot, final String description, final Duration duration)
+    {
+        diskFaultEndsNs.merge(slot, inject(kind, slot, "has a disk that " + description, duration).endNs(), Math::max);
+    }
+
+    /** Records a fault of one node, and returns its period. */
+    Interval inject(final Fault.Kind kind, final int slot, final String description, final Duration duration)
+    {
+        final Interval period = step(node(slot) + " " + description, duration);
+        history.faults.add(new Fault(kind, Set.of(node(slot).node()), period));
+        return period;
+    }
+
+    /** Logs a step whose end {@link #finish()} waits for, and returns its period. */
+    Interval step(final String description, final Duration duration)
+    {
+        log(description + (duration.isZero() ? "" : " for " + History.format(duration.toNanos())));
+        faultsEndNs = Math.max(faultsEndNs, nowNs() + duration.toNanos());
+        return new Interval(nowNs(), nowNs() + duration.toNanos());
+    }
+
+    void log(final String text)
+    {
+        log.add(History.format(nowNs()) + "  " + text);
+    }
+
+    long nowNs()
+    {
+        return simulation.network().nowNs();
+    }
+
+    /** Advances virtual time. In the middle of a long period, idle threads wake less often to save CPU time. */
+    void run(final Duration duration)
+    {
+        final Duration middle = duration.minus(SETTLING_TIME.multipliedBy(2));
+        if (middle.isNegative())
+        {
+            simulation.run(duration);
+            return;
+        }
+
+        simulation.run(SETTLING_TIME);
+        simulation.maxIdleNs(COARSE_IDLE_NS);
+        history.faults.add(
+            new Fault(Fault.Kind.LATE_TIMERS, Set.of(), new Interval(nowNs(), nowNs() + middle.toNanos())));
+        // Such threads send so few probes that random loss would cause a verdict within hours.
+        network.withoutLoss(() -> simulation.run(middle));
+        simulation.maxIdleNs(Simulation.DEFAULT_MAX_IDLE_NS);
+        simulation.run(SETTLING_TIME);
+    }
+
+    /** Advances virtual time until a condition holds. Returns false if {@link #SETTLING_TIME} passes first. */
+    boolean runUntil(final BooleanSupplier condition)
+    {
+        final long deadlineNs = nowNs() + SETTLING_TIME.toNanos();
+        while (!condition.getAsBoolean() && nowNs() < deadlineNs)
+        {
+            simulation.run(STEP);
+        }
+        return condition.getAsBoolean();
+    }
+
+    /** Returns true once the script has ended, which also ends its continuous traffic. */
+    boolean isFinishing()
+    {
+        return isFinishing;
+    }
+
+    /** Waits for the faults to end, replaces stopped nodes, lets the cluster recover, and runs every checker. */
+    List<Violation> finish()
+    {
+        isFinishing = true;
+        runUntil(() -> slots.stream().allMatch(Application::isIdle));
+        running().forEach(Application::cancelPending);
+        final long unblockedNs = slots.stream().mapToLong(Application::blockedUntilNs)
+            .filter(timeNs -> timeNs - nowNs() < TimeUnit.HOURS.toNanos(1)).max().orElse(0);
+        run(ofNanos(Math.max(0, Math.max(faultsEndNs, unblockedNs) - nowNs())));
+        network.restore();
+        // A node without a reachable seed or a surviving contact cannot join, so an operator would replace it.
+        unreachable(this::knowsAddress).forEach(orphan -> kill(slots.indexOf(orphan)));
+        for (int slot = 0; slot < size(); slot++)
+        {
+            if (!node(slot).node().isRunning() && !isRetired(slot) && runUntil(node(slot)::hasEnded))
+            {
+                replace(slot);
+            }
+        }
+        run(Capacity.SENDERS.isShrunk(this) ? SENDER_EXPIRY : SETTLING_TIME);
+        freeTableSpace();
+
+        log("the cluster has had time to recover");
+        history.performance.add(PerformanceProbe.measure(this));
+        seedByProcess.keySet().forEach(Application::recordFinalState);
+        return history.check(nowNs());
+    }
+
+    /** Removes keys while a replica is degraded, as an operator would. The other replicas must already agree. */
+    private void freeTableSpace()
+    {
+        for (int i = 0; i < size() && running().stream().anyMatch(Application::isDegraded); i++)
+        {
+            assertTrue(
+                running().stream().filter(node -> !node.isDegraded()).map(Application::values).distinct().count() <= 1,
+                "Replicas differ although they are not degraded");
+            log("the bulk data is removed");
+            history.onKeyChurn();
+            final Set<String> removed = new HashSet<>();
+            running().forEach(node -> node.values().keySet().stream()
+                .filter(key -> !key.startsWith("key-") && removed.add(key)).forEach(node::remove));
+            run(SETTLING_TIME);
+        }
+    }
+
+    /** Returns the running nodes that no chain of links, in either direction, connects to the oldest node. */
+    private List<Application> unreachable(final BiPredicate<Application, Application> link)
+    {
+        final List<Application> rest = new ArrayList<>(running());
+        final Queue<Application> reached = new ArrayDeque<>(oldest().stream().toList());
+        while (!reached.isEmpty())
+        {
+            rest.removeAll(reached);
+            final Application next = reached.remove();
+            rest.stream().filter(other -> link.test(next, other) || link.test(other, next)).forEach(reached::add);
+        }
+        return rest;
+    }
+
+    private boolean hasAsSeed(final Application process, final Application other)
+    {
+        return seedByProcess.get(process).equals(other.host().transport().address());
+    }
+
+    private boolean knowsAddress(final Application process, final Application other)
+    {
+        final boolean startedTogether = Math.max(
+            history.nodes.indexOf(process.node()), history.nodes.indexOf(other.node())) < initialSize;
+        return hasAsSeed(process, other) ||
+            !other.hasMoved() &&
+            (startedTogether || !process.node().presenceOf(other.node()).isEmpty() && process.hasAddressOf(other));
+    }
+
+    private Optional<Application> oldest()
+    {
+        return running().stream().min(Comparator.comparingLong(process -> process.node().startNs()));
+    }
+
+    private Application relaunch(final int slot, final String address)
+    {
+        if (!isDiskUsable(slot))
+        {
+            run(ofNanos(diskFaultEndsNs.get(slot) - nowNs()));
+        }
+        slots.set(slot, launch(slot, address, oldest().orElse(null)));
+        return node(slot);
+    }
+
+    private Application launch(final int slot, final String address, final Application seed)
+    {
+        final String name = "n" + history.nodes.size();
+        log(name + " starts in slot " + slot + " at " + address + (seed == null ? "" : " with the seed " + seed));
+        final NodeHistory node = history.addNode(name, nowNs(), new NodeHistory.Setup(
+            seed == null ? null : seed.node(), hasJournal(slot),
+            hasJournal(slot) && slot < size() ? node(slot).node() : null,
+            new NodeHistory.Sizes(valueOf(EngineOption.LOG_LENGTH), valueOf(EngineOption.TABLE_LENGTH),
+            8 * valueOf(EngineOption.DELIVERY_RING_LENGTH))));
+        node.subscribe("the listener", Subscriber.Mode.LISTENERS, nowNs());
+        network.attach(address, node);
+        onNewNodeId(node);
+
+        return startProcess(slot, node, address, seed);
+    }
+
+    /** Records a fault if the node IDs of the run no longer fit into a table that the scenario has reduced. */
+    private void onNewNodeId(final NodeHistory node)
+    {
+        final Interval expiry = new Interval(nowNs(), nowNs() + SENDER_EXPIRY.toNanos());
+        final long retentionNs = 2 * valueOf(EngineOption.PEER_TIMEOUT);
+        if (history.nodes.stream().filter(other -> other.endNs() > nowNs() - retentionNs).count() >
+            valueOf(EngineOption.MAX_PEERS))
+        {
+            history.faults.add(
+                new Fault(Fault.Kind.FULL_PEER_TABLE, Set.of(node), new Interval(nowNs(), nowNs() + retentionNs)));
+        }
+        nodeIdCount++;
+        if (nodeIdCount > valueOf(EngineOption.MAX_SENDERS) / 2) // Half is reserved for the seeds.
+        {
+            history.faults.add(new Fault(Fault.Kind.FULL_SENDER_TABLE, Set.of(node), expiry));
+        }
+        if (nodeIdCount > valueOf(EngineOption.MAX_ORIGINS) / 3) // A peer has a broadcast and two direct streams.
+        {
+            history.faults.add(new Fault(Fault.Kind.FULL_ORIGIN_TABLE, Set.of(), expiry));
+        }
+    }
+
+    private Application startProcess(
+        final int slot, final NodeHistory node, final String address, final Application seed)
+    {
+        final Map<String, String> properties = new TreeMap<>(options);
+        properties.put(EngineProperty.ZONE.key(), zoneCount == 0 ? "" : "zone-" + slot % zoneCount);
+        if (certificates != null)
+        {
+            properties.putAll(certificates.issue(slot));
+        }
+        if (hasJournal(slot))
+        {
+            properties.put(EngineProperty.JOURNAL.key(), disks.get(slot).directory().toString());
+        }
+
+        final String seedAddress = seed == null ? "" : seed.host().transport().address();
+        final Map<String, String> seedValues = seed == null ? Map.of() : seed.values();
+        final SimulatedHost host = simulation.newHost(node.toString(), address, seedAddress, properties);
+        if (hasJournal(slot))
+        {
+            host.mount(disks.get(slot));
+        }
+        final Application process = host.call(() -> new Application(history, node, host, this::nowNs, seedValues));
+        seedByProcess.put(process, seedAddress);
+        return process;
+    }
+
+    long valueOf(final EngineOption option)
+    {
+        return sizes.getOrDefault(option.key(), option.defaultValue());
+    }
+
+    private void onLogged(final Host host, final Throwable error)
+    {
+        slots.stream().filter(process -> process.host() == host && !process.host().isDead())
+            .forEach(process -> process.node().errors.add(new NodeHistory.ErrorReport(nowNs(), error)));
+    }
+
+    @Override
+    public void close()
+    {
+        CloseHelper.closeAll(simulation, logCapture::close);
+    }
+
+    /** Returns the steps of the scenario so far. */
+    @Override
+    public String toString()
+    {
+        return String.join(System.lineSeparator(), log);
+    }
+}

@@ -1,0 +1,96 @@
+package io.hearsay.system.swarm;
+
+import io.hearsay.internal.simnet.LinkRate;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.system.check.History;
+import io.hearsay.system.check.Operation;
+import io.hearsay.system.check.Responder;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** A member on a slow and lossy link seems unresponsive at times, but bulk messages must not queue up for it. */
+class CongestedMemberTest
+{
+    @ParameterizedTest
+    @CsvSource({"4, 1, 3, 0.05, 8000, 2", "5, 2, 3, 0.05, 10000, 4", "4, 1, 1, 0.2, 50000, 1", "7, 1, 1, 0.1, 8000, 1"})
+    void shouldConfirmTableWritesBesideBulkMessages(
+        final int nodeCount,
+        final int zoneCount,
+        final int publisherCount,
+        final double loss,
+        final int queueLength,
+        final long seed)
+    {
+        Outcome.of("congested member", seed, cluster ->
+        {
+            cluster.zones(zoneCount).start(nodeCount).network().link(SimulatedLink.LAN.withLoss(loss));
+            cluster.network().limitBandwidth(3, new LinkRate(1_200_000, queueLength), ofSeconds(25));
+            for (int i = 0; i < publisherCount; i++)
+            {
+                cluster.node(i).publish(240 / publisherCount, 20_000);
+            }
+            // The windows from before the slowdown hold about five messages, which have to cross the slow link first.
+            cluster.run(ofSeconds(3));
+            assertTrue(cluster.runUntil(() -> cluster.history().operations.stream().filter(operation ->
+                operation.node() == cluster.node(0).node() && operation.length() == 20_000 &&
+                operation.isConfirmed()).count() >= 5));
+            for (int i = 0; i < 34; i++)
+            {
+                cluster.node(0).put("key", 100);
+                cluster.run(ofMillis(500));
+            }
+        }).assertNoViolations();
+    }
+
+    @Test
+    void shouldCatchUpFromAJournalThatAlsoServesASlowMember()
+    {
+        Outcome.of("two members catch up", 1, cluster ->
+        {
+            cluster.option("logLength", 1 << 20).useJournals(3).start(3);
+            cluster.stop(1);
+            cluster.stop(2);
+            cluster.run(ofSeconds(1));
+            cluster.node(0).publish(300, 20_000);
+            cluster.run(ofSeconds(2));
+            cluster.restart(1);
+            cluster.network().limitBandwidth(1, new LinkRate(400_000, 20_000), ofSeconds(20));
+            cluster.run(ofSeconds(1));
+            cluster.restart(2);
+            cluster.run(ofSeconds(5));
+            assertNotEquals(History.NEVER, cluster.node(2).node().readyNs());
+        }).assertNoViolations();
+    }
+
+    /** The broadcasts that node 1 holds behind its backlog close its push window, but requests are not behind it. */
+    @Test
+    void shouldServeRequestsWhileTheDestinationCatchesUp()
+    {
+        Outcome.of("requests during catch-up", 1, cluster ->
+        {
+            cluster.option("logLength", 1 << 20).useJournals(2).start(2).stop(1);
+            cluster.run(ofSeconds(1));
+            cluster.node(0).publish(400, 20_000);
+            cluster.run(ofSeconds(2));
+            cluster.restart(1);
+            cluster.network().limitBandwidth(1, new LinkRate(4_000_000, 20_000), ofSeconds(20));
+            cluster.run(ofSeconds(1));
+            cluster.node(0).publish(20, 20_000);
+            for (int i = 0; i < 30; i++)
+            {
+                cluster.node(0).request(cluster.node(1), Responder.ECHO, 100);
+                cluster.run(ofMillis(200));
+            }
+            cluster.run(ofSeconds(1));
+            assertEquals(30, cluster.history().operations.stream()
+                .filter(operation -> operation.type() == Operation.Type.REQUEST && operation.isConfirmed()).count());
+        }).assertNoViolations();
+    }
+}

@@ -1,0 +1,72 @@
+package io.hearsay.system.swarm;
+
+import java.util.List;
+import java.util.function.Consumer;
+
+import io.hearsay.internal.simnet.NetworkEvent;
+import io.hearsay.system.check.Verdict;
+
+/**
+ * The result of one simulated scenario.
+ *
+ * @param name the scenario name, or the seed of a random scenario.
+ * @param steps the steps that were executed.
+ * @param verdict the violated guarantees.
+ * @param totals the counts of gaps, failures and datagrams.
+ * @param traceHash a hash of the time and content of every datagram.
+ */
+record Outcome(String name, String steps, Verdict verdict, Totals totals, long traceHash)
+{
+    /** Runs a random scenario. Two seeds in five are ordinary life, and the others have severe faults. */
+    static Outcome ofSeed(final long seed)
+    {
+        return of(Long.toString(seed), seed, cluster ->
+        {
+            if (isRoutine(seed))
+            {
+                new RoutineScenario(cluster, seed).run(sizeOf(seed));
+            }
+            else
+            {
+                new RandomScenario(cluster, seed).run(sizeOf(seed));
+            }
+        });
+    }
+
+    /** Returns the initial cluster size for a seed. Large clusters are rare because they are slow to simulate. */
+    static int sizeOf(final long seed)
+    {
+        return new Dice(seed * 31).oneOf(isRoutine(seed) ? List.of(2, 2, 3, 3, 3, 5) :
+            seed % 100 == 0 ? List.of(64, 65, 130) : List.of(1, 2, 2, 3, 3, 3, 4, 5, 5, 8, 16));
+    }
+
+    private static boolean isRoutine(final long seed)
+    {
+        return seed % 5 >= 3;
+    }
+
+    static Outcome of(final String name, final long seed, final Consumer<Cluster> script)
+    {
+        final Cluster cluster = new Cluster(seed);
+        try (cluster)
+        {
+            script.accept(cluster);
+            final Verdict verdict = new Verdict(cluster.finish());
+            final Totals totals = Totals.of(cluster.history(), cluster.network().count(NetworkEvent.SENT));
+            return new Outcome(name, cluster.toString(), verdict, totals, cluster.network().traceHash());
+        }
+        catch (final Throwable ex)
+        {
+            throw new AssertionError("Scenario " + name + " aborted: " + ex + "\n" + cluster, ex);
+        }
+    }
+
+    /** Fails if there is any violation. */
+    void assertNoViolations()
+    {
+        if (!verdict.violations().isEmpty())
+        {
+            throw new AssertionError("Scenario " + name + " violates " + verdict + steps);
+        }
+    }
+}

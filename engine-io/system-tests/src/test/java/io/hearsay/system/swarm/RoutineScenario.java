@@ -1,0 +1,146 @@
+package io.hearsay.system.swarm;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
+
+import io.hearsay.internal.simnet.LinkRate;
+import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.system.check.Responder;
+import io.hearsay.system.check.Subscriber;
+
+/**
+ * Ordinary life that follows from one seed: a small cluster with default options and continuous load, which is deployed
+ * and scaled, and in which now and then one member is slow, crashes or has trouble with its disk.
+ */
+final class RoutineScenario
+{
+    private static final int MAX_SLOTS = 8;
+
+    private final Cluster cluster;
+    private final Dice dice;
+    private boolean hasJournals;
+
+    RoutineScenario(final Cluster cluster, final long seed)
+    {
+        this.cluster = cluster;
+        dice = new Dice(~seed);
+    }
+
+    void run(final int size)
+    {
+        hasJournals = dice.chance(0.5);
+        if (dice.chance(0.1) || RandomScenario.FORCES_CERTIFICATES)
+        {
+            cluster.useCertificates();
+        }
+        cluster.zones(dice.chance(0.2) ? 2 : 0).useJournals(hasJournals ? size : 0).start(size);
+        final long delayNs = dice.logUniform(50_000, 5_000_000);
+        cluster.network().link(SimulatedLink.LAN.withDelay(delayNs, 2 * delayNs).withLoss(dice.chance(0.3) ? 0.01 : 0));
+        Traffic.small(cluster, dice.duration(20, 200));
+
+        // Each run has only some kinds of events, so that a frequent kind cannot hide the effects of the others.
+        final List<IntConsumer> events = new ArrayList<>(allEvents());
+        events.removeIf(event -> dice.chance(0.7));
+        events.add(dice.oneOf(allEvents()));
+        final boolean hasBulkTopic = dice.chance(0.4);
+        for (int step = dice.between(3, 9); step > 0; step--)
+        {
+            final Optional<Traffic> bulk = hasBulkTopic && dice.chance(0.5) ? Optional.of(Traffic.bulk(
+                cluster, runningSlot(), dice.logUniform(50_000, 3_000_000), dice.logUniform(2_000, 100_000))) :
+                Optional.empty();
+            cluster.run(dice.duration(10, 1_000));
+            dice.oneOf(events).accept(runningSlot());
+            cluster.run(dice.duration(100, 6_000));
+            bulk.ifPresent(Traffic::stop);
+        }
+    }
+
+    private List<IntConsumer> allEvents()
+    {
+        final List<IntConsumer> events = new ArrayList<>(List.of(
+            slot -> runningSlots().forEach(each -> cluster.redeploy(each, downtime())),
+            slot -> cluster.redeploy(slot, downtime()),
+            this::scale,
+            slot -> crash(List.of(slot), cluster::kill),
+            slot -> cluster.slowListener(
+                slot, dice.oneOf(List.of(Subscriber.BULK, Subscriber.EVENTS)), dice.duration(1, 200), faultDuration()),
+            slot -> cluster.slowListener(slot, Responder.ECHO.name(), dice.duration(1, 50), faultDuration()),
+            slot -> cluster.limitCpu(slot, dice.duration(2, 20), dice.duration(50, 250), faultDuration()),
+            slot -> cluster.network().limitBandwidth(
+                slot, new LinkRate(dice.logUniform(3_000_000, 50_000_000), 50_000), faultDuration()),
+            slot -> cluster.pause(slot, dice.duration(50, 8_000))));
+        if (hasJournals)
+        {
+            events.addAll(List.of(
+                this::restartOften,
+                slot -> cluster.fillDisk(slot, faultDuration()),
+                slot -> cluster.hangDisk(slot, faultDuration()),
+                slot -> crash(dice.chance(0.5) ? List.of(slot) : runningSlots(), cluster::losePower)));
+        }
+        return events;
+    }
+
+    private void scale(final int slot)
+    {
+        if (cluster.running().size() > 2 && dice.chance(0.5))
+        {
+            cluster.scaleDown(slot);
+        }
+        else if (cluster.size() < MAX_SLOTS)
+        {
+            if (hasJournals)
+            {
+                cluster.useJournal(cluster.size());
+            }
+            cluster.awaitReady(cluster.scaleUp());
+        }
+    }
+
+    private void restartOften(final int slot)
+    {
+        for (int i = dice.between(2, 6); i > 0; i--)
+        {
+            if (dice.chance(0.5))
+            {
+                cluster.redeploy(slot, downtime());
+            }
+            else
+            {
+                crash(List.of(slot), cluster::kill);
+            }
+            cluster.run(dice.duration(10, 2_000));
+        }
+    }
+
+    private void crash(final List<Integer> slots, final IntConsumer end)
+    {
+        slots.forEach(end::accept);
+        cluster.run(downtime());
+        slots.stream().map(cluster::restart).toList().forEach(cluster::awaitReady);
+    }
+
+    private List<Integer> runningSlots()
+    {
+        return IntStream.range(0, cluster.size()).filter(slot -> cluster.node(slot).node().isRunning())
+            .boxed().toList();
+    }
+
+    private int runningSlot()
+    {
+        return dice.oneOf(runningSlots());
+    }
+
+    private Duration downtime()
+    {
+        return dice.duration(20, 8_000);
+    }
+
+    private Duration faultDuration()
+    {
+        return dice.duration(500, 15_000);
+    }
+}

@@ -1,0 +1,80 @@
+package io.hearsay.system.swarm;
+
+import java.util.stream.LongStream;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+
+/** Runs a fixed set of random scenarios. {@link Swarm} runs new ones. */
+class SwarmTest
+{
+    private static final int SHORT_SEEDS = 6;
+    private static final int LONG_SEEDS = 100;
+
+    static LongStream shortSeeds()
+    {
+        return LongStream.rangeClosed(1, SHORT_SEEDS);
+    }
+
+    static LongStream longSeeds()
+    {
+        return LongStream.rangeClosed(SHORT_SEEDS + 1, LONG_SEEDS);
+    }
+
+    @ParameterizedTest
+    @MethodSource("shortSeeds")
+    void shouldKeepGuarantees(final long seed)
+    {
+        Outcome.ofSeed(seed).assertNoViolations();
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @MethodSource("longSeeds")
+    void shouldKeepGuaranteesWithMoreSeeds(final long seed)
+    {
+        Outcome.ofSeed(seed).assertNoViolations();
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "{1}")
+    @CsvSource({
+        "305050, a stream ran ahead of a congested member",
+        "720467, six lost probes suspended a healthy member",
+        "732928, a journal closed with messages but without their sender",
+        "737858, a request went to a member that only the journal remembered",
+        "739540, a closing durable subscription dropped the gap of a point-to-point stream",
+        "604823, advertisements flooded a starved member",
+        "500474, a restart repeated messages for the faster of two listeners",
+        "500607, a loss failed the receipts of later evicted messages",
+        "500947, a member that the relays reached was treated as a straggler"})
+    void shouldKeepGuaranteesWithSeedsThatHaveFoundDefects(final long seed, final String defect)
+    {
+        Outcome.ofSeed(seed).assertNoViolations();
+    }
+
+    @Test
+    void shouldRepeatRunWithBlockedCallbacksExactly()
+    {
+        final long first = Outcome.of("first", 1, CallbackScripts::closeWithPendingFutures).traceHash();
+
+        assertEquals(first, Outcome.of("same seed", 1, CallbackScripts::closeWithPendingFutures).traceHash());
+        assertNotEquals(first, Outcome.of("other seed", 2, CallbackScripts::closeWithPendingFutures).traceHash());
+    }
+
+    @Test
+    void shouldReadTotalsFromTheOutputOfMaven()
+    {
+        final Totals totals = new Totals();
+        totals.add("cache clears", 4_370);
+        totals.add("gaps", 53);
+
+        assertEquals(totals.toString(), Totals.parse("\u001b[0m\u001b[0m" + totals).toString());
+    }
+}
