@@ -19,7 +19,6 @@ import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 
 import io.hearsay.internal.crypto.keys.PathCheck;
-import org.agrona.CloseHelper;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
@@ -109,15 +108,13 @@ public final class EngineDirectory implements AutoCloseable
 
     private static void reclaim(final Path path)
     {
-        try
+        try (DirectoryLock lock = DirectoryLock.tryAcquire(path, LOCK_FILE_NAME))
         {
-            final DirectoryLock lock = DirectoryLock.tryAcquire(path, LOCK_FILE_NAME);
             if (lock != null && lock.isLinked())
             {
                 markOldClosed(path);
                 new EngineDirectory(path, lock).close();
             }
-            CloseHelper.close(lock);
         }
         catch (final IOException ignore)
         {
@@ -344,7 +341,7 @@ public final class EngineDirectory implements AutoCloseable
         return path;
     }
 
-    /** Deletes the engine's files, deletes the directory if it is then empty, and releases the lock. Idempotent. */
+    /** Deletes the engine's files, releases the lock, and deletes the directory if it is then empty. Idempotent. */
     @Override
     public void close() throws IOException
     {
@@ -362,6 +359,7 @@ public final class EngineDirectory implements AutoCloseable
             {
                 deleteFiles();
                 Files.deleteIfExists(lockFile);
+                lock.close(); // The directory is not empty until the lock has deleted its marker.
                 deleteDirectory();
             }
         }
