@@ -160,7 +160,8 @@ public interface HearsayBuilder
     /**
      * Sets the file from which the {@linkplain #passphrase passphrase} is read.
      *
-     * @param file a file with one passphrase per line, which only its owner may read.
+     * @param file a file that only its owner may access. It contains either one passphrase, or one line
+     *     {@code passphrase="..."} for each passphrase. Lines that start with {@code "# "} are comments.
      * @return this builder.
      */
     HearsayBuilder passphraseFile(Path file);

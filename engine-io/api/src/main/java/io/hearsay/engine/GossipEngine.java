@@ -359,7 +359,8 @@ public interface GossipEngine extends AutoCloseable
         /**
          * Sets the file from which the cluster passphrase is read.
          *
-         * @param file a file whose first line is the passphrase. The file must be accessible only to its owner.
+         * @param file a file that only its owner may access. It contains either one passphrase, or one line
+         *     {@code passphrase="..."} for each passphrase. Lines that start with {@code "# "} are comments.
          * @return this context.
          */
         public Context passphraseFile(final Path file)

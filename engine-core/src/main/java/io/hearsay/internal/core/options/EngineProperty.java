@@ -60,7 +60,7 @@ public enum EngineProperty
         "used for sending. Changes take effect without a restart. Separate several files by commas."),
 
     PASSPHRASE_FILE("passphraseFile", "",
-        "File with one cluster passphrase per line, which is otherwise treated like a key file."),
+        "File with the cluster passphrase. It is protected and reloaded like a key file."),
 
     INSECURE("insecure", "false",
         "Disables encryption and authentication if true. Any host on the network can then read and forge messages."),

@@ -8,13 +8,10 @@ import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.sec.ECPrivateKey;
 import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
-import org.bouncycastle.util.io.pem.PemObject;
-import org.bouncycastle.util.io.pem.PemReader;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -26,8 +23,8 @@ import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Reads the PEM files (RFC 7468) in a directory that is laid out like a Kubernetes TLS secret. */
 public record CertificateFiles(Path directory)
@@ -35,6 +32,7 @@ public record CertificateFiles(Path directory)
     private static final int MAX_FILE_LENGTH = 16 * 1024 * 1024;
     private static final int MAX_KEY_FILE_LENGTH = 64 * 1024;
     private static final String CERTIFICATE = "CERTIFICATE";
+    private static final byte DER_SEQUENCE = 0x30;
 
     /** A node's certificate chain, the private key of its first certificate, and the CAs that the node trusts. */
     public record Contents(List<X509Certificate> chain, PrivateKey key, CaBundle bundle)
@@ -88,7 +86,7 @@ public record CertificateFiles(Path directory)
         {
             throw invalid(crlFile(), "it is empty. Install a CRL, or delete the file.", null);
         }
-        final List<PemObject> blocks = blocks(crlFile(), bytes);
+        final List<PemBlock> blocks = isDer(bytes) ? List.of() : blocks(crlFile(), bytes.clone());
         try
         {
             final List<X509CRL> crls = new ArrayList<>();
@@ -133,7 +131,7 @@ public record CertificateFiles(Path directory)
         }
     }
 
-    private static List<X509Certificate> certificates(final List<PemObject> blocks) throws CertificateException
+    private static List<X509Certificate> certificates(final List<PemBlock> blocks) throws CertificateException
     {
         final List<X509Certificate> certificates = new ArrayList<>();
         for (final byte[] der : contents(blocks, CERTIFICATE))
@@ -144,23 +142,39 @@ public record CertificateFiles(Path directory)
         return certificates;
     }
 
-    private static List<byte[]> contents(final List<PemObject> blocks, final String type)
+    private static List<byte[]> contents(final List<PemBlock> blocks, final String type)
     {
-        return blocks.stream().filter(block -> block.getType().equals(type)).map(PemObject::getContent).toList();
+        return blocks.stream().filter(block -> block.type().equals(type)).map(PemBlock::content).toList();
     }
 
     private PrivateKey readKey(final X509Certificate certificate) throws IOException
     {
-        final byte[] bytes = SecretFile.read(keyFile(), MAX_KEY_FILE_LENGTH, "private key file");
-        final PemObject block = blocks(keyFile(), bytes).stream()
-            .filter(each -> each.getType().matches("(RSA |EC )?PRIVATE KEY") && each.getHeaders().isEmpty())
-            .findFirst().orElse(null);
-        Arrays.fill(bytes, (byte)0);
-        if (block == null)
+        final List<PemBlock> blocks =
+            blocks(keyFile(), SecretFile.read(keyFile(), MAX_KEY_FILE_LENGTH, "private key file"));
+        try
         {
-            throw invalid(keyFile(), "it contains no unencrypted private key in PEM format.", null);
-        }
+            final List<PemBlock> keys = blocks.stream().filter(block -> block.type().endsWith("PRIVATE KEY")).toList();
+            if (keys.size() > 1)
+            {
+                throw invalid(keyFile(), "line " + keys.get(1).lineNumber() +
+                    " starts a second private key. Keep only the key of " + chainFile() + ".", null);
+            }
+            if (keys.isEmpty() || !keys.get(0).type().matches("(RSA |EC )?PRIVATE KEY"))
+            {
+                throw invalid(keyFile(),
+                    "it contains no unencrypted private key in PEM format. Convert the key with 'openssl pkey'.", null);
+            }
 
+            return toKey(keys.get(0), certificate);
+        }
+        finally
+        {
+            blocks.forEach(PemBlock::erase);
+        }
+    }
+
+    private PrivateKey toKey(final PemBlock block, final X509Certificate certificate) throws IOException
+    {
         try
         {
             final PrivateKey key = KeyFactory.getInstance(certificate.getPublicKey().getAlgorithm())
@@ -182,30 +196,26 @@ public record CertificateFiles(Path directory)
         {
             throw invalid(keyFile(), "it is not the private key of the first certificate in " + chainFile() + ".", ex);
         }
-        finally
-        {
-            Arrays.fill(block.getContent(), (byte)0);
-        }
     }
 
     /** The JDK reads only PKCS #8, but cert-manager writes PKCS #1 and SEC 1 by default. */
-    private static byte[] toPkcs8(final PemObject block) throws IOException
+    private static byte[] toPkcs8(final PemBlock block) throws IOException
     {
-        if (block.getType().startsWith("RSA"))
+        if (block.type().startsWith("RSA"))
         {
             return new PrivateKeyInfo(
                 new AlgorithmIdentifier(PKCSObjectIdentifiers.rsaEncryption, DERNull.INSTANCE),
-                ASN1Primitive.fromByteArray(block.getContent())).getEncoded();
+                ASN1Primitive.fromByteArray(block.content())).getEncoded();
         }
-        if (block.getType().startsWith("EC"))
+        if (block.type().startsWith("EC"))
         {
-            final ECPrivateKey key = ECPrivateKey.getInstance(block.getContent());
+            final ECPrivateKey key = ECPrivateKey.getInstance(block.content());
             return new PrivateKeyInfo(
                 new AlgorithmIdentifier(X9ObjectIdentifiers.id_ecPublicKey, key.getParametersObject()), key)
                 .getEncoded();
         }
 
-        return block.getContent();
+        return block.content();
     }
 
     private static byte[] readPublic(final Path file) throws IOException
@@ -219,23 +229,21 @@ public record CertificateFiles(Path directory)
         return Files.readAllBytes(file);
     }
 
-    private static List<PemObject> blocks(final Path file, final byte[] bytes) throws IOException
+    /** Detects a CRL in DER. Unlike text, it always has a zero byte, which starts the bit string of its signature. */
+    private static boolean isDer(final byte[] bytes)
     {
-        try (PemReader reader =
-            new PemReader(new InputStreamReader(new ByteArrayInputStream(bytes), StandardCharsets.ISO_8859_1)))
-        {
-            final List<PemObject> blocks = new ArrayList<>();
-            for (PemObject block = reader.readPemObject(); block != null; block = reader.readPemObject())
-            {
-                blocks.add(block);
-            }
+        return IntStream.range(0, bytes.length).anyMatch(i -> bytes[i] == 0) && bytes[0] == DER_SEQUENCE;
+    }
 
-            return blocks;
-        }
-        catch (final IOException | RuntimeException ignore)
+    private static List<PemBlock> blocks(final Path file, final byte[] bytes) throws IOException
+    {
+        try
         {
-            // The cause is omitted, because it may quote a line of a private key.
-            throw invalid(file, "it has a truncated or malformed PEM block.", null);
+            return PemBlock.parse(file, bytes);
+        }
+        catch (final FileSystemException ex)
+        {
+            throw invalid(file, ex.getReason(), ex);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.hearsay.internal.crypto.keys;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -12,19 +13,23 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 /**
- * Reads and generates key files. Each line of a key file is a 32-byte secret as 64 hexadecimal digits, and only
- * its owner may read it. Error messages never include the file's contents.
+ * Reads and generates key files. Each of a key file's {@link SecretLines} is a 32-byte secret as 64 hexadecimal digits,
+ * and only its owner may read it. Error messages never include the file's contents.
  */
 public final class KeyFile
 {
     private static final int DIGITS = 2 * ClusterKey.LENGTH;
     private static final int MAX_LENGTH = 4_096;
+    private static final Pattern KEY = Pattern.compile("\\h*+(\\p{XDigit}{" + DIGITS + "})\\h*+");
     private static final byte[] DIGIT_OF = "0123456789abcdef".getBytes(US_ASCII);
 
     private KeyFile()
@@ -42,32 +47,34 @@ public final class KeyFile
     /** Reads all keys of a file, of which there is at least one. The caller must close them. */
     public static List<ClusterKey> readAll(final Path file) throws IOException
     {
-        final byte[] text = SecretFile.read(file, MAX_LENGTH, "key file");
-        final byte[] key = new byte[ClusterKey.LENGTH];
         final List<ClusterKey> keys = new ArrayList<>();
-        try
+        try (SecretLines lines = new SecretLines(file, SecretFile.read(file, MAX_LENGTH, "key file")))
         {
-            for (int offset = skipWhitespace(text, 0); keys.isEmpty() || offset < text.length;
-                offset = skipWhitespace(text, offset + DIGITS))
+            for (CharBuffer line = lines.next(); line != null; line = lines.next())
             {
-                if (!parse(text, offset, key))
+                final Matcher key = KEY.matcher(line);
+                if (!key.matches())
                 {
-                    keys.forEach(ClusterKey::close);
-                    throw new FileSystemException(
-                        file.toString(),
-                        null,
-                        "This is not a key file. Key " + (keys.size() + 1) + " must consist of " + DIGITS +
-                        " hexadecimal digits and a newline. Generate a key file with 'hearsay keygen FILE'.");
+                    throw lines.error(
+                        "is not a key. Each line must either have only " + DIGITS + " hexadecimal digits, or be a " +
+                        "comment that starts with '# '. Generate a key file with 'hearsay keygen FILE'.");
                 }
-                keys.add(ClusterKey.take(key));
+                keys.add(parse(line, key.start(1)));
             }
-            return keys;
         }
-        finally
+        catch (final IOException ex)
         {
-            Arrays.fill(key, (byte)0);
-            Arrays.fill(text, (byte)0);
+            keys.forEach(ClusterKey::close);
+            throw ex;
         }
+        if (keys.isEmpty())
+        {
+            throw new FileSystemException(
+                file.toString(), null, "The key file contains no key. Add a line of " + DIGITS +
+                " hexadecimal digits, or generate a key file with 'hearsay keygen FILE'.");
+        }
+
+        return keys;
     }
 
     /**
@@ -163,34 +170,15 @@ public final class KeyFile
             "The file already exists, and key files are never overwritten. Remove it or choose another name.");
     }
 
-    private static int skipWhitespace(final byte[] text, final int offset)
+    private static ClusterKey parse(final CharBuffer line, final int offset)
     {
-        int next = offset;
-        while (next < text.length && isWhitespace(text[next]))
+        final byte[] key = new byte[ClusterKey.LENGTH];
+        for (int i = 0; i < key.length; i++)
         {
-            next++;
-        }
-        return next;
-    }
-
-    private static boolean isWhitespace(final byte character)
-    {
-        return character == ' ' || character >= '\t' && character <= '\r';
-    }
-
-    private static boolean parse(final byte[] text, final int offset, final byte[] key)
-    {
-        final int end = offset + DIGITS;
-        boolean isHex = text.length == end || text.length > end && isWhitespace(text[end]);
-        for (int i = 0; isHex && i < key.length; i++)
-        {
-            final int high = Character.digit(text[offset + 2 * i], 16);
-            final int low = Character.digit(text[offset + 2 * i + 1], 16);
-            isHex = high >= 0 && low >= 0;
-            key[i] = (byte)(high << 4 | low);
+            key[i] = (byte)HexFormat.fromHexDigits(line, offset + 2 * i, offset + 2 * i + 2);
         }
 
-        return isHex;
+        return ClusterKey.take(key);
     }
 
     private static byte[] format(final byte[] key)

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.util.Arrays;
+import java.util.regex.Pattern;
 
 import io.hearsay.internal.crypto.cipher.Sha256;
 import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
@@ -23,6 +24,10 @@ public final class Passphrase
      * takes about 200 million core-years at 0.1 s per Argon2id guess.
      */
     private static final int MIN_LENGTH = 12;
+
+    /** Matches the variable references that shells, Spring, Kubernetes, Maven and template engines leave unresolved. */
+    private static final Pattern PLACEHOLDER = Pattern.compile(
+        "\\s*+([$#%]\\{.*}|\\$\\([\\w./ -]+\\)|\\{\\{.*}}|<%.*%>|\\$[A-Z_]+|%[A-Z_]+%|@[a-z._-]+@)\\s*+");
 
     private static final String SALT_PURPOSE = "hearsay salt";
     private static final int SALT_LENGTH = 16;
@@ -45,17 +50,12 @@ public final class Passphrase
      * Derives a cluster key. The same passphrase yields different keys for different cluster names. The caller must
      * zero the passphrase.
      *
-     * @throws IllegalArgumentException if the passphrase is too short or not valid Unicode.
+     * @throws IllegalArgumentException if the passphrase is too short, a placeholder or not valid Unicode.
      * @throws IllegalStateException if the heap is too small or BouncyCastle is missing.
      */
     public static ClusterKey deriveKey(final char[] passphrase, final String clusterName)
     {
-        if (passphrase.length < MIN_LENGTH)
-        {
-            throw new IllegalArgumentException(
-                "The passphrase is " + (passphrase.length == 0 ? "empty" : "weak: it has fewer than " + MIN_LENGTH +
-                " characters") + ". Use several unrelated words or a key file.");
-        }
+        validate(passphrase);
 
         final byte[] salt = Arrays.copyOf(Sha256.digest(SALT_PURPOSE, clusterName.getBytes(UTF_8)), SALT_LENGTH);
         final byte[] secret = encode(passphrase);
@@ -81,6 +81,22 @@ public final class Passphrase
         finally
         {
             Arrays.fill(secret, (byte)0);
+        }
+    }
+
+    /** Throws an {@link IllegalArgumentException} if the passphrase is too short or is a placeholder. */
+    public static void validate(final char[] passphrase)
+    {
+        if (passphrase.length < MIN_LENGTH)
+        {
+            throw new IllegalArgumentException(
+                "The passphrase is " + (passphrase.length == 0 ? "empty" : "weak: it has fewer than " + MIN_LENGTH +
+                " characters") + ". Use several unrelated words or a key file.");
+        }
+        if (PLACEHOLDER.matcher(CharBuffer.wrap(passphrase)).matches())
+        {
+            throw new IllegalArgumentException(
+                "The passphrase is an unresolved placeholder. Define the variable to which it refers.");
         }
     }
 

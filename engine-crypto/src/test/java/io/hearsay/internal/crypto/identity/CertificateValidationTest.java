@@ -2,11 +2,13 @@ package io.hearsay.internal.crypto.identity;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 
@@ -69,6 +71,42 @@ class CertificateValidationTest
         TestCa.write(issued.writeTo(directory, ca).resolve("tls.key"), TestCa.pem(type, key.getEncoded()));
 
         assertNotEquals(0, TestNode.of(directory, new Random(-1)).connectTo(node(ca.issue("b"))).peerId());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\ufeff", "  ", "# Ansible managed\n---\nBag Attributes\n\t"})
+    void shouldReadEveryPemBlockAfterAddedText(final String prefix) throws IOException
+    {
+        final CertificateFiles files = new CertificateFiles(ca.issue("a").writeTo(directory, ca));
+        TestCa.write(files.crlFile(), ca.crl(1) + ca.crl(2));
+        final CertificateFiles.Contents before = files.read();
+        for (final Path file : List.of(files.keyFile(), files.chainFile(), files.bundleFile(), files.crlFile()))
+        {
+            Files.writeString(file, (prefix + Files.readString(file)).replace("\n", " \r\n"));
+        }
+
+        assertEquals(2, files.readCrls().crls().size());
+        assertEquals(before.key(), files.read().key());
+
+        Files.write(files.crlFile(), Base64.getMimeDecoder().decode(ca.crl(1).split("-----")[2]));
+        assertEquals(1, files.readCrls().crls().size());
+    }
+
+    @Test
+    void shouldNameAmbiguousLineOfPrivateKeyFile() throws IOException
+    {
+        final Path file = ca.issue("a").writeTo(directory, ca).resolve("tls.key");
+        final String key = Files.readString(file);
+        final long next = key.lines().count() + 1;
+
+        TestCa.write(file, key + key);
+        assertRefused(directory, "tls.key", "line " + next + " starts a second private key");
+        TestCa.write(file, key + "; " + key);
+        assertRefused(directory, "tls.key", "Line " + next + " is part of a truncated or malformed");
+        TestCa.write(file, key + key.replace("", "\0"));
+        assertRefused(directory, "tls.key", "Line " + next + " contains UTF-16");
+        TestCa.write(file, key.replaceFirst("\n", "\nProc-Type: 4,ENCRYPTED\n"));
+        assertRefused(directory, "tls.key", "Line 2 marks an encrypted private key");
     }
 
     @Test

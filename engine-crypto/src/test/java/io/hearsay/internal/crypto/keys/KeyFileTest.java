@@ -140,6 +140,27 @@ class KeyFileTest
     }
 
     @Test
+    void shouldIgnoreCommentsAndByteOrderMarks() throws IOException
+    {
+        write("\ufeff# Ansible managed\n# " + "1".repeat(64) + "\n\ufeff\t" + DIGITS, "rw-------");
+
+        assertEquals(
+            List.of(DIGITS.toLowerCase(Locale.ROOT)),
+            KeyFile.readAll(file).stream().map(key -> Hex.text(key.bytes())).toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"; comment", "// comment", "---", "#" + DIGITS, DIGITS + " # old", DIGITS + " " + DIGITS})
+    void shouldNameLineThatIsNotKey(final String line) throws IOException
+    {
+        write(DIGITS + "\r\n\r\n" + line, "rw-------");
+
+        final String message = assertThrows(FileSystemException.class, () -> KeyFile.read(file)).getMessage();
+
+        assertTrue(message.startsWith(file + ": Line 3 ") && !message.contains("00112233"), message);
+    }
+
+    @Test
     void shouldRejectMissingFileOrDirectory()
     {
         assertThrows(NoSuchFileException.class, () -> KeyFile.read(file));

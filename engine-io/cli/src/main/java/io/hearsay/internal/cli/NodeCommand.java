@@ -127,7 +127,7 @@ final class NodeCommand implements Callable<Integer>
 
         @Option(
             names = "--passphrase-file", paramLabel = "FILE",
-            description = "File with one cluster passphrase per line.")
+            description = "File with the cluster passphrase.")
         private Path passphraseFile;
 
         @Option(

@@ -24,12 +24,13 @@ public final class KeyFiles
     /** Records the state of the files, so that {@link #poll} notices every change after the first {@link #read}. */
     public KeyFiles(final List<KeySource> sources, final String clusterName)
     {
+        assert sources.size() == 1 || sources.stream().noneMatch(KeySource::isPassphrase);
         this.sources = sources;
         this.clusterName = clusterName;
         watched = new WatchedFiles(sources.stream().map(KeySource::file).toList(), true);
     }
 
-    /** Reads the keys of all files, which the caller must close. Fails like {@link KeySource#read}. */
+    /** Reads the keys of all files, which the caller must close. Behaves like {@link KeySource#read}. */
     public List<ClusterKey> read() throws IOException
     {
         final List<ClusterKey> keys = new ArrayList<>();
@@ -68,9 +69,13 @@ public final class KeyFiles
             {
                 try
                 {
-                    onKeys.accept(read());
+                    final List<ClusterKey> keys = read();
+                    if (!keys.isEmpty())
+                    {
+                        onKeys.accept(keys);
+                    }
                 }
-                catch (final IllegalArgumentException | IllegalStateException ex)
+                catch (final IllegalStateException ex)
                 {
                     // Deriving keys from passphrases is too expensive to retry before the file changes again.
                     errorHandler.onError(failure(this + ": " + ex.getMessage()));

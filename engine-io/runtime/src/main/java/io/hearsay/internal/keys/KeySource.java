@@ -4,6 +4,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 
 import io.hearsay.internal.crypto.keys.ClusterKey;
@@ -11,34 +12,59 @@ import io.hearsay.internal.crypto.keys.KeyFile;
 import io.hearsay.internal.shm.FileFailure;
 
 /**
- * The absolute path of a key file or passphrase file.
+ * A key file or passphrase file. This class is not thread-safe.
  */
-public record KeySource(Path file, boolean isPassphrase)
+public final class KeySource
 {
+    private final Path file;
+    private final boolean isPassphrase;
+    private byte[] derivedDigest;
+
+    private KeySource(final Path file, final boolean isPassphrase)
+    {
+        this.file = file;
+        this.isPassphrase = isPassphrase;
+    }
+
     public static KeySource keyFile(final Path file)
     {
         return new KeySource(file.toAbsolutePath(), false);
     }
 
-    /** Creates a source for a file with one passphrase per line. */
     public static KeySource passphraseFile(final Path file)
     {
         return new KeySource(file.toAbsolutePath(), true);
     }
 
+    Path file()
+    {
+        return file;
+    }
+
+    boolean isPassphrase()
+    {
+        return isPassphrase;
+    }
+
     /**
      * Reads the cluster keys, which the caller must close. Deriving one from a passphrase takes several hundred
-     * milliseconds.
+     * milliseconds, so the result is empty if the passphrases have not changed since the last successful call.
      *
      * @throws IOException if the file is unreadable, malformed or accessible to other users.
-     * @throws IllegalArgumentException if a passphrase is too short.
      * @throws IllegalStateException if the heap is too small to derive the key.
      */
     public List<ClusterKey> read(final String clusterName) throws IOException
     {
         if (isPassphrase)
         {
-            return PassphraseFile.deriveKeys(file, clusterName);
+            try (PassphraseFile passphrases = new PassphraseFile(file))
+            {
+                final byte[] digest = passphrases.digest(clusterName);
+                final List<ClusterKey> keys =
+                    Arrays.equals(digest, derivedDigest) ? List.of() : passphrases.deriveKeys(clusterName);
+                derivedDigest = digest;
+                return keys;
+            }
         }
 
         final List<ClusterKey> unnamed = KeyFile.readAll(file);

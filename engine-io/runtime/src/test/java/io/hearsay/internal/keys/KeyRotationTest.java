@@ -84,11 +84,56 @@ class KeyRotationTest
         change("eleven char");
         assertReported("fewer than 12 characters");
 
-        change("the new passphrase\r\n\nthe old passphrase\n");
+        change("passphrase=\"the new passphrase\"\r\n\npassphrase=\"the old passphrase\"\n");
         assertEquals(List.of(false, true), sending());
         change("the new passphrase");
         assertEquals(List.of(true), sending());
         assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void shouldNotAcceptAddedTextOnReload() throws IOException
+    {
+        start(KeySource.passphraseFile(file), "the old passphrase");
+        final List<KeyringEntry> before = keyring.entries();
+
+        change("# Ansible managed\nthe old passphrase");
+        assertEquals(before, keyring.entries());
+        assertEquals(List.of(), errors);
+
+        change("Managed by Puppet\nthe old passphrase");
+        assertEquals(before, keyring.entries());
+        assertReported("Line 2 is ambiguous");
+    }
+
+    @Test
+    void shouldDeriveKeysOnlyWhenPassphrasesChange() throws IOException
+    {
+        Files.writeString(file, "the old passphrase");
+        final KeyFiles files = new KeyFiles(List.of(KeySource.passphraseFile(file)), "prod");
+        files.read();
+
+        Files.setLastModifiedTime(file, FileTime.fromMillis(0));
+        assertEquals(0, derivedKeyCount(files));
+
+        final Path target = file.resolveSibling("target");
+        KeyFile.generate(target);
+        Files.delete(file);
+        assertEquals(0, derivedKeyCount(files));
+        Files.createSymbolicLink(file, Files.writeString(target, "# Version 2\nthe old passphrase\n"));
+        assertEquals(0, derivedKeyCount(files));
+
+        Files.writeString(file, "the new passphrase");
+        assertEquals(1, derivedKeyCount(files));
+        assertEquals(List.of(), errors);
+    }
+
+    private int derivedKeyCount(final KeyFiles files)
+    {
+        final List<Object> keys = new ArrayList<>();
+        files.poll(++nowNs, keys::addAll, errors::add);
+        files.poll(++nowNs, keys::addAll, errors::add);
+        return keys.size();
     }
 
     private void start(final KeySource source, final String text) throws IOException

@@ -60,13 +60,13 @@ class SecretFilesFuzzer
 
     private static void readKey(final byte[] content) throws IOException
     {
-        final String text = new String(content, StandardCharsets.ISO_8859_1);
-        final boolean isKey =
-            content.length <= 4_096 && text.matches("\\s*([0-9a-fA-F]{64}\\s+)*[0-9a-fA-F]{64}\\s*");
+        final List<String> lines = lines(content);
+        final boolean isKey = content.length <= 4_096 && !new String(content, StandardCharsets.UTF_8).contains("\0") &&
+            !lines.isEmpty() && lines.stream().allMatch(line -> line.matches("\\h*[0-9a-fA-F]{64}\\h*"));
         try (ClusterKey key = KeyFile.read(FILE))
         {
             assertTrue(isKey, "an invalid key file was accepted");
-            final byte[] expected = java.util.HexFormat.of().parseHex(text.strip().substring(0, 64));
+            final byte[] expected = java.util.HexFormat.of().parseHex(lines.get(0).replaceAll("\\h", ""));
             try (ClusterKey same = ClusterKey.take(expected))
             {
                 assertEquals(same.id(), key.id());
@@ -81,9 +81,20 @@ class SecretFilesFuzzer
 
     private static void readPassphrase(final byte[] content) throws IOException
     {
-        final List<String> passphrases = PassphraseFile.read(FILE).stream().map(String::new).toList();
-        final List<String> lines = List.of(new String(content, StandardCharsets.UTF_8).split("[\\r\\n]"));
-        assertEquals(lines.stream().filter(line -> !line.isEmpty()).toList(), passphrases);
+        final List<String> passphrases = new PassphraseFile(FILE).passphrases().stream().map(String::new).toList();
+        final List<String> lines = lines(content);
+        if (lines.size() != 1 || !lines.equals(passphrases))
+        {
+            assertEquals(
+                lines.stream().map(line -> line.replaceFirst("(?s)^\\h*(\\w+)\\h*=\\h*(.*\")\\h*", "$1=$2")).toList(),
+                passphrases.stream().map(text -> "passphrase=\"" + text.replace("\"", "\"\"") + "\"").toList());
+        }
+    }
+
+    private static List<String> lines(final byte[] content)
+    {
+        return new String(content, StandardCharsets.UTF_8).lines().map(line -> line.replaceFirst("^\ufeff", ""))
+            .filter(line -> !line.matches("\\h*(#[#=*-]*(\\h.*)?)?")).toList();
     }
 
     private static Path newFile()
@@ -107,6 +118,7 @@ class SecretFilesFuzzer
         for (final String text : new String[]{
             key + "\n" + key, key + "\n" + key.substring(9),
             key, key + "\n", key + "\n\n", key + "\r\n", key.substring(1), key + "0", key.replace('0', 'g'), "",
+            "\ufeff# comment\r\n" + key, (" passphrase = \"a \"\"quoted\"\" secret\" \n").repeat(2),
             "a passphrase\nand more", "\u00e4\u20ac\ud83d\ude00\r\n", "\n", "no end", "\ud800"})
         {
             for (int choice = 0; choice < 2; choice++)

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -39,6 +40,13 @@ public final class HearsayOptions
 
     private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("hearsay");
 
+    /**
+     * Properties files keep trailing comments and whitespace in a value, and configuration trees keep all lines. A
+     * leading comment marker counts only in text with spaces, because generated passwords can start with any symbol.
+     */
+    private static final Pattern AMBIGUOUS_PASSPHRASE = Pattern.compile(
+        "^\\h|\\h$|[\\p{Cc}\\p{Cf}\\v\\ufffd]|\\h(#|;|//|/\\*|--|<!--)|^\\p{Punct}.*\\h|^[\"'].*[\"']$");
+
     /** Maps each Spring property name, such as {@code hearsay.node-name}, to its engine option key. */
     static final Map<ConfigurationPropertyName, String> KEYS = Stream.concat(
         Arrays.stream(EngineProperty.values()).map(EngineProperty::key),
@@ -68,7 +76,7 @@ public final class HearsayOptions
                 .toList();
         sources.forEach(HearsayOptions::requireKnown);
         final Binder binder = new Binder(sources, new PropertySourcesPlaceholdersResolver(environment));
-        binder.bind(PASSPHRASE, String.class).ifBound(builder::passphrase);
+        binder.bind(PASSPHRASE, String.class).map(HearsayOptions::requireUnambiguous).ifBound(builder::passphrase);
         KEYS.forEach((name, key) ->
         {
             final String text = binder.bind(name, Bindable.of(String.class)).orElseGet(() ->
@@ -110,6 +118,19 @@ public final class HearsayOptions
                 .filter(name -> !List.of(ENABLED, PASSPHRASE).contains(name.toString()))
                 .forEach(name -> EngineProperty.requireKnown(EngineOption.PREFIX + name.getLastElement(Form.ORIGINAL)));
         }
+    }
+
+    private static String requireUnambiguous(final String passphrase)
+    {
+        if (AMBIGUOUS_PASSPHRASE.matcher(passphrase).find())
+        {
+            throw new IllegalArgumentException(
+                "Property " + PASSPHRASE + " is ambiguous, because it appears to include a comment, quotation " +
+                "marks, surrounding whitespace or invisible characters such as a line break. Remove them, or use " +
+                "hearsay.passphrase-file.");
+        }
+
+        return passphrase;
     }
 
     private static boolean isNamed(final ConfigurationPropertySource source, final String name)
