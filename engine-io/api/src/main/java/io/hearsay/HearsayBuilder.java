@@ -87,7 +87,8 @@ public interface HearsayBuilder
     HearsayBuilder discovery(Discovery discovery);
 
     /**
-     * Sends broadcasts to an IP multicast group. Members that it does not reach receive unicast copies.
+     * Sends broadcasts to an IP multicast group. Members that it does not reach receive unicast copies. A node that
+     * has both this option and {@link #certificates} fails to start.
      *
      * @param group the group as <code>address:port</code>.
      * @return this builder.

@@ -46,10 +46,4 @@ final class ProbeWiring implements KeyExchange.Probes
     {
         prober.probe(address, null, nodeId);
     }
-
-    @Override
-    public void restartMulticast()
-    {
-        multicastProber.restart();
-    }
 }

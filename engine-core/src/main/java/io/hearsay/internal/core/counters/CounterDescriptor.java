@@ -37,7 +37,7 @@ public enum CounterDescriptor
         "Datagrams from unknown senders dropped because their timestamp differed too much from the local clock."),
     REJECTED_REPLAYED(17, "rejected-replayed", "datagrams", "Datagrams dropped as duplicates or replays."),
     REJECTED_NOT_AUTHENTIC(19, "rejected-not-authentic", "datagrams",
-        "Datagrams dropped because their authentication tag or MAC was invalid."),
+        "Datagrams dropped because their authentication tag was invalid."),
     REJECTED_OVER_LIMIT(20, "rejected-over-limit", "datagrams",
         "Datagrams and addresses dropped because the sender, peer or address table was full, by the rate limit on " +
         "key derivations, or because they were older than the replay window."),

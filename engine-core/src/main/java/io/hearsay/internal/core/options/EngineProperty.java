@@ -22,7 +22,7 @@ public enum EngineProperty
 
     MULTICAST("multicast", "",
         "IP multicast group for broadcast messages, such as 239.1.2.3:7401. Peers that multicast does not reach " +
-        "receive unicast copies."),
+        "receive unicast copies. Cannot be combined with certificates."),
 
     MULTICAST_INTERFACE("multicastInterface", "",
         "Network interface for multicast. Defaults to the interface of the bind address, or to the host's only " +

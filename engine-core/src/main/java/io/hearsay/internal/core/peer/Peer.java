@@ -331,11 +331,6 @@ public final class Peer extends Liveness<Peer>
         isMulticastReachable = true;
     }
 
-    public void suspendMulticast()
-    {
-        isMulticastReachable = false;
-    }
-
     public PathMtu pathMtu()
     {
         return pathMtu;

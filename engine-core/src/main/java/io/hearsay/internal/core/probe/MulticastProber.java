@@ -80,19 +80,6 @@ public final class MulticastProber
         return 1;
     }
 
-    /** Sends to every peer by unicast until it has acknowledged another multicast probe. */
-    public void restart()
-    {
-        for (int i = 0; i < peers.candidateCount() && peers.candidatePeer(i) != null; i++)
-        {
-            peers.candidatePeer(i).suspendMulticast();
-        }
-        packetNumber = NONE;
-        intervalNs = minIntervalNs;
-        nextNs = clock.nowNs();
-        timer.wake();
-    }
-
     /**
      * Marks a peer as reachable by multicast if its ACK is for the latest multicast probe. Returns false if the ACK is
      * for any other packet.

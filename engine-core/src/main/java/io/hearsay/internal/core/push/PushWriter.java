@@ -179,7 +179,11 @@ public final class PushWriter
         }
         final long nowNs = clock.nowNs();
         final long number = sender.seal(PacketFlyweight.PUSH_MESSAGE, length, requestsAck, clock.nowUs());
-        final boolean isMulticast = multicastCount > 1 && sender.sendTo(PacketTransport.MULTICAST, nowNs);
+        final boolean isMulticast = multicastCount > 1;
+        if (isMulticast)
+        {
+            sender.sendTo(PacketTransport.MULTICAST, nowNs);
+        }
         for (int i = 0; i < targetCount; i++)
         {
             if (!isMulticast || !targets[i].isMulticastReachable())

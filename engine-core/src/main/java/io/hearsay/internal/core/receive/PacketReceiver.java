@@ -134,9 +134,8 @@ public final class PacketReceiver implements PacketHandler
 
     private boolean isHeaderValid(final DirectBuffer buffer, final int offset, final int length)
     {
-        // Handshakes and MACs exist only in clusters with certificates.
+        // Handshakes exist only in clusters with certificates.
         return PacketValidator.isHeaderValid(buffer, offset, length) && (security.usesSessions() ||
-            PacketFlyweight.type(buffer, offset) < PacketFlyweight.KEY_EXCHANGE &&
-            (PacketFlyweight.flags(buffer, offset) & PacketFlyweight.HAS_MACS) == 0);
+            PacketFlyweight.type(buffer, offset) < PacketFlyweight.KEY_EXCHANGE);
     }
 }

@@ -10,7 +10,7 @@ import org.agrona.DirectBuffer;
 /** The decisions that depend on whether the nodes authenticate each other with a shared key or with certificates. */
 public interface SecurityPolicy
 {
-    /** Returns true if the nodes use handshakes and MACs. Otherwise, packets with either are malformed. */
+    /** Returns true if the nodes use handshakes. Otherwise, KeyExchange and Credentials packets are malformed. */
     boolean usesSessions();
 
     /** Returns true if packets can be sealed for a peer. The peer is null if no node is known at an address. */

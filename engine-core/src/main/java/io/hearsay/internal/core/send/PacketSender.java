@@ -70,7 +70,8 @@ public final class PacketSender
         this.nodeId = nodeId;
         this.transport = transport;
         this.protection = protection;
-        pairwise = protection instanceof PairwiseProtection sessions ? new PairwiseSealer(sessions, peers) : null;
+        pairwise = protection instanceof PairwiseProtection sessions ? new PairwiseSealer(sessions) : null;
+        assert pairwise == null || !transport.hasMulticast() : "Multicast needs a key that all nodes share.";
         this.peers = peers;
         this.counters = counters;
         this.interfaceLength = transport.maxDatagramLength();
@@ -135,7 +136,7 @@ public final class PacketSender
 
     private int capacity(final int pathMtu)
     {
-        return bodyLength(Math.min(pathMtu, maxDatagramLength)) - (transport.hasMulticast() ? macsLength() : 0);
+        return bodyLength(Math.min(pathMtu, maxDatagramLength));
     }
 
     /**
@@ -150,13 +151,7 @@ public final class PacketSender
     /** Returns the number of padding bytes that make a multicast probe exactly as long as the shared path MTU. */
     public int multicastProbePadding()
     {
-        return bodyLength(sharedPathMtu) - macsLength();
-    }
-
-    /** Returns the number of bytes that MACs add to a multicast packet. */
-    private int macsLength()
-    {
-        return pairwise == null ? 0 : pairwise.macsLength();
+        return bodyLength(sharedPathMtu);
     }
 
     /** Returns an address as text for a log message. */
@@ -390,19 +385,13 @@ public final class PacketSender
 
     /**
      * Sends the encrypted packet to an address, or queues the packet for a retry if the socket is full. Returns false
-     * without sending in two cases: the packet exceeds the anti-amplification limit of an unverified address, or it is
-     * a multicast packet that exceeds the path MTU.
+     * without sending in two cases: the packet exceeds the anti-amplification limit of an unverified address, or there
+     * is no session with the receiver.
      */
     public boolean sendTo(final int address, final long nowNs)
     {
-        if (address == PacketTransport.MULTICAST)
-        {
-            if (isPairwise && packetLength + macsLength() > sharedPathMtu)
-            {
-                return false;
-            }
-        }
-        else if (isPairwise && !pairwise.hasSession(receiverAt(address)) || !peers.takeCredit(address, packetLength))
+        if (isPairwise && !pairwise.hasSession(receiverAt(address)) ||
+            address != PacketTransport.MULTICAST && !peers.takeCredit(address, packetLength))
         {
             counters.increment(CounterDescriptor.SEND_WITHHELD);
             return false;
@@ -416,7 +405,7 @@ public final class PacketSender
     /** Returns the node ID of the packet's recipient at the given address, or 0 if the ID is unknown. */
     private long receiverAt(final int address)
     {
-        final Peer peer = receiver != 0 || address == PacketTransport.MULTICAST ? null : peers.at(address);
+        final Peer peer = receiver != 0 ? null : peers.at(address);
         return peer == null ? receiver : peer.id();
     }
 
@@ -427,9 +416,7 @@ public final class PacketSender
 
     private void send(final int address, final long nowNs)
     {
-        final Peer peer = address == PacketTransport.MULTICAST ? null : peers.at(address);
-        final int length = !isPairwise ? packetLength :
-            address == PacketTransport.MULTICAST ? pairwise.sealForGroup() : pairwise.sealFor(receiverAt(address));
+        final int length = isPairwise ? pairwise.sealFor(receiverAt(address)) : packetLength;
         if (length == PairwiseProtection.NO_SESSION)
         {
             counters.increment(CounterDescriptor.SEND_FAILED);

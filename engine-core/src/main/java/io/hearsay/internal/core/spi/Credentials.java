@@ -68,9 +68,6 @@ public interface Credentials extends OriginAuthenticator
     /** Returns true if packets can be sent to a node. */
     boolean hasSession(long nodeId);
 
-    /** Replaces the key of this node's multicast packets. Peers obtain it in their next handshake with this node. */
-    void rotateSenderKey();
-
     /** Returns true if a node's certificate is known, and is currently trusted. */
     boolean isAdmitted(long nodeId);
 

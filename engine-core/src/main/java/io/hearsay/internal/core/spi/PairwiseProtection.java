@@ -1,11 +1,10 @@
 package io.hearsay.internal.core.spi;
 
 import org.agrona.MutableDirectBuffer;
-import org.agrona.collections.LongArrayList;
 
 /**
  * The packet protection of a cluster with certificates, in which each pair of nodes shares a session key. The method
- * {@link #seal} is used only for handshake packets.
+ * {@link #seal} is used only for handshake packets. There is no group key, so multicast is not supported.
  */
 public interface PairwiseProtection extends PacketProtection
 {
@@ -21,11 +20,4 @@ public interface PairwiseProtection extends PacketProtection
      * @return the packet length, or {@link #NO_SESSION}.
      */
     int sealFor(long receiver, MutableDirectBuffer packet, int bodyLength);
-
-    /**
-     * Seals the packet at offset 0 with this node's sender key, and appends one pairwise MAC for each receiver.
-     *
-     * @return the packet length, including {@link io.hearsay.internal.core.wire.PacketFlyweight#macsLength} bytes.
-     */
-    int sealForGroup(LongArrayList receivers, MutableDirectBuffer packet, int bodyLength);
 }

@@ -26,8 +26,6 @@ import org.agrona.MutableDirectBuffer;
  *  +---------------------------------------------------------------+
  *  |                   tag (16, none for algorithm 0)              |
  *  +---------------------------------------------------------------+
- *  |     MACs (8 each) and MAC count (1), if HAS_MACS is set      ...
- *  +---------------------------------------------------------------+
  * </pre>
  * The accessors do not validate their input. Check received datagrams with {@link PacketValidator} first.
  */
@@ -77,9 +75,6 @@ public final class PacketFlyweight
 
     /** The flag that marks a PushAck whose sender is short of CPU time. It serves only for diagnosis. */
     public static final byte OVERLOADED = 8;
-
-    /** The flag that marks a multicast packet whose authentication tag is followed by one pairwise MAC per receiver. */
-    public static final byte HAS_MACS = 0x10;
 
     /** The flag that marks a PushMessage whose body begins with a {@linkplain RouteFlyweight route}. */
     public static final byte ROUTED = 0x20;
@@ -137,16 +132,10 @@ public final class PacketFlyweight
         return (Unchecked.getByte(buffer, offset + FLAGS_OFFSET) & NEW) != 0;
     }
 
-    /** Returns the length of the trailer of a packet that has MACs for the given number of receivers. */
-    public static int macsLength(final int receiverCount)
-    {
-        return receiverCount * Long.BYTES + Byte.BYTES;
-    }
-
     /**
      * Writes the algorithm, size and key ID fields of a packet that is being encrypted.
      *
-     * @param length the packet length up to the end of the authentication tag, excluding any MACs after the tag.
+     * @param length the packet length up to the end of the authentication tag.
      */
     public static void putProtection(
         final MutableDirectBuffer buffer, final int offset, final byte algorithm, final int length, final int keyId)

@@ -50,7 +50,7 @@ public final class PacketValidator
     /** Returns true if this release supports every critical (must-understand) flag that is set in a packet. */
     public static boolean arePacketFlagsKnown(final byte flags)
     {
-        return (flags & CRITICAL_FLAGS & ~(PacketFlyweight.HAS_MACS | PacketFlyweight.ROUTED)) == 0;
+        return (flags & CRITICAL_FLAGS & ~PacketFlyweight.ROUTED) == 0;
     }
 
     /** Returns true if this release supports every critical (must-understand) flag that is set in a batch. */

@@ -317,7 +317,7 @@ class GossipAgentTest
         for (int bit = 4; bit < 8; bit++)
         {
             assertRejected(
-                // Flag bits 4 and 5 announce trailing MACs and a route, which this packet does not have.
+                // Flag bit 5 announces a route, which this packet does not have.
                 CounterDescriptor.REJECTED_MALFORMED,
                 flip(valid, PacketFlyweight.FLAGS_OFFSET * 8 + bit));
             assertRejected(

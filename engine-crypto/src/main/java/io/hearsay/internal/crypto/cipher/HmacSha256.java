@@ -8,7 +8,7 @@ import java.util.Arrays;
  * Implements HMAC-SHA-256 (RFC 2104, RFC 4231) using the JDK's {@code MessageDigest}. Unlike the JDK's {@code Mac},
  * this class does not allocate an array for each MAC that it computes.
  */
-public final class HmacSha256
+final class HmacSha256
 {
     static final int LENGTH = 32;
     private static final int BLOCK_LENGTH = 64;
@@ -20,7 +20,7 @@ public final class HmacSha256
     private final byte[] outerKey = new byte[BLOCK_LENGTH];
     private final byte[] result = new byte[LENGTH];
 
-    public void init(final byte[] key, final int offset, final int length)
+    void init(final byte[] key, final int offset, final int length)
     {
         wipe();
         if (length > BLOCK_LENGTH)
@@ -40,7 +40,7 @@ public final class HmacSha256
     }
 
     /** Computes the MAC of the given bytes. The returned array is overwritten by the next call. */
-    public byte[] compute(final byte[] bytes, final int offset, final int length)
+    byte[] compute(final byte[] bytes, final int offset, final int length)
     {
         begin();
         update(bytes, offset, length);
@@ -80,7 +80,7 @@ public final class HmacSha256
     }
 
     /** Zeroes the key and the most recent MAC. Idempotent. */
-    public void wipe()
+    void wipe()
     {
         Arrays.fill(innerKey, (byte)0);
         Arrays.fill(outerKey, (byte)0);

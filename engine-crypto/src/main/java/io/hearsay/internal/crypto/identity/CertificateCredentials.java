@@ -5,7 +5,6 @@ import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.crypto.certificate.Revocations;
 import io.hearsay.internal.crypto.certificate.TrustPolicy;
 import io.hearsay.internal.crypto.certificate.X509;
-import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.protection.Sessions;
 
 import java.io.IOException;
@@ -156,30 +155,13 @@ public final class CertificateCredentials implements Credentials
     @Override
     public void respond(final byte[] request, final Consumer<Outcome> callback)
     {
-        final byte[] senderKey = sessions.senderKey();
-        submitHandshake(() ->
-        {
-            try
-            {
-                return handshakes.respond(request, senderKey);
-            }
-            finally
-            {
-                Arrays.fill(senderKey, (byte)0);
-            }
-        }, callback);
+        submitHandshake(() -> handshakes.respond(request), callback);
     }
 
     @Override
     public boolean hasSession(final long nodeId)
     {
         return sessions.canSendTo(nodeId);
-    }
-
-    @Override
-    public void rotateSenderKey()
-    {
-        sessions.senderKey(ClusterKey.take(context.keys().next()));
     }
 
     @Override
@@ -381,7 +363,6 @@ public final class CertificateCredentials implements Credentials
         }
         store.addLocal(next.credential(), context.clock().time());
         sessions.reset(next.nodeId());
-        rotateSenderKey();
     }
 
     /** Passes the trust manager's changes from the handshake thread to the agent. */
@@ -471,7 +452,7 @@ public final class CertificateCredentials implements Credentials
             // A clone of this node gets a response, from which it learns to change its ID, but no session.
             if (peer.nodeId() != nodeId())
             {
-                sessions.add(peer.nodeId(), secrets);
+                sessions.add(peer.nodeId(), secrets, result.isInitiator());
             }
 
             return new Outcome(peer.nodeId(), result.response(), null);

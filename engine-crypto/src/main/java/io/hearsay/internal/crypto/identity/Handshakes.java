@@ -1,7 +1,6 @@
 package io.hearsay.internal.crypto.identity;
 
 import io.hearsay.internal.core.spi.OriginAuthenticator;
-import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.protection.Sessions;
 import org.bouncycastle.util.Pack;
 
@@ -14,8 +13,7 @@ import static org.bouncycastle.util.Arrays.concatenate;
 /**
  * Computes the messages of handshakes on the handshake thread (PROTOCOL.md, "Handshake"). The payload of a request is a
  * timestamp, the initiator's credential and a signature. The signature lets the responder stay silent unless an
- * admitted node has recently created the request. The payload of a response is the responder's sender key and
- * credential.
+ * admitted node has recently created the request. The payload of a response is the responder's credential.
  */
 final class Handshakes
 {
@@ -38,6 +36,10 @@ final class Handshakes
      */
     record Result(long localId, Credential peer, Sessions.Secrets secrets, byte[] response)
     {
+        boolean isInitiator()
+        {
+            return response == null;
+        }
     }
 
     Handshakes(final TrustManager trust)
@@ -63,7 +65,7 @@ final class Handshakes
      * @throws CertificateException if the initiator's credential is invalid.
      * @throws GeneralSecurityException if the request is malformed, forged or old.
      */
-    Result respond(final byte[] request, final byte[] senderKey) throws GeneralSecurityException
+    Result respond(final byte[] request) throws GeneralSecurityException
     {
         final int signatureOffset = request.length - OriginAuthenticator.SIGNATURE_LENGTH;
         if (signatureOffset < CREDENTIAL_OFFSET || !isRecent(request))
@@ -81,18 +83,12 @@ final class Handshakes
         }
 
         final LocalCredential local = trust.local();
-        final byte[] payload = concatenate(senderKey, local.credential().encoded());
         try (DhKeyPair ephemeral = new DhKeyPair(context.keys().next()))
         {
-            final IxHandshake.Result result =
-                IxHandshake.respond(clusterHash, request, ephemeral, local.handshakeKey(), payload);
+            final IxHandshake.Result result = IxHandshake.respond(
+                clusterHash, request, ephemeral, local.handshakeKey(), local.credential().encoded());
             return new Result(
-                local.nodeId(), peer, new Sessions.Secrets(result.sendingKey(), result.receivingKey(), null),
-                result.data());
-        }
-        finally
-        {
-            Arrays.fill(payload, (byte)0);
+                local.nodeId(), peer, new Sessions.Secrets(result.sendingKey(), result.receivingKey()), result.data());
         }
     }
 
@@ -106,13 +102,10 @@ final class Handshakes
     {
         final IxHandshake.Result result = IxHandshake.finish(
             clusterHash, request.message(), request.ephemeral(), request.local().handshakeKey(), response);
-        final byte[] payload = result.data();
-        final Sessions.Secrets secrets = new Sessions.Secrets(
-            result.sendingKey(), result.receivingKey(), ClusterKey.take(Arrays.copyOf(payload, ClusterKey.LENGTH)));
+        final Sessions.Secrets secrets = new Sessions.Secrets(result.sendingKey(), result.receivingKey());
         try
         {
-            final int offset = Math.min(ClusterKey.LENGTH, payload.length);
-            final Credential peer = trust.validate(Arrays.copyOfRange(payload, offset, payload.length));
+            final Credential peer = trust.validate(result.data());
             if (!peer.hasHandshakeKey(result.remoteKey()))
             {
                 throw new GeneralSecurityException("The handshake response has the credential of another node.");
@@ -124,10 +117,6 @@ final class Handshakes
         {
             secrets.close();
             throw ex;
-        }
-        finally
-        {
-            Arrays.fill(payload, (byte)0);
         }
     }
 

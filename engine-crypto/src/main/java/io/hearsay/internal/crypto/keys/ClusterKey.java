@@ -67,7 +67,7 @@ public final class ClusterKey implements AutoCloseable
      * Derives a 32-byte key with HKDF-SHA-256, using no salt and {@code purpose} as the info parameter. The caller must
      * zero the derived key after use.
      */
-    public byte[] derive(final String purpose)
+    private byte[] derive(final String purpose)
     {
         final byte[] derived = new byte[LENGTH];
         try (HkdfSha256 hkdf = new HkdfSha256(bytes(), new byte[0]))

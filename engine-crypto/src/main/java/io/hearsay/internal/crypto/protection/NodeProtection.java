@@ -11,7 +11,6 @@ import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
-import org.agrona.collections.LongArrayList;
 
 /**
  * Protects the packets of a cluster with certificates. The cluster key protects only handshake packets, and
@@ -70,12 +69,6 @@ final class NodeProtection implements Keyring, PairwiseProtection
     public int sealFor(final long receiver, final MutableDirectBuffer packet, final int bodyLength)
     {
         return sessions.sealFor(receiver, packet, bodyLength);
-    }
-
-    @Override
-    public int sealForGroup(final LongArrayList receivers, final MutableDirectBuffer packet, final int bodyLength)
-    {
-        return sessions.sealForGroup(receivers, packet, bodyLength);
     }
 
     @Override

@@ -1,16 +1,12 @@
 package io.hearsay.internal.crypto.protection;
 
-import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
-
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The sessions with one peer, and the peer's sender keys. Several sessions exist while a newer one replaces an older
- * one, and after both nodes have started a handshake at the same time.
+ * The sessions with one peer. Several sessions exist while a newer one replaces an older one, and after both nodes have
+ * started a handshake at the same time.
  * <p>
  * Packets are sent in the newest confirmed session. As in WireGuard, the initiator's session is confirmed by the
  * handshake response, and the responder's session by the first packet that arrives in it.
@@ -30,9 +26,6 @@ final class PeerSessions implements AutoCloseable
     private Session sending;
     private Session lastReceived;
     private long receivedNs;
-    private SessionKey senderKey;
-    private SessionKey previousSenderKey;
-    private long senderKeyNs;
 
     PeerSessions(final long nowNs)
     {
@@ -60,21 +53,6 @@ final class PeerSessions implements AutoCloseable
         sending = isConfirmed ? session : sending;
     }
 
-    /** Adopts a sender key. A key that is already known keeps its replay window. */
-    void addSenderKey(final SessionKey key, final long nowNs)
-    {
-        senderKeyNs = nowNs;
-        if (findSenderKey(key.id()) != null)
-        {
-            key.close();
-            return;
-        }
-
-        CloseHelper.close(previousSenderKey);
-        previousSenderKey = senderKey;
-        senderKey = key;
-    }
-
     Session find(final int keyId)
     {
         for (int i = sessions.size() - 1; i >= 0; i--)
@@ -82,30 +60,6 @@ final class PeerSessions implements AutoCloseable
             if (sessions.get(i).receiving.id() == keyId)
             {
                 return sessions.get(i);
-            }
-        }
-
-        return null;
-    }
-
-    SessionKey findSenderKey(final int keyId)
-    {
-        return senderKey != null && senderKey.id() == keyId ? senderKey :
-            previousSenderKey != null && previousSenderKey.id() == keyId ? previousSenderKey : null;
-    }
-
-    /** Returns the session that has produced one of the MACs in a multicast packet's trailer, or null. */
-    Session findByMac(final byte[] hash, final DirectBuffer packet, final int macsOffset, final int count)
-    {
-        for (int i = sessions.size() - 1; i >= 0; i--)
-        {
-            final long expected = sessions.get(i).receivingMac(hash);
-            for (int at = macsOffset; at < macsOffset + count * Long.BYTES; at += Long.BYTES)
-            {
-                if (packet.getLong(at, ByteOrder.BIG_ENDIAN) == expected)
-                {
-                    return sessions.get(i);
-                }
             }
         }
 
@@ -138,16 +92,6 @@ final class PeerSessions implements AutoCloseable
                 remove(session);
             }
         }
-        if (nowNs - senderKeyNs > RETIREMENT_NS)
-        {
-            CloseHelper.close(previousSenderKey);
-            previousSenderKey = null;
-        }
-        if (nowNs - senderKeyNs > MAX_AGE_NS)
-        {
-            CloseHelper.close(senderKey);
-            senderKey = null;
-        }
 
         return !sessions.isEmpty();
     }
@@ -156,7 +100,6 @@ final class PeerSessions implements AutoCloseable
     public void close()
     {
         sessions.forEach(Session::close);
-        CloseHelper.closeAll(senderKey, previousSenderKey);
     }
 
     private boolean isInUse(final Session session)

@@ -13,7 +13,7 @@ import java.util.Objects;
 
 import static io.hearsay.internal.core.wire.PacketFlyweight.BODY_OFFSET;
 
-/** The key with which one node encrypts packets, either for one session or for multicast. */
+/** The key with which one node encrypts packets in one session. */
 final class SessionKey implements AutoCloseable
 {
     private final long sender;

@@ -1,8 +1,5 @@
 package io.hearsay.internal.crypto.protection;
 
-import java.nio.ByteOrder;
-import java.security.DigestException;
-import java.security.MessageDigest;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -15,22 +12,18 @@ import io.hearsay.internal.core.spi.PairwiseProtection;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.cipher.CipherFactory;
-import io.hearsay.internal.crypto.cipher.JdkCrypto;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import org.agrona.CloseHelper;
-import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
-import org.agrona.collections.LongArrayList;
 
 import static io.hearsay.internal.core.options.ProtocolParameters.REPLAY_WINDOW;
 import static io.hearsay.internal.core.wire.PacketFlyweight.BODY_OFFSET;
 import static io.hearsay.internal.core.wire.PacketFlyweight.MAX_PACKET_LENGTH;
 
 /**
- * Protects the packets of a cluster with certificates (PROTOCOL.md, "Sessions"). A unicast packet is encrypted with a
- * key that only its sender and receiver know. A multicast packet is encrypted with the sender's key, which all peers
- * know, so it also carries a MAC for each receiver.
+ * Protects the packets of a cluster with certificates (PROTOCOL.md, "Sessions"). Each packet is encrypted with a key
+ * that only its sender and receiver know.
  * <p>
  * Only the agent thread uses this class. It allocates only when a key is added or first used.
  */
@@ -42,27 +35,18 @@ public final class Sessions implements AutoCloseable
     private final int capacity;
     private final Long2ObjectHashMap<PeerSessions> peers = new Long2ObjectHashMap<>();
     private final CipherFactory ciphers = new CipherFactory(MAX_PACKET_LENGTH);
-    private final MessageDigest digest = JdkCrypto.newDigest("SHA-256");
-    private final byte[] hashed = new byte[MAX_PACKET_LENGTH];
-    private final byte[] hash = new byte[digest.getDigestLength()];
 
     private long localId;
-    private ClusterKey senderSecret;
-    private SessionKey senderKey;
     private long nowNs;
     private long sweptNs;
 
-    /**
-     * The secrets that a handshake has produced, which {@link #add} erases.
-     *
-     * @param peerSenderKey the peer's sender key if this node was the initiator, and otherwise null.
-     */
-    public record Secrets(ClusterKey sending, ClusterKey receiving, ClusterKey peerSenderKey) implements AutoCloseable
+    /** The secrets that a handshake has produced, which {@link #add} erases. */
+    public record Secrets(ClusterKey sending, ClusterKey receiving) implements AutoCloseable
     {
         @Override
         public void close()
         {
-            CloseHelper.closeAll(sending, receiving, peerSenderKey);
+            CloseHelper.closeAll(sending, receiving);
         }
     }
 
@@ -80,22 +64,8 @@ public final class Sessions implements AutoCloseable
         peers.clear();
     }
 
-    /** Replaces the key of this node's multicast packets, and takes ownership of the new one. */
-    public void senderKey(final ClusterKey secret)
-    {
-        CloseHelper.closeAll(senderSecret, senderKey);
-        senderSecret = secret;
-        senderKey = new SessionKey(secret, localId, ciphers, null);
-    }
-
-    /** Returns a copy of this node's sender key, which the caller must erase. */
-    public byte[] senderKey()
-    {
-        return senderSecret.bytes().clone();
-    }
-
     /** Adds a session. If there are too many peers, the one that has been silent for the longest time is dropped. */
-    public void add(final long peerId, final Secrets secrets)
+    public void add(final long peerId, final Secrets secrets, final boolean isInitiator)
     {
         if (!peers.containsKey(peerId) && peers.size() >= capacity)
         {
@@ -106,13 +76,9 @@ public final class Sessions implements AutoCloseable
         try (secrets)
         {
             final SessionKey sending = new SessionKey(secrets.sending, localId, ciphers, null);
-            final SessionKey receiving = newReceivingKey(secrets.receiving, peerId);
-            final boolean isInitiator = secrets.peerSenderKey != null;
-            peer.add(new Session(sending, receiving, secrets.sending, secrets.receiving, nowNs), isInitiator);
-            if (isInitiator)
-            {
-                peer.addSenderKey(newReceivingKey(secrets.peerSenderKey, peerId), nowNs);
-            }
+            final SessionKey receiving =
+                new SessionKey(secrets.receiving, peerId, ciphers, new ReplayWindow(REPLAY_WINDOW));
+            peer.add(new Session(sending, receiving, nowNs), isInitiator);
         }
     }
 
@@ -137,7 +103,6 @@ public final class Sessions implements AutoCloseable
     public void close()
     {
         reset(localId);
-        CloseHelper.closeAll(senderSecret, senderKey);
         ciphers.wipe();
     }
 
@@ -166,30 +131,6 @@ public final class Sessions implements AutoCloseable
             PairwiseProtection.NO_SESSION : session.sending.seal(ring.sending().algorithm(), packet, bodyLength);
     }
 
-    /** The size field is authenticated without the trailer, so sealing again for other receivers reuses no nonce. */
-    int sealForGroup(final LongArrayList receivers, final MutableDirectBuffer packet, final int bodyLength)
-    {
-        final Algorithm algorithm = ring.sending().algorithm();
-        PacketFlyweight.flags(packet, 0, (byte)(PacketFlyweight.flags(packet, 0) | PacketFlyweight.HAS_MACS));
-        final int sealedLength = senderKey.seal(algorithm, packet, bodyLength);
-        hash(packet, 0, sealedLength);
-
-        int count = 0;
-        for (int i = 0; i < receivers.size(); i++)
-        {
-            final Session session = sendingSession(receivers.getLong(i));
-            if (session != null)
-            {
-                packet.putLong(sealedLength + count++ * Long.BYTES, session.sendingMac(hash), ByteOrder.BIG_ENDIAN);
-            }
-        }
-        final int length = sealedLength + PacketFlyweight.macsLength(count);
-        packet.putByte(length - 1, (byte)count);
-        PacketFlyweight.putProtection(packet, 0, algorithm.number(), length, senderKey.id());
-
-        return length;
-    }
-
     int open(final MutableDirectBuffer packet, final int offset, final int length)
     {
         if (length < BODY_OFFSET || length > MAX_PACKET_LENGTH ||
@@ -204,41 +145,10 @@ public final class Sessions implements AutoCloseable
         {
             return algorithm == null ? PacketProtection.ALGORITHM_NOT_ACCEPTED : PacketProtection.UNKNOWN_KEY;
         }
-        if ((PacketFlyweight.flags(packet, offset) & PacketFlyweight.HAS_MACS) != 0)
-        {
-            return openMulticast(peer, algorithm, packet, offset, length);
-        }
 
         final Session session = peer.find(PacketFlyweight.keyId(packet, offset));
-        return session == null ? PacketProtection.UNKNOWN_KEY :
-            onOpened(peer, session, session.receiving.open(algorithm, packet, offset, length));
-    }
-
-    private int openMulticast(
-        final PeerSessions peer,
-        final Algorithm algorithm,
-        final MutableDirectBuffer packet,
-        final int offset,
-        final int length)
-    {
-        final SessionKey key = peer.findSenderKey(PacketFlyweight.keyId(packet, offset));
-        final int count = packet.getByte(offset + length - 1) & 0xFF;
-        final int sealedLength = length - PacketFlyweight.macsLength(count);
-        if (key == null || sealedLength < BODY_OFFSET)
-        {
-            return key == null ? PacketProtection.UNKNOWN_KEY : PacketProtection.MALFORMED;
-        }
-
-        PacketFlyweight.putProtection(packet, offset, algorithm.number(), sealedLength, key.id());
-        hash(packet, offset, sealedLength);
-        final Session session = peer.findByMac(hash, packet, offset + sealedLength, count);
-
-        return session == null ?
-            PacketProtection.NOT_AUTHENTIC : onOpened(peer, session, key.open(algorithm, packet, offset, sealedLength));
-    }
-
-    private int onOpened(final PeerSessions peer, final Session session, final int result)
-    {
+        final int result =
+            session == null ? PacketProtection.UNKNOWN_KEY : session.receiving.open(algorithm, packet, offset, length);
         if (result >= 0)
         {
             peer.onReceived(session, nowNs);
@@ -251,25 +161,5 @@ public final class Sessions implements AutoCloseable
     {
         final PeerSessions peer = peers.get(peerId);
         return peer == null ? null : peer.sending();
-    }
-
-    private SessionKey newReceivingKey(final ClusterKey secret, final long peerId)
-    {
-        return new SessionKey(secret, peerId, ciphers, new ReplayWindow(REPLAY_WINDOW));
-    }
-
-    /** The MACs cover a hash of the whole packet, because a node with the sender key can find colliding tags. */
-    private void hash(final DirectBuffer packet, final int offset, final int length)
-    {
-        packet.getBytes(offset, hashed, 0, length);
-        digest.update(hashed, 0, length);
-        try
-        {
-            digest.digest(hash, 0, hash.length);
-        }
-        catch (final DigestException ex)
-        {
-            throw new IllegalStateException("Failed to compute a SHA-256 digest.", ex);
-        }
     }
 }

@@ -5,7 +5,6 @@ import io.hearsay.internal.core.testing.TestCa;
 import io.hearsay.internal.crypto.certificate.CertificateFiles;
 import io.hearsay.internal.crypto.certificate.Crl;
 import io.hearsay.internal.crypto.certificate.Revocations;
-import io.hearsay.internal.crypto.keys.ClusterKey;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -57,7 +56,7 @@ class CredentialFuzzer
                 case 0 -> assertArrayEquals(trust.local().credential().encoded(), trust.validate(bytes).encoded());
                 case 1 ->
                 {
-                    new Handshakes(trust).respond(bytes, new byte[ClusterKey.LENGTH]);
+                    new Handshakes(trust).respond(bytes);
                     assertArrayEquals(request, bytes);
                 }
                 case 2 ->

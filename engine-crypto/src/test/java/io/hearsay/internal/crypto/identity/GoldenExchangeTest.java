@@ -14,7 +14,6 @@ import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.testing.TestCa;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.simnet.SimulatedClock;
-import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,9 +52,7 @@ class GoldenExchangeTest
         assertPacket("unicastA", packet, a.protection.sealFor(b.id(), packet, 0), b);
 
         PacketFlyweight.putHeader(packet, 0, PacketFlyweight.PUSH_MESSAGE, b.id(), 7, SimulatedClock.START_US);
-        final LongArrayList receivers = new LongArrayList();
-        receivers.addLong(a.id());
-        assertPacket("multicastB", packet, b.protection.sealForGroup(receivers, packet, 0), a);
+        assertPacket("unicastB", packet, b.protection.sealFor(a.id(), packet, 0), a);
     }
 
     private void assertPacket(final String name, final UnsafeBuffer packet, final int length, final TestNode receiver)

@@ -4,10 +4,6 @@ import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.testing.Allocation;
 import io.hearsay.internal.core.testing.TestCa;
 import io.hearsay.internal.core.wire.PacketFlyweight;
-import io.hearsay.internal.crypto.keys.ClusterKey;
-import io.hearsay.internal.crypto.protection.Sessions;
-import io.hearsay.internal.crypto.testing.TestPacket;
-import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -34,7 +30,6 @@ class SessionsTest
     Path directory;
 
     private final UnsafeBuffer packet = new UnsafeBuffer(new byte[256]);
-    private final LongArrayList everyone = new LongArrayList();
     private TestNode a;
     private TestNode b;
     private TestNode m;
@@ -50,7 +45,6 @@ class SessionsTest
         m = TestNode.of(files, new Random(3));
         for (final TestNode initiator : List.of(a, b, m))
         {
-            everyone.addLong(initiator.id());
             Stream.of(a, b, m).filter(other -> other != initiator).forEach(initiator::connectTo);
         }
     }
@@ -69,52 +63,14 @@ class SessionsTest
     @Test
     void shouldRejectEveryModification()
     {
-        putHeader(a.id());
-        final LongArrayList onlyB = new LongArrayList();
-        onlyB.addLong(b.id());
-        final byte[] multicast =
-            Arrays.copyOf(packet.byteArray(), a.protection.sealForGroup(onlyB, packet, BODY_LENGTH));
-        for (final byte[] sealed : List.of(seal(a, b), multicast))
+        final byte[] sealed = seal(a, b);
+        for (int bit = 0; bit < sealed.length * Byte.SIZE; bit++)
         {
-            for (int bit = 0; bit < sealed.length * Byte.SIZE; bit++)
-            {
-                final byte[] modified = sealed.clone();
-                modified[bit / Byte.SIZE] ^= (byte)(1 << bit % Byte.SIZE);
-                assertTrue(open(b, modified) < 0, "bit " + bit);
-            }
-            assertEquals(BODY_LENGTH, open(b, sealed));
+            final byte[] modified = sealed.clone();
+            modified[bit / Byte.SIZE] ^= (byte)(1 << bit % Byte.SIZE);
+            assertTrue(open(b, modified) < 0, "bit " + bit);
         }
-        assertEquals(PacketProtection.NOT_AUTHENTIC, open(m, multicast));
-    }
-
-    @Test
-    void shouldRejectMulticastPacketThatMemberForgesWithSenderKey()
-    {
-        // The forger keeps its session with b, but seals under the ID and the sender key of a.
-        final Sessions.Secrets secrets = new Sessions.Secrets(TestPacket.key(1), TestPacket.key(2), TestPacket.key(3));
-        b.sessions.add(m.id(), new Sessions.Secrets(TestPacket.key(2), TestPacket.key(1), null));
-        m.sessions.reset(a.id());
-        m.sessions.senderKey(ClusterKey.take(a.sessions.senderKey()));
-        m.sessions.add(b.id(), secrets);
-        packetNumber = 1L << 62;
-        assertEquals(PacketProtection.NOT_AUTHENTIC, open(b, sealForGroup(m, a.id())));
-
-        packetNumber = 0;
-        assertEquals(BODY_LENGTH, open(b, sealForGroup(a, a.id())), "The forgery must not advance the replay window.");
-    }
-
-    @Test
-    void shouldNeedHandshakeForNewSenderKeyAndKeepReplayWindowOfOldOne()
-    {
-        final byte[] old = sealForGroup(a, a.id());
-        assertEquals(BODY_LENGTH, open(b, old));
-        b.connectTo(a);
-        assertEquals(PacketProtection.REPLAYED, open(b, old));
-
-        a.credentials.rotateSenderKey();
-        b.connectTo(a);
-        assertEquals(BODY_LENGTH, open(b, sealForGroup(a, a.id())));
-        assertEquals(PacketProtection.UNKNOWN_KEY, open(m, sealForGroup(a, a.id())));
+        assertEquals(BODY_LENGTH, open(b, sealed));
     }
 
     @Test
@@ -160,9 +116,7 @@ class SessionsTest
                 b.protection.onCycle(nowNs, 0);
                 b.credentials.poll(b, TestNode.NOW_MS + nowNs / MS_NS);
                 putHeader(sender);
-                final int length = i % 2 == 0 ?
-                    a.protection.sealFor(b.id(), packet, BODY_LENGTH) :
-                    a.protection.sealForGroup(everyone, packet, BODY_LENGTH);
+                final int length = a.protection.sealFor(b.id(), packet, BODY_LENGTH);
                 assertEquals(BODY_LENGTH, b.protection.open(packet, 0, length, true));
                 assertNotNull(b.credentials.verifier(sender, 0));
             }
@@ -187,12 +141,6 @@ class SessionsTest
     {
         putHeader(from.id());
         return Arrays.copyOf(packet.byteArray(), from.protection.sealFor(to.id(), packet, BODY_LENGTH));
-    }
-
-    private byte[] sealForGroup(final TestNode from, final long sender)
-    {
-        putHeader(sender);
-        return Arrays.copyOf(packet.byteArray(), from.protection.sealForGroup(everyone, packet, BODY_LENGTH));
     }
 
     private static int open(final TestNode receiver, final byte[] sealed)

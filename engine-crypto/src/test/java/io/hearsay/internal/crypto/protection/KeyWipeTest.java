@@ -122,9 +122,9 @@ class KeyWipeTest
         {
             final Algorithm algorithm = algorithmOf(i);
             sessions.get(i).reset(TestPacket.SENDER);
-            sessions.get(i).add(1, new Sessions.Secrets(key(algorithm, key), TestPacket.key(key), TestPacket.key(0)));
+            sessions.get(i).add(1, new Sessions.Secrets(key(algorithm, key), TestPacket.key(key)), true);
             sessions.get(i + 1).add(
-                TestPacket.SENDER, new Sessions.Secrets(TestPacket.key(key), key(algorithm, key), null));
+                TestPacket.SENDER, new Sessions.Secrets(TestPacket.key(key), key(algorithm, key)), false);
 
             final UnsafeBuffer packet = new UnsafeBuffer(new byte[128]);
             PacketFlyweight.putHeader(packet, 0, PacketFlyweight.PUSH_MESSAGE, TestPacket.SENDER, 0, TestPacket.NOW_US);

@@ -314,6 +314,14 @@ public final class EngineInputs
                     "Set " + EngineProperty.CERTIFICATES.key() + " (--certificates).");
             }
         }
+        if (secret.hasCertificates && !get(EngineProperty.MULTICAST).isEmpty())
+        {
+            throw new IllegalArgumentException(
+                "Option " + EngineProperty.MULTICAST.key() + "=" + get(EngineProperty.MULTICAST) +
+                " cannot be combined with " + EngineProperty.CERTIFICATES.key() +
+                ", because each pair of nodes then has its own key. Remove " + EngineProperty.MULTICAST.key() +
+                ", or use a shared key instead of certificates.");
+        }
         secret.validate(algorithm, accepted);
     }
 

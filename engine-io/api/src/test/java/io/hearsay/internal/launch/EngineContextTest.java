@@ -70,6 +70,20 @@ class EngineContextTest
     }
 
     @Test
+    void shouldRejectMulticastWithCertificates()
+    {
+        final String group = "239.1.2.3:7401";
+        final Map<String, String> both = Map.of("hearsay.multicast", group, "hearsay.certificates", "tls");
+        final String[] texts = {"hearsay.multicast=" + group, "hearsay.certificates", "Remove hearsay.multicast"};
+
+        assertRejected(context(both), texts);
+        assertRejected(context(both).keyFile(Path.of("a")), texts);
+        assertRejected(context(Map.of()).certificates(directory).option("hearsay.multicast", group), texts);
+        assertNotNull(context(both).option("hearsay.multicast", "").conclude());
+        assertNotNull(context(Map.of("hearsay.multicast", group)).keyFile(Path.of("a")).conclude());
+    }
+
+    @Test
     void shouldRejectKeyWithAlgorithmNone()
     {
         assertRejected(

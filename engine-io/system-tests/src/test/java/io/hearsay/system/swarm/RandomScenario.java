@@ -96,7 +96,7 @@ final class RandomScenario
         {
             cluster.useJournal(dice.below(size));
         }
-        if (dice.chance(0.1))
+        if (dice.chance(0.1) && certificates == null)
         {
             cluster.option("multicast", "239.1.2.3:7401");
         }

@@ -58,7 +58,7 @@ public class ClearProtection implements PacketProtection
             clearLength(packet) - PacketFlyweight.padding(new UnsafeBuffer(packet), 0);
     }
 
-    /** Returns the length of header and body, which excludes the checksum and any trailing sender MACs. */
+    /** Returns the length of header and body, which excludes the checksum. */
     private static int clearLength(final byte[] packet)
     {
         return packet.length - CHECKSUM_LENGTH;

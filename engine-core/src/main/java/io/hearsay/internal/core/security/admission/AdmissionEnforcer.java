@@ -10,7 +10,7 @@ import io.hearsay.internal.core.security.handshake.CredentialExchange;
 import io.hearsay.internal.core.security.handshake.KeyExchange;
 import io.hearsay.internal.core.spi.Credentials;
 
-/** Applies changes of certificates and CRLs to the peers, the member list and this node's keys. */
+/** Applies changes of certificates and CRLs to the peers, the member list and the sessions. */
 public final class AdmissionEnforcer implements Credentials.Listener
 {
     private final CycleClock clock;
@@ -64,20 +64,14 @@ public final class AdmissionEnforcer implements Credentials.Listener
     @Override
     public void onAdmissionChanged()
     {
-        final int peerCount = peers.peerCount();
         peers.removeIf(id -> !credentials.isAdmitted(id));
         members.addresses().onChange();
         members.checkAll();
-        if (peers.peerCount() < peerCount)
-        {
-            keyExchange.rotateSenderKey();
-        }
     }
 
     @Override
     public void onCrlChanged(final boolean isFromFile)
     {
-        keyExchange.rotateSenderKey();
         credentialExchange.onCrlChanged(isFromFile);
         members.announceAgain();
     }

@@ -171,7 +171,7 @@ public final class CertificatePolicy implements SecurityPolicy
     @Override
     public void onIdRenewed()
     {
-        keyExchange.onIdRenewed();
+        keyExchange.reconnectAll();
         generatedId = 0;
         isGeneratingId = false;
     }

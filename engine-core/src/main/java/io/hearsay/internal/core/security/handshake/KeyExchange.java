@@ -64,9 +64,6 @@ public final class KeyExchange
     public interface Probes
     {
         void probe(int address, long nodeId);
-
-        /** Stops using multicast for each peer until it has shown that it can open this node's multicast packets. */
-        void restartMulticast();
     }
 
     /** The handshake with one address. The address is contacted again when {@code dueNs} has been reached. */
@@ -156,22 +153,10 @@ public final class KeyExchange
         }
     }
 
-    public void rotateSenderKey()
-    {
-        credentials.rotateSenderKey();
-        probes.restartMulticast();
-    }
-
-    /** Requests a new node ID. After switching to it, the caller must call {@link #onIdRenewed()}. */
+    /** Requests a new node ID. After switching to it, the caller must call {@link #reconnectAll()}. */
     public void renewId(final LongConsumer callback)
     {
         credentials.renewId(callback);
-    }
-
-    public void onIdRenewed()
-    {
-        rotateSenderKey();
-        reconnectAll();
     }
 
     /** Returns the address of a node that has proved to have this node's keys, as a cloned VM would, or null. */
@@ -213,7 +198,6 @@ public final class KeyExchange
         if (clock.nowNs() >= rekeyNs)
         {
             rekeyNs = clock.nowNs() + REKEY_INTERVAL_NS;
-            rotateSenderKey();
             reconnectAll();
         }
         timer.arm(rekeyNs);
