@@ -233,7 +233,7 @@ public interface HearsayBuilder
      * write tables. It needs {@link #certificates}, and is reloaded when it changes. By default, everything is allowed.
      * An operation of this node that violates the rules fails with a {@link NotAuthorizedException}.
      *
-     * @param file the file, which should be the same on all nodes. Its format is in AUTHORIZATION.md.
+     * @param file the file, which should be the same on all nodes. Its format is in CERTIFICATES.md.
      * @return this builder.
      */
     default HearsayBuilder authorizationFile(final Path file)

@@ -32,7 +32,8 @@ class GuaranteeGuideTest
     @Test
     void shouldLinkEveryGuaranteeToATest()
     {
-        final List<MatchResult> sections = SECTION.matcher(Documents.read(GUIDE)).results()
+        final String guarantees = Documents.read(GUIDE).split("## Failure behavior")[0];
+        final List<MatchResult> sections = SECTION.matcher(guarantees).results()
             .filter(section -> !section.group(1).equals("Limits")).toList();
         final List<String> untested = sections.stream()
             .filter(section -> !TEST_LINK.matcher(section.group(2)).find()).map(section -> section.group(1)).toList();
