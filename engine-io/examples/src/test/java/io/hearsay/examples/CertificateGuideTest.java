@@ -46,7 +46,7 @@ class CertificateGuideTest
     void shouldFormClusterAndRevokeNode() throws Exception
     {
         assumeTrue(File.separatorChar == '/' && run("openssl version").startsWith("0 OpenSSL 3"), "needs OpenSSL 3");
-        final String guide = Documents.read("engine-io/docs/CERTIFICATES.md");
+        final String guide = Documents.read("engine-io/docs/operations/CERTIFICATES.md");
         final List<String> scripts =
             Pattern.compile("(?s)```sh\n(.*?)```").matcher(guide).results().map(match -> match.group(1)).toList();
         final String pattern = guide.split("--allowed-identities '")[1].split("'")[0];

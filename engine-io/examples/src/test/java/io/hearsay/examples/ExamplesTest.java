@@ -65,12 +65,12 @@ class ExamplesTest
 
     @ParameterizedTest
     @CsvSource({
-        MAIN + "EmbeddingExample.java, engine-io/docs/CLIENTS.md",
-        MAIN + "AttachExample.java, engine-io/docs/CLIENTS.md",
-        MAIN + "DiscoveryExample.java, engine-io/docs/DISCOVERY.md",
-        MAIN + "DatabaseExample.java, engine-io/docs/DISCOVERY.md",
-        MAIN + "JournalExample.java, engine-io/docs/JOURNAL.md",
-        MAIN + "AeronExample.java, engine-io/docs/AERON.md",
+        MAIN + "EmbeddingExample.java, engine-io/docs/features/CLIENTS.md",
+        MAIN + "AttachExample.java, engine-io/docs/features/CLIENTS.md",
+        MAIN + "DiscoveryExample.java, engine-io/docs/operations/DISCOVERY.md",
+        MAIN + "DatabaseExample.java, engine-io/docs/operations/DISCOVERY.md",
+        MAIN + "JournalExample.java, engine-io/docs/features/JOURNAL.md",
+        MAIN + "AeronExample.java, engine-io/docs/features/AERON.md",
         TEST + "SimulationExample.java, engine-core/SIMULATION.md",
     })
     void shouldMatchGuide(final String source, final String document)
@@ -183,7 +183,7 @@ class ExamplesTest
         try (Connection connection = database.getConnection(); Statement sql = connection.createStatement())
         {
             final Matcher creation = Pattern.compile("CREATE TABLE [^;]*")
-                .matcher(Documents.read("engine-io/docs/DISCOVERY.md"));
+                .matcher(Documents.read("engine-io/docs/operations/DISCOVERY.md"));
             assertTrue(creation.find());
             sql.execute(creation.group());
             sql.execute("INSERT INTO hearsay_node VALUES ('192.0.2.1:7400', CURRENT_TIMESTAMP - INTERVAL '1' HOUR)");

@@ -34,7 +34,7 @@ class FeatureGuideTest
     void shouldRunFirstProgram(final String guide, final String outputOfA, final String outputOfB)
         throws IOException
     {
-        final Matcher program = PROGRAM.matcher(Documents.read("engine-io/docs/" + guide));
+        final Matcher program = PROGRAM.matcher(Documents.read("engine-io/docs/applications/" + guide));
         assertTrue(program.find(), guide + " has no program");
         final String main = GuideProgram.compile(directory, program.group(1));
 

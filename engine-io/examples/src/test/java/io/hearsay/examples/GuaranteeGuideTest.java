@@ -15,7 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
  */
 class GuaranteeGuideTest
 {
-    private static final Path GUIDE = Documents.ROOT.resolve("engine-io/docs/GUARANTEES.md");
+    private static final Path GUIDE = Documents.ROOT.resolve("engine-io/docs/applications/GUARANTEES.md");
     private static final Pattern TEST_LINK = Pattern.compile("\\[`(should\\w+)`\\]\\(([^)]+)\\)");
     private static final Pattern SECTION = Pattern.compile("(?m)^#+ (.*)\n\n([^#].*(?:\n(?!#).*)*)");
 

@@ -1,8 +1,5 @@
 package io.hearsay.examples;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,6 +9,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Checks that relative links in the documents point to existing files and headings.
@@ -28,7 +28,7 @@ class LinksTest
         final Path index = Documents.ROOT.resolve("engine-io/docs/README.md");
         final List<Path> unlisted = Documents.all().stream()
             .filter((guide) -> guide.startsWith(index.getParent()) && !guide.equals(index))
-            .filter((guide) -> !text(index).contains("](" + guide.getFileName() + ")"))
+            .filter((guide) -> !text(index).contains("](" + index.getParent().toUri().relativize(guide.toUri()) + ")"))
             .toList();
 
         assertEquals(List.of(), unlisted);

@@ -30,7 +30,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class ReferenceTest
 {
     private static final Path DOCS = Documents.ROOT.resolve("engine-io/docs");
-    private static final Path REFERENCE = DOCS.resolve("REFERENCE.md");
+    private static final Path REFERENCE = DOCS.resolve("operations/REFERENCE.md");
     private static final String OPTION_HEADER = header("Option", "Default", "Range", "Description");
 
     @Test
@@ -69,7 +69,7 @@ class ReferenceTest
     {
         final String supported = String.join("", supportedMetrics());
         final Pattern metric = Pattern.compile("\\bhearsay(?!_node\\b)(_[a-z]+)+\\b"); // Excludes a SQL example.
-        try (Stream<Path> files = Files.list(DOCS))
+        try (Stream<Path> files = Files.walk(DOCS))
         {
             final List<String> names = files
                 .filter(file -> file.toString().matches(".*(\\.md|grafana\\.json|alerts\\.yml)"))

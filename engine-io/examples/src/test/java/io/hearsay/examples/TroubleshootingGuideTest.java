@@ -26,7 +26,7 @@ class TroubleshootingGuideTest
     @Test
     void shouldQuoteCurrentMessages() throws IOException
     {
-        final List<String> fragments = Documents.read("engine-io/docs/TROUBLESHOOTING.md").lines()
+        final List<String> fragments = Documents.read("engine-io/docs/operations/TROUBLESHOOTING.md").lines()
             .filter(line -> line.startsWith("| `"))
             .flatMap(row -> QUOTATION.matcher(row.split("\\|")[1]).results())
             .flatMap(quotation -> PLACEHOLDER.splitAsStream(quotation.group(1))).toList();

@@ -75,7 +75,7 @@ class LimitServiceTest
     @ValueSource(strings = {"LimitService.java", "LimitServiceTest.java"})
     void shouldMatchDocumentedExample(final String name) throws IOException
     {
-        final String document = Files.readString(Path.of("../docs/TESTING.md"));
+        final String document = Files.readString(Path.of("../docs/applications/TESTING.md"));
         final String source = Files.readString(SOURCES.resolve(name));
         final String example = source.split("(?m)^ *// (begin|end)\\R")[1].stripTrailing().stripIndent();
 

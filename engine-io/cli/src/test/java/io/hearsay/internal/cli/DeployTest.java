@@ -83,7 +83,7 @@ class DeployTest
     @Test
     void shouldPassTopologyLabelToZoneOption() throws IOException, InterruptedException
     {
-        final String guide = Files.readString(DEPLOY.resolve("../docs/KUBERNETES.md"));
+        final String guide = Files.readString(DEPLOY.resolve("../docs/operations/KUBERNETES.md"));
         final String example = guide.split("## Zones")[1].split("```(yaml)?\n")[1];
         assertTrue(example.contains("-D" + EngineProperty.ZONE.key() + "=$(ZONE)"), example);
 

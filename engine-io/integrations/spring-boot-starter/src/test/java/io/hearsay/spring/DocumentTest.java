@@ -36,7 +36,8 @@ class DocumentTest
         final String source = Files.readString(Path.of("src/test/java/io/hearsay/spring/example/Limits.java"));
         final String application = source.substring(source.indexOf("@SpringBootApplication\n")).replace("final ", "");
         assertTrue(application.lines().count() <= 15, "the example must fit in 15 lines");
-        assertTrue(Files.readString(Path.of("../../docs/SPRING.md")).contains("```java\n" + application + "```"));
+        assertTrue(Files.readString(Path.of("../../docs/features/SPRING.md"))
+            .contains("```java\n" + application + "```"));
     }
 
     /** Runs the example in a separate JVM without the optional dependencies. */

@@ -65,14 +65,16 @@ class HearsayMetricsTest
                 onlyBound);
             assertTrue(bound.size() > CounterDescriptor.of(CounterScope.ENGINE).size(), bound::toString);
 
-            final Set<String> queried = names(QUERIED, Files.readString(Path.of("../../docs/grafana.json")));
+            final Set<String> queried =
+            names(QUERIED, Files.readString(Path.of("../../docs/operations/grafana.json")));
             assertTrue(queried.size() > 10, queried::toString);
             // A lone node has no member that limits it.
             queried.remove("hearsay_publish_limited");
             queried.removeAll(served);
             assertEquals(onlyBound, queried, "the dashboard must query both bucket formats and no unknown metric");
 
-            final Set<String> alerted = names(QUERIED, Files.readString(Path.of("../../docs/alerts.yml")));
+            final Set<String> alerted =
+            names(QUERIED, Files.readString(Path.of("../../docs/operations/alerts.yml")));
             assertTrue(alerted.size() > 10, alerted::toString);
             alerted.removeAll(served);
             assertEquals(Set.of("hearsay_publish_limited"), alerted);

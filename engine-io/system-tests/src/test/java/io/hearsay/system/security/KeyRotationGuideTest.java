@@ -89,7 +89,8 @@ class KeyRotationGuideTest
 
     private static List<String> commands() throws IOException
     {
-        final String section = Files.readString(Path.of("../docs/SECURITY.md")).split("## Key rotation")[1];
+        final String section =
+            Files.readString(Path.of("../docs/operations/SECURITY.md")).split("## Key rotation")[1];
         return section.split("```")[1].strip().lines().map(line -> line.split("#")[0].strip()).toList();
     }
 
