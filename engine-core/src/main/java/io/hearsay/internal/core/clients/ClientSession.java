@@ -289,6 +289,7 @@ final class ClientSession
     {
         if (!isDetaching)
         {
+            counters.add(CounterDescriptor.CLOSE_ABANDONED, queuedCount());
             port.onClosing(ClientPort.CLOSED_BY_ENGINE);
             if (journal == null || ring == null || followsJournal || port.skipsWhenSlow())
             {
@@ -314,6 +315,11 @@ final class ClientSession
     boolean hasUnpublished()
     {
         return publications.stream().anyMatch(ClientPublication::hasUnpublished);
+    }
+
+    int queuedCount()
+    {
+        return isDetaching ? 0 : Math.max(0, port.queuedCount());
     }
 
     int readAheadLength()

@@ -68,6 +68,12 @@ public final class ClientSessions
         return sessions.stream().allMatch(ClientSession::isPublished) && publisher.streams().isSent();
     }
 
+    /** Returns true if a client has accepted broadcasts that it has not written to its ring yet. */
+    public boolean hasQueued()
+    {
+        return sessions.stream().anyMatch(session -> session.queuedCount() > 0);
+    }
+
     /** Returns true if a ring that can contain broadcasts has not been read completely. */
     public boolean hasUnpublished()
     {

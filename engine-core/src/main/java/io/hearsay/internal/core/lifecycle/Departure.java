@@ -133,10 +133,14 @@ public final class Departure
         }
     }
 
-    /** A client withdraws its endpoints once its accepted requests have responded. It gets half of the timeout. */
+    /**
+     * Waits while the clients still need their rings. A client withdraws its endpoints once its accepted requests have
+     * responded, for which it gets half of the timeout.
+     */
     private int awaitWithdrawal()
     {
-        if (members.hasEndpoints() && expiryNs - clock.nowNs() > closeTimeoutNs / 2)
+        if (members.hasEndpoints() && expiryNs - clock.nowNs() > closeTimeoutNs / 2 ||
+            clients.hasQueued() && !isExpired() && !isIsolated())
         {
             return 0;
         }

@@ -181,7 +181,8 @@ public final class Publisher
             final boolean isQueueFull = outbound != null && admission != Admission.SCHEDULED &&
                 isQueueFull(outbound, 1);
             isCongested = isQueueFull && !hasClosedWindow(outbound);
-            if (isQueueFull || outbound != null && !hasCapacity(outbound, admission) ||
+            // A leaving node has announced its final sequence number, which may stand for abandoned messages.
+            if (sender.isLeaving() || isQueueFull || outbound != null && !hasCapacity(outbound, admission) ||
                 !batch.open(stream, clientId, topic, flags, entryLength))
             {
                 return false;

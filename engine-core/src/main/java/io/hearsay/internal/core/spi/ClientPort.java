@@ -126,6 +126,15 @@ public interface ClientPort
         return 0;
     }
 
+    /**
+     * Returns the number of broadcasts that the client has accepted, but has not written to a ring yet. A closing
+     * engine waits for them. The value is not trusted.
+     */
+    default int queuedCount()
+    {
+        return 0;
+    }
+
     /** Returns the member whose listener has been slowing one of the client's topics down for seconds, or 0. */
     default long pacingMemberId()
     {

@@ -190,6 +190,15 @@ final class ClientConnection implements Publication.Connection
         }
     }
 
+    void queuedCount(final int count)
+    {
+        if (enter())
+        {
+            file.queuedCount(count);
+            exit();
+        }
+    }
+
     void pacing(final long memberId, final int topic)
     {
         if (enter())

@@ -730,6 +730,12 @@ public final class EngineClient implements GossipClient
         attachment().current().readAheadLength(length);
     }
 
+    /** Reports how many accepted broadcasts are not in a ring yet, so that a closing engine waits for them. */
+    public void queuedCount(final int count)
+    {
+        attachment().current().queuedCount(count);
+    }
+
     /** Tells the engine that a member's listener limits a topic, or that none does if the node ID is 0. */
     public void pacing(final long memberId, final int topic)
     {

@@ -637,8 +637,7 @@ final class Conductor implements ConductorLoop.Work
         {
             pollUntil(() -> !operations.hasBacklog() || !client.isConnected(), timer);
             // The other members then get a gap, which clears their caches.
-            engine.counterReader().set(
-                CounterDescriptor.CLOSE_ABANDONED, operations.queuedBroadcastCount() + (invalidations.flush() ? 0 : 1));
+            engine.counterReader().set(CounterDescriptor.CLOSE_ABANDONED, invalidations.flush() ? 0 : 1);
             engine.requestClose();
             pollUntil(engine::isClosed, closeTimeoutNs);
             pollUntil(client::isDrained, CALLBACK_GRACE_NS);

@@ -190,6 +190,12 @@ final class AttachedClient implements ClientPort
     }
 
     @Override
+    public int queuedCount()
+    {
+        return file.queuedCount();
+    }
+
+    @Override
     public int readAheadLength()
     {
         return file.readAheadLength();

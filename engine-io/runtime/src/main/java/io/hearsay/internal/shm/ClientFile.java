@@ -347,6 +347,16 @@ public final class ClientFile implements AutoCloseable
         header.putIntRelease(ClientFileDescriptor.READ_AHEAD_OFFSET, length);
     }
 
+    public int queuedCount()
+    {
+        return header.getIntVolatile(ClientFileDescriptor.QUEUED_COUNT_OFFSET);
+    }
+
+    public void queuedCount(final int count)
+    {
+        header.putIntRelease(ClientFileDescriptor.QUEUED_COUNT_OFFSET, count);
+    }
+
     public long pacingMemberId()
     {
         return header.getLongVolatile(ClientFileDescriptor.PACING_MEMBER_OFFSET);

@@ -53,6 +53,8 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  |     best-effort messages dropped because the ring was full    |
  *  |                                                               |
  *  +---------------------------------------------------------------+
+ *  |         accepted broadcasts that are not in a ring yet        |
+ *  +---------------------------------------------------------------+
  *  |                              ...  to offset 512               |
  *  +---------------------------------------------------------------+
  *  |              bytes read ahead of the application              |
@@ -123,6 +125,7 @@ public final class ClientFileDescriptor
     public static final int DRAINING_OFFSET = JOURNAL_POSITION_OFFSET + Long.BYTES;
     public static final int HEARTBEAT_OFFSET = 4 * BitUtil.CACHE_LINE_LENGTH;
     public static final int DROPPED_OFFSET = 6 * BitUtil.CACHE_LINE_LENGTH;
+    public static final int QUEUED_COUNT_OFFSET = DROPPED_OFFSET + Long.BYTES;
     public static final int READ_AHEAD_OFFSET = 8 * BitUtil.CACHE_LINE_LENGTH;
     public static final int PACED_TOPIC_OFFSET = READ_AHEAD_OFFSET + Integer.BYTES;
     public static final int PACING_MEMBER_OFFSET = PACED_TOPIC_OFFSET + Integer.BYTES;

@@ -3,20 +3,26 @@ package io.hearsay.system.lifecycle;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import io.hearsay.Codec;
 import io.hearsay.Hearsay;
 import io.hearsay.Member;
 import io.hearsay.engine.CloseReason;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.system.fixture.PollingFixture;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Tests graceful shutdown. Messages offered before the shutdown must be delivered or reported as lost, and the other
@@ -134,6 +140,56 @@ class GracefulCloseTest extends PollingFixture
         assertEquals(1, time(() -> close(a)).toSeconds());
 
         awaitError("lost: 10.");
+    }
+
+    @Test
+    void shouldPublishTheQueueOfAnAttachedNodeBeforeItsEngineCloses()
+    {
+        final Hearsay a = join("a");
+        final Client subscriber = attach(join("b"));
+        final Hearsay attached = create("a", builder -> builder.attach(GossipEngine.of(a).directory())).start();
+        IntStream.range(0, 350).forEach(i -> attached.topic("bulk", Codec.bytes()).publish(new byte[5_000]));
+
+        close(a);
+
+        subscriber.awaitReceived(350);
+        assertEquals(List.of(), subscriber.gaps);
+    }
+
+    /** The slow member keeps accepted messages in the publisher's ring or queue until the timeout expires. */
+    @ParameterizedTest
+    @CsvSource({"typed, 1500", "typed, 1900", "attached, 1500", "attached, 1900", "polling, 1500", "polling, 1900"})
+    void shouldReportGapToHealthyMemberForMessagesAbandonedAtCloseTimeout(final String api, final int kilobits)
+    {
+        final Hearsay a = join("a");
+        final List<Client> subscribers = List.of(attach(join("healthy")), attach(join("slow")));
+        simulation.network().link(
+            host("a").address(), host("slow").address(), SimulatedLink.LAN.withBandwidth(kilobits * 1_000L, 64_000));
+        final Hearsay publisher = api.equals("attached") ?
+            create("a", builder -> builder.attach(GossipEngine.of(a).directory())).start() : a;
+        final byte[] payload = new byte[5_000];
+        try (GossipClient client = GossipEngine.of(a).newClient())
+        {
+            for (int i = 0; i < 350; i++)
+            {
+                if (api.equals("polling"))
+                {
+                    await(() -> client.offer(new UnsafeBuffer(payload), 0, payload.length, TOPIC) > 0, "space");
+                }
+                else
+                {
+                    publisher.topic("bulk", Codec.bytes()).publish(payload);
+                }
+            }
+            close(a);
+        }
+        simulation.run(ofSeconds(15));
+
+        for (final Client subscriber : subscribers)
+        {
+            assertTrue(subscriber.received.size() < 350, "The timeout did not expire.");
+            assertFalse(subscriber.gaps.isEmpty(), "No gap followed " + subscriber.received.size() + " messages.");
+        }
     }
 
     @ParameterizedTest

@@ -1,6 +1,7 @@
 package io.hearsay.internal.node.send;
 
 import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.shm.ClientFileDescriptor;
 
 /**
  * One publication ring of a node's client.
@@ -32,5 +33,14 @@ record ClientRing(EngineClient client, int index) implements FairQueue.Ring
     public boolean isCongested(final Object flow)
     {
         return flow instanceof Long nodeId && client.isCongested(nodeId);
+    }
+
+    @Override
+    public void onBacklog(final int count)
+    {
+        if (index == ClientFileDescriptor.TOPIC_RING)
+        {
+            client.queuedCount(count);
+        }
     }
 }

@@ -39,6 +39,7 @@ public final class FairQueue
     private final Queue<Flow> turns = new ArrayDeque<>();
     private volatile long queuedLength;
     private volatile long expiryNs;
+    private int size;
     private long position;
     private long limitPosition;
     private long ringLength = MIN_RING_LENGTH;
@@ -60,6 +61,11 @@ public final class FairQueue
 
         /** Returns true if the engine has no space for a flow. */
         boolean isCongested(Object flow);
+
+        /** Receives the number of queued messages when the first is queued, and when any have moved to the ring. */
+        default void onBacklog(final int count)
+        {
+        }
     }
 
     /** An outgoing message. Its methods are called under the queue's lock, and must not block. */
@@ -146,7 +152,7 @@ public final class FairQueue
                 return result;
             }
         }
-        if (isFull(flow, isResponse ? 2 : 1))
+        if (isFull(flow, isResponse ? 2 : 1) || isFlushing && !isResponse)
         {
             return GossipClient.BACK_PRESSURED;
         }
@@ -173,12 +179,6 @@ public final class FairQueue
         return queuedLength > 0;
     }
 
-    /** Returns the number of queued messages. */
-    synchronized int size()
-    {
-        return turns.stream().mapToInt(flow -> flow.entries.size()).sum();
-    }
-
     /** Moves messages to the ring and expires those that are overdue. Returns the number that were moved. */
     int doWork(final long nowNs)
     {
@@ -202,10 +202,10 @@ public final class FairQueue
         return hasBacklog() ? expiryNs - nowNs : Long.MAX_VALUE;
     }
 
-    /** Stops keeping the ring short, because a closing engine still publishes what the ring holds. */
-    synchronized void flush()
+    /** Sets whether messages fill the ring instead of this queue, because a closing engine publishes only the ring. */
+    synchronized void flush(final boolean isEnabled)
     {
-        isFlushing = true;
+        isFlushing = isEnabled;
         feed();
     }
 
@@ -244,6 +244,10 @@ public final class FairQueue
         flow.entries.add(entry);
         flow.length += entry.length;
         queuedLength += entry.length;
+        if (++size == 1)
+        {
+            ring.onBacklog(size);
+        }
         if (isEarliest)
         {
             wakeFeeder.run();
@@ -284,6 +288,10 @@ public final class FairQueue
                 entry.message.onDropped(result);
             }
         }
+        if (count > 0)
+        {
+            ring.onBacklog(size);
+        }
         return count;
     }
 
@@ -298,6 +306,7 @@ public final class FairQueue
     {
         flow.length -= entry.length;
         queuedLength -= entry.length;
+        size--;
     }
 
     /** The engine's position is read only at the limit, because the engine's thread keeps writing its cache line. */

@@ -22,6 +22,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.OfferResult;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Wait;
@@ -509,6 +510,7 @@ public final class Operations
 
     public void onTimer(final long nowNs)
     {
+        topics.flush(!isAccepting || client.counter(CounterDescriptor.CLOSING) != 0);
         if (unreportedCount.get() > 0 && (nowNs - reportDeadlineNs >= 0 || !isAccepting))
         {
             reportDeadlineNs = nowNs + REPORT_INTERVAL_NS;
@@ -541,11 +543,6 @@ public final class Operations
         return topics.hasBacklog() || destinations.hasBacklog();
     }
 
-    public int queuedBroadcastCount()
-    {
-        return topics.size();
-    }
-
     /** Returns the time until an operation may time out, or {@link Long#MAX_VALUE} if none is pending. */
     public long idleNs(final long nowNs)
     {
@@ -576,8 +573,8 @@ public final class Operations
     /** Moves as many queued messages to the rings as they can hold, now and from now on. */
     public void flush()
     {
-        topics.flush();
-        destinations.flush();
+        topics.flush(true);
+        destinations.flush(true);
     }
 
     /** Closes the client and resolves every pending future. */
