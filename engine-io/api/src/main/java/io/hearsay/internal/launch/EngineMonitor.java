@@ -69,6 +69,7 @@ final class EngineMonitor
 
     private void checkDirectory()
     {
+        resources.directory().renewLock();
         final Path lost = resources.directory().findLostFile();
         if (isDirectoryLost != (lost != null))
         {

@@ -103,7 +103,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         writer = new SegmentWriter(context, recovery, queue, catalog, history, damage);
         tables = new TableCheckpoints(context, queue, writer, damage, signal::signal);
         maintenance = new JournalMaintenance(
-            context, writer, catalog, new RangeScan(readRequests, catalog, damage), tables,
+            context, directory, writer, catalog, new RangeScan(readRequests, catalog, damage), tables,
             members.file, positionFile);
     }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.host.Signal;
+import io.hearsay.internal.shm.DirectoryLock;
 import io.hearsay.internal.shm.FileFailure;
 import org.agrona.concurrent.Agent;
 
@@ -25,6 +26,7 @@ final class JournalMaintenance implements Agent
     private static final int BUSY_LENGTH = 128 * 1024;
 
     private final JournalContext context;
+    private final DirectoryLock lock;
     private final SegmentWriter writer;
     private final SegmentCatalog catalog;
     private final RangeScan rangeScan;
@@ -48,6 +50,7 @@ final class JournalMaintenance implements Agent
 
     JournalMaintenance(
         final JournalContext context,
+        final DirectoryLock lock,
         final SegmentWriter writer,
         final SegmentCatalog catalog,
         final RangeScan rangeScan,
@@ -56,6 +59,7 @@ final class JournalMaintenance implements Agent
         final StateFile positions)
     {
         this.context = context;
+        this.lock = lock;
         this.writer = writer;
         this.catalog = catalog;
         this.rangeScan = rangeScan;
@@ -245,6 +249,7 @@ final class JournalMaintenance implements Agent
         final boolean isDue = nowNs - housekeepingNs >= 0;
         if (isDue)
         {
+            lock.renew();
             catalog.index();
         }
 

@@ -1,14 +1,9 @@
 package io.hearsay.internal.shm;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.READ;
-import static java.nio.file.StandardOpenOption.WRITE;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -25,6 +20,12 @@ import java.util.zip.CRC32;
 
 import org.agrona.SystemUtil;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 /**
  * Exclusive ownership of a directory, which ends when the owner closes it or the owner's process exits.
  * <p>
@@ -40,9 +41,10 @@ import org.agrona.SystemUtil;
  * and in a copy of the directory. Windows needs no marker, because its locks belong to a handle.</li>
  * </ol>
  * Two limits remain. First, only the file lock excludes a process that cannot inspect the owner (from another PID
- * namespace or host), or any process if the disk was too full for the marker. In those cases, the owner's application
- * must not open the lock file. Second, a marker that outlives {@code close()}, because its directory was renamed or
- * was restored in place, excludes other processes until the former owner exits or the marker is deleted.
+ * namespace or host), or any process if the disk was too full for the marker. If the application opens the lock
+ * file, that protection lapses until the owner's next periodic {@link #renew()}. Second, a marker that outlives
+ * {@code close()}, because its directory was renamed or was restored in place, excludes other processes until the
+ * former owner exits or the marker is deleted.
  * <p>
  * The names of the property and the marker are shared with other versions of this class, and must not change.
  */
@@ -59,6 +61,8 @@ public final class DirectoryLock implements AutoCloseable
     private final Path file;
     private final String key;
     private final String property;
+    /** The locks on two bytes, so that one stays locked while the other is renewed. */
+    private final FileLock[] locks = new FileLock[2];
     private FileChannel channel;
     private Path marker;
     private boolean isClosed;
@@ -115,11 +119,37 @@ public final class DirectoryLock implements AutoCloseable
 
         try
         {
-            return channel.tryLock() != null;
+            return tryLockByte(0) && tryLockByte(1);
         }
         catch (final OverlappingFileLockException ignore)
         {
             return false; // The owner is in this JVM, but its directory was renamed or the properties were replaced.
+        }
+    }
+
+    private boolean tryLockByte(final int index) throws IOException
+    {
+        if (locks[index] != null)
+        {
+            locks[index].release();
+        }
+        locks[index] = channel.tryLock(index, 1, false);
+        return locks[index] != null;
+    }
+
+    /** Restores the file lock in case the application has released it. Thread-safe; performs I/O. */
+    public synchronized void renew()
+    {
+        try
+        {
+            if (!isClosed && tryLockByte(0))
+            {
+                tryLockByte(1);
+            }
+        }
+        catch (final IOException | OverlappingFileLockException ignore)
+        {
+            // The marker still applies, and the next renewal tries again.
         }
     }
 

@@ -304,6 +304,12 @@ public final class EngineDirectory implements AutoCloseable
         }
     }
 
+    /** See {@link DirectoryLock#renew()}. */
+    public void renewLock()
+    {
+        lock.renew();
+    }
+
     /** Returns a tracked file that was deleted or replaced, or null if there is none. Thread-safe; performs I/O. */
     public Path findLostFile()
     {

@@ -1,12 +1,5 @@
 package io.hearsay.internal.shm;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -32,6 +25,13 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 @DisabledOnOs(OS.WINDOWS)
 class DirectoryLockTest
@@ -84,6 +84,18 @@ class DirectoryLockTest
         }
 
         Files.delete(marker());
+        assertFalse(call(start("exec"), "acquire"));
+    }
+
+    @Test
+    void shouldRenewFileLockForProcessesThatCannotCheckTheMarker() throws IOException
+    {
+        final DirectoryLock lock = acquire(directory);
+        copy(directory, backup);
+        Files.delete(marker());
+
+        lock.renew();
+
         assertFalse(call(start("exec"), "acquire"));
     }
 
