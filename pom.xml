@@ -15,7 +15,6 @@
     <description>Reliable broadcast, replicated tables and cluster membership for the JVM, without a broker.</description>
 
     <modules>
-        <module>.build</module>
         <module>engine-core</module>
         <module>engine-core/simnet</module>
         <module>engine-crypto</module>
@@ -29,10 +28,9 @@
 
         <!-- Agrona requires hearsay.exports. hearsay.opens is optional and enables UDP segmentation offload. Tests,
              demos and benchmarks use hearsay.jvm.flags, and jars declare the same packages in their manifests.
-             hearsay.jvm.version.flags holds the flags that only newer JDKs accept. -->
+             The BOM sets hearsay.jvm.version.flags to the flags that only newer JDKs accept. -->
         <hearsay.exports>java.base/jdk.internal.misc</hearsay.exports>
         <hearsay.opens>java.base/sun.nio.ch</hearsay.opens>
-        <hearsay.jvm.version.flags></hearsay.jvm.version.flags>
         <hearsay.jvm.flags>
             --add-exports ${hearsay.exports}=ALL-UNNAMED --add-opens ${hearsay.opens}=ALL-UNNAMED
             ${hearsay.jvm.version.flags}
@@ -470,16 +468,42 @@
     </build>
 
     <profiles>
+        <!-- Any other profile in this file disables this one, and must list perf if it needs the benchmarks. -->
         <profile>
-            <id>newer-jdk</id>
+            <id>default</id>
             <activation>
-                <jdk>[23,)</jdk>
+                <activeByDefault>true</activeByDefault>
             </activation>
+            <modules>
+                <module>perf</module>
+            </modules>
+        </profile>
+        <!-- mvn -q -Pdemo compiles the library and runs the demo. -->
+        <profile>
+            <id>demo</id>
             <properties>
-                <hearsay.jvm.version.flags>
-                    --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
-                </hearsay.jvm.version.flags>
+                <maven.test.skip>true</maven.test.skip>
+                <hearsay.fixtures.type>pom</hearsay.fixtures.type>
+                <hearsay.checks.skip>true</hearsay.checks.skip>
             </properties>
+            <build>
+                <defaultGoal>verify</defaultGoal>
+            </build>
+        </profile>
+        <!-- mvn -q -Prun,NAME builds without tests and checks, and runs the program of a module's profile: bench,
+             stress, swarm, faults, upgrade, example, example-spring or demo-aeron. -->
+        <profile>
+            <id>run</id>
+            <modules>
+                <module>perf</module>
+            </modules>
+            <properties>
+                <skipTests>true</skipTests>
+                <hearsay.checks.skip>true</hearsay.checks.skip>
+            </properties>
+            <build>
+                <defaultGoal>verify</defaultGoal>
+            </build>
         </profile>
         <!-- mvn install -Dquick builds the libraries without tests, checks and benchmarks. -->
         <profile>
@@ -495,69 +519,6 @@
                 <hearsay.fixtures.type>pom</hearsay.fixtures.type>
                 <hearsay.checks.skip>true</hearsay.checks.skip>
             </properties>
-        </profile>
-        <profile>
-            <id>perf</id>
-            <activation>
-                <property>
-                    <name>!quick</name>
-                </property>
-            </activation>
-            <modules>
-                <module>perf</module>
-            </modules>
-        </profile>
-        <!-- The demo profiles skip tests and checks. The examples module then runs the demo. -->
-        <profile>
-            <id>demo</id>
-            <properties>
-                <skipTests>true</skipTests>
-                <hearsay.checks.skip>true</hearsay.checks.skip>
-            </properties>
-            <build>
-                <defaultGoal>verify</defaultGoal>
-            </build>
-        </profile>
-        <profile>
-            <id>demo-aeron</id>
-            <properties>
-                <skipTests>true</skipTests>
-                <hearsay.checks.skip>true</hearsay.checks.skip>
-            </properties>
-            <build>
-                <defaultGoal>verify</defaultGoal>
-            </build>
-        </profile>
-        <profile>
-            <id>example</id>
-            <properties>
-                <skipTests>true</skipTests>
-                <hearsay.checks.skip>true</hearsay.checks.skip>
-            </properties>
-            <build>
-                <defaultGoal>verify</defaultGoal>
-            </build>
-        </profile>
-        <profile>
-            <id>example-spring</id>
-            <properties>
-                <skipTests>true</skipTests>
-                <hearsay.checks.skip>true</hearsay.checks.skip>
-            </properties>
-            <build>
-                <defaultGoal>verify</defaultGoal>
-            </build>
-        </profile>
-        <!-- Skips tests and checks. The test kit's profile of the same name runs random fault scenarios. -->
-        <profile>
-            <id>swarm</id>
-            <properties>
-                <skipTests>true</skipTests>
-                <hearsay.checks.skip>true</hearsay.checks.skip>
-            </properties>
-            <build>
-                <defaultGoal>verify</defaultGoal>
-            </build>
         </profile>
         <!-- mvn -Prelease -Dquick deploy writes the libraries with their sources and Javadoc, and without test jars,
              to the staging repository in target/staging. -->
@@ -618,14 +579,18 @@
                 </plugins>
             </build>
         </profile>
-        <!-- mvn -Pci verify also runs the tests that need root or other programs. -->
+        <!-- mvn -Pci verify also runs Checkstyle, and the tests that need root or other programs. -->
         <profile>
             <id>ci</id>
+            <modules>
+                <module>.build</module>
+                <module>perf</module>
+            </modules>
             <properties>
                 <hearsay.excluded.groups>long</hearsay.excluded.groups>
             </properties>
         </profile>
-        <!-- mvn -Pcoverage records the coverage of the tests. The perf module's profile of the same name prints it. -->
+        <!-- mvn -Pcoverage writes the coverage of the tests to target/coverage. -->
         <profile>
             <id>coverage</id>
             <properties>
@@ -659,6 +624,9 @@
         <!-- mvn -Plong verify runs all tests, including the sweeps and soak tests. -->
         <profile>
             <id>long</id>
+            <modules>
+                <module>perf</module>
+            </modules>
             <properties>
                 <hearsay.excluded.groups/>
                 <hearsay.test.flags/>
@@ -697,50 +665,6 @@
                         </configuration>
                     </plugin>
                 </plugins>
-            </build>
-        </profile>
-        <!-- Skips tests and checks. The perf module's profile of the same name runs the fault tests. -->
-        <profile>
-            <id>faults</id>
-            <properties>
-                <skipTests>true</skipTests>
-                <hearsay.checks.skip>true</hearsay.checks.skip>
-            </properties>
-            <build>
-                <defaultGoal>verify</defaultGoal>
-            </build>
-        </profile>
-        <!-- Skips tests and checks. The perf module's profile of the same name runs a rolling upgrade. -->
-        <profile>
-            <id>upgrade</id>
-            <properties>
-                <skipTests>true</skipTests>
-                <hearsay.checks.skip>true</hearsay.checks.skip>
-            </properties>
-            <build>
-                <defaultGoal>verify</defaultGoal>
-            </build>
-        </profile>
-        <!-- Skips tests and checks. The perf module's profile of the same name runs the stress tests. -->
-        <profile>
-            <id>stress</id>
-            <properties>
-                <skipTests>true</skipTests>
-                <hearsay.checks.skip>true</hearsay.checks.skip>
-            </properties>
-            <build>
-                <defaultGoal>verify</defaultGoal>
-            </build>
-        </profile>
-        <!-- Skips tests and checks. The perf module's profile of the same name runs the benchmarks. -->
-        <profile>
-            <id>bench</id>
-            <properties>
-                <skipTests>true</skipTests>
-                <hearsay.checks.skip>true</hearsay.checks.skip>
-            </properties>
-            <build>
-                <defaultGoal>verify</defaultGoal>
             </build>
         </profile>
     </profiles>

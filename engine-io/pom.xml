@@ -24,15 +24,30 @@
         <module>runtime</module>
         <module>api</module>
         <module>examples/demo</module>
-        <module>integrations/cache</module>
-        <module>integrations/monitoring</module>
-        <module>integrations/spring-boot-starter</module>
-        <module>integrations/hibernate</module>
-        <module>integrations/aeron</module>
-        <module>cli</module>
-        <module>test-kit</module>
-        <module>examples</module>
-        <module>examples/spring</module>
-        <module>system-tests</module>
     </modules>
+
+    <profiles>
+        <profile>
+            <id>default</id>
+            <activation>
+                <activeByDefault>true</activeByDefault>
+            </activation>
+            <modules>
+                <module>integrations/cache</module>
+                <module>integrations/monitoring</module>
+                <module>integrations/spring-boot-starter</module>
+                <module>integrations/hibernate</module>
+                <module>integrations/aeron</module>
+                <module>cli</module>
+                <module>test-kit</module>
+                <module>examples</module>
+                <module>examples/spring</module>
+                <module>system-tests</module>
+            </modules>
+        </profile>
+        <!-- Disables the default profile, so that the demo builds only the modules that it needs. -->
+        <profile>
+            <id>demo</id>
+        </profile>
+    </profiles>
 </project>

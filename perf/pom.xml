@@ -83,12 +83,6 @@
                 </exclusion>
             </exclusions>
         </dependency>
-        <dependency>
-            <groupId>org.jacoco</groupId>
-            <artifactId>org.jacoco.core</artifactId>
-            <version>${jacoco.version}</version>
-            <scope>test</scope>
-        </dependency>
 
         <!-- The scale benchmarks run on the simulator and use test fixtures. -->
         <dependency>
@@ -207,34 +201,6 @@
 
     <profiles>
         <profile>
-            <!-- mvn -Pcoverage prints the line and branch coverage of all modules. -->
-            <id>coverage</id>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.codehaus.mojo</groupId>
-                        <artifactId>exec-maven-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>coverage</id>
-                                <phase>verify</phase>
-                                <goals>
-                                    <goal>java</goal>
-                                </goals>
-                                <configuration>
-                                    <mainClass>io.hearsay.perf.reports.CoverageReport</mainClass>
-                                    <classpathScope>test</classpathScope>
-                                    <arguments>
-                                        <argument>${hearsay.root}</argument>
-                                    </arguments>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-        <profile>
             <!-- Without test classes there is no report of slow tests. -->
             <id>no-test-classes</id>
             <activation>
@@ -248,15 +214,7 @@
             </properties>
         </profile>
         <profile>
-            <!-- The demo does not need the benchmarks. -->
-            <id>demo</id>
-            <properties>
-                <maven.main.skip>true</maven.main.skip>
-                <maven.test.skip>true</maven.test.skip>
-            </properties>
-        </profile>
-        <profile>
-            <!-- mvn -q -Pbench runs every benchmark once, which takes several minutes. -Dbench=Protection selects
+            <!-- mvn -q -Prun,bench runs every benchmark once, which takes several minutes. -Dbench=Protection selects
                  benchmarks by name. -->
             <id>bench</id>
             <properties>
@@ -294,7 +252,7 @@
             </build>
         </profile>
         <profile>
-            <!-- mvn -q -Pstress -Dstress.mode=quick -Dstress.test=Ring runs the matching XxxStress classes in
+            <!-- mvn -q -Prun,stress -Dstress.mode=quick -Dstress.test=Ring runs the matching XxxStress classes in
                  forked JVMs. The reports are in target/stress/*/index.html. -->
             <id>stress</id>
             <properties>

@@ -50,4 +50,14 @@
             </plugin>
         </plugins>
     </build>
+
+    <profiles>
+        <!-- Maven must resolve this test dependency of the library, but the demo does not need its classes. -->
+        <profile>
+            <id>demo</id>
+            <properties>
+                <maven.main.skip>true</maven.main.skip>
+            </properties>
+        </profile>
+    </profiles>
 </project>

@@ -32,6 +32,10 @@
         <url>${project.url}</url>
     </scm>
 
+    <properties>
+        <hearsay.jvm.version.flags/>
+    </properties>
+
     <dependencyManagement>
         <dependencies>
             <dependency>
@@ -124,6 +128,18 @@
     </dependencyManagement>
 
     <profiles>
+        <!-- In the root POM, this profile would disable the default profile. Importing the BOM does not apply it. -->
+        <profile>
+            <id>newer-jdk</id>
+            <activation>
+                <jdk>[23,)</jdk>
+            </activation>
+            <properties>
+                <hearsay.jvm.version.flags>
+                    --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED
+                </hearsay.jvm.version.flags>
+            </properties>
+        </profile>
         <profile>
             <id>release</id>
             <distributionManagement>

@@ -131,7 +131,7 @@
 
     <profiles>
         <profile>
-            <!-- mvn -q -Pdemo-aeron runs the Aeron bridge demo in a separate JVM with an embedded media driver. -->
+            <!-- mvn -q -Prun,demo-aeron runs the Aeron bridge demo in a separate JVM with an embedded media driver. -->
             <id>demo-aeron</id>
             <properties>
                 <demo.messages>20000</demo.messages>
@@ -164,7 +164,7 @@
             </build>
         </profile>
         <profile>
-            <!-- mvn -q -Pexample -Dexample=FeatureFlags runs one example in a separate JVM. -->
+            <!-- mvn -q -Prun,example -Dexample=FeatureFlags runs one example in a separate JVM. -->
             <id>example</id>
             <build>
                 <plugins>

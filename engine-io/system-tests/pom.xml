@@ -232,7 +232,30 @@
 
     <profiles>
         <profile>
-            <!-- mvn -q -Pswarm -Dswarm.minutes=10: random fault scenarios from new seeds -->
+            <id>coverage</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.jacoco</groupId>
+                        <artifactId>jacoco-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>report</id>
+                                <phase>verify</phase>
+                                <goals>
+                                    <goal>report-aggregate</goal>
+                                </goals>
+                                <configuration>
+                                    <outputDirectory>${hearsay.root}/target/coverage</outputDirectory>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
+            <!-- mvn -q -Prun,swarm -Dswarm.minutes=10: random fault scenarios from new seeds -->
             <id>swarm</id>
             <properties>
                 <swarm.minutes>5</swarm.minutes>
@@ -275,7 +298,7 @@
             </build>
         </profile>
         <profile>
-            <!-- mvn -q -Pfaults injects faults into five real processes. It needs root on Linux. -->
+            <!-- mvn -q -Prun,faults injects faults into five real processes. It needs root on Linux. -->
             <id>faults</id>
             <properties>
                 <!-- 0 injects each fault once. -->
@@ -314,7 +337,7 @@
             </build>
         </profile>
         <profile>
-            <!-- mvn -q -Pupgrade -Dupgrade.baseline=COMMIT upgrades a cluster from that commit and rolls it back. -->
+            <!-- mvn -q -Prun,upgrade -Dupgrade.baseline=COMMIT upgrades a cluster from that commit and rolls it back. -->
             <id>upgrade</id>
             <properties>
                 <upgrade.baseline>HEAD</upgrade.baseline>

@@ -96,7 +96,7 @@
 
     <profiles>
         <profile>
-            <!-- mvn -q -Pexample-spring runs the example in a separate JVM. -->
+            <!-- mvn -q -Prun,example-spring runs the example in a separate JVM. -->
             <id>example-spring</id>
             <build>
                 <plugins>

@@ -31,7 +31,7 @@ final class Baseline implements AutoCloseable
         git("Cannot clone the repository.", "clone", "--quiet", "--shared", "--no-checkout", ".", clone.toString());
         git("Cannot check out " + commit + ".", "-C", clone.toString(), "checkout", "--quiet", "--detach", commit);
         final ProcessBuilder builder = new ProcessBuilder(
-            File.separatorChar == '\\' ? "mvn.cmd" : "mvn", "-B", "-q", "-Pswarm", "-pl", module, "-am",
+            File.separatorChar == '\\' ? "mvn.cmd" : "mvn", "-B", "-q", "-Prun,swarm", "-pl", module, "-am",
             "-Dswarm.seed=" + firstSeed, "-Dswarm.count=" + count,
             "-Dswarm.certificates=" + RandomScenario.FORCES_CERTIFICATES);
         process = builder.directory(clone.toFile()).redirectErrorStream(true).redirectOutput(output().toFile()).start();

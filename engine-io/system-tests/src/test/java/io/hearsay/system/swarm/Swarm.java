@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
 /**
- * Runs random scenarios for a given time, {@code mvn -q -Pswarm -Dswarm.minutes=10}, or for a given number of seeds,
- * {@code mvn -q -Pswarm -Dswarm.count=10000}. With {@code -Dswarm.baseline=COMMIT}, it runs the same seeds on another
+ * Runs random scenarios for a given time, {@code mvn -q -Prun,swarm -Dswarm.minutes=10}, or for a given number of seeds,
+ * {@code mvn -q -Prun,swarm -Dswarm.count=10000}. With {@code -Dswarm.baseline=COMMIT}, it runs the same seeds on another
  * commit and compares the totals.
  */
 public final class Swarm
@@ -63,7 +63,7 @@ public final class Swarm
         System.out.println(swarm.summary() + " " + swarm.failed);
         if (!swarm.failed.isEmpty() && swarm.count > 1)
         {
-            System.out.println("Replay with: mvn -q -Pswarm -Dswarm.minutes=0 -Dswarm.seed=" + swarm.failed.get(0));
+            System.out.println("Replay with: mvn -q -Prun,swarm -Dswarm.minutes=0 -Dswarm.seed=" + swarm.failed.get(0));
         }
         System.exit(swarm.failed.isEmpty() ? 0 : 1);
     }
