@@ -30,14 +30,6 @@
             <groupId>com.code-intelligence</groupId>
             <artifactId>jazzer-junit</artifactId>
         </dependency>
-        <dependency>
-            <groupId>com.tngtech.archunit</groupId>
-            <artifactId>archunit</artifactId>
-        </dependency>
-        <dependency>
-            <groupId>org.slf4j</groupId>
-            <artifactId>slf4j-nop</artifactId>
-        </dependency>
     </dependencies>
 
     <build>

@@ -143,10 +143,6 @@
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter</artifactId>
         </dependency>
-        <dependency>
-            <groupId>com.tngtech.archunit</groupId>
-            <artifactId>archunit</artifactId>
-        </dependency>
         <!-- Boot's Caffeine manager, Micrometer's compatibility kit and its tracers are compared with the starter. -->
         <dependency>
             <groupId>org.springframework.boot</groupId>

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** Injects each fault once into real processes. <code>mvn -q -Prun,faults</code> runs the same test for a longer time. */
+/**
+ * Injects each fault once into real processes. <code>mvn -q -Prun,faults</code> runs the same test for a longer time.
+ */
 @Tag("long")
 class FaultCheck
 {

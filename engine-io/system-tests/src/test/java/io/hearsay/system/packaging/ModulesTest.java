@@ -1,47 +1,121 @@
 package io.hearsay.system.packaging;
 
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import io.hearsay.internal.core.agent.GossipAgent;
-import io.hearsay.internal.core.testing.ArchitectureRules;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
-/**
- * Checks the architecture rules across modules. This test is in perf because perf depends on the other modules.
- */
+/** Enforces the dependencies that the README of each top-level folder permits, and the rules for the public API. */
 class ModulesTest
 {
-    private static final JavaClasses ALL_CLASSES = ArchitectureRules.mainClasses("io.hearsay")
-        .that(JavaClass.Predicates.resideOutsideOfPackages("..spring..", "..hibernate.."));
+    private static final JavaClasses ALL_CLASSES = ArchitectureRules.mainClasses("io.hearsay");
+    /** The public types of a framework's adapter extend the types of that framework. */
+    private static final JavaClasses LIBRARY = ALL_CLASSES.that(resideOutsideOfPackages("..spring..", "..hibernate.."));
 
-    /** The scale benchmark puts the test kit on the class path, but the kit is not part of the engine. */
-    private static final JavaClasses CLASSES = ALL_CLASSES
-        .that(JavaClass.Predicates.resideOutsideOfPackages("io.hearsay.test..", "io.hearsay.internal.sim.."));
+    private static final Layer CORE = new Layer(null, internal("core"), "java..", "org.agrona..");
+    private static final Layer CRYPTO = new Layer(
+        CORE, internal("crypto"), "javax.crypto..", "javax.security..", "com.sun.security..", "org.bouncycastle..");
+    private static final Layer RUNTIME = new Layer(
+        CRYPTO, internal("authorization|discovery|engine|host|journal|keys|net|shm|status"),
+        "javax.naming..", "net.openhft.chronicle..");
+    private static final Layer API = new Layer(
+        RUNTIME, "io.hearsay io.hearsay.engine " + internal("client|codec|launch|member|node"),
+        "org.jspecify..", "com.fasterxml.jackson..", "tools.jackson..");
+    private static final Layer CACHE =
+        new Layer(API, "io.hearsay.cache " + internal("cache"), "com.github.benmanes.caffeine..");
+    private static final List<Layer> LAYERS = List.of(
+        CORE, CRYPTO, RUNTIME, API, CACHE,
+        new Layer(CORE, internal("simnet")),
+        new Layer(API, internal("metrics"), "io.prometheus.."),
+        new Layer(API, "io.hearsay.aeron " + internal("aeron"), "io.aeron.."),
+        new Layer(API, "io.hearsay.test " + internal("sim"), internal("simnet")),
+        new Layer(API, internal("cli"), internal("metrics"), "picocli.."),
+        new Layer(CACHE, "io.hearsay.hibernate " + internal("hibernate"), "org.hibernate..", "jakarta.."),
+        new Layer(
+            CACHE, "io.hearsay.spring " + internal("spring"), internal("metrics"), "org.springframework..",
+            "org.aopalliance..", "org.apache.commons.logging..", "io.micrometer..", "org.junit.."));
+
+    /** A module's packages, separated by spaces. They may use the extras, and anything that the lower layer may use. */
+    private record Layer(Layer lower, String packages, String... extras)
+    {
+        Stream<String> owned()
+        {
+            return Stream.of(packages.split(" "));
+        }
+
+        Stream<String> permitted()
+        {
+            final Stream<String> direct = Stream.concat(owned(), Stream.of(extras));
+            return lower == null ? direct : Stream.concat(direct, lower.permitted());
+        }
+    }
+
+    private static String internal(final String alternatives)
+    {
+        return "io.hearsay.internal.(" + alternatives + ")..";
+    }
 
     @Test
-    void shouldImportModuleClasses()
+    void shouldAssignEveryPackageToAModule()
     {
-        assertTrue(CLASSES.contain(GossipAgent.class));
+        classes().should().resideInAnyPackage(LAYERS.stream().flatMap(Layer::owned).toArray(String[]::new))
+            .check(ALL_CLASSES);
     }
 
     @Test
     void shouldUseOnlyPermittedDependencies()
     {
-        ArchitectureRules.checkModules(CLASSES);
+        LAYERS.forEach(layer -> classes().that().resideInAnyPackage(layer.owned().toArray(String[]::new))
+            .should().onlyDependOnClassesThat().resideInAnyPackage(layer.permitted().toArray(String[]::new))
+            .check(ALL_CLASSES));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "topic, send|callback|message", "table, send|callback|message", "request, send|callback|message",
+        "send, callback|message", "callback, callback", "message, message"})
+    void shouldKeepTheFeaturesOfANodeIndependent(final String feature, final String lower)
+    {
+        final String node = "io.hearsay.internal.node.";
+        noClasses().that().resideInAPackage(node + feature).should().dependOnClassesThat(
+            resideInAPackage(node + ".").and(resideOutsideOfPackages(node + "[" + feature + "|" + lower + "]")))
+            .check(ALL_CLASSES);
+    }
+
+    @Test
+    void shouldHaveOnlyAnnotationsAutoConfigurationsAndAdaptersInPublicPackageOfStarter()
+    {
+        final Set<String> adapters = ALL_CLASSES.stream()
+            .filter(type -> type.getPackageName().equals("io.hearsay.spring") && type.isTopLevelClass())
+            .filter(type -> !type.isInterface() &&
+                !type.isAnnotatedWith("org.springframework.boot.autoconfigure.AutoConfiguration"))
+            .map(JavaClass::getSimpleName).collect(Collectors.toSet());
+
+        assertEquals(Set.of("HearsayCacheManager", "HearsayMetrics"), adapters);
     }
 
     @Test
     void shouldExposeNoInternalTypesInPublicApi()
     {
-        ArchitectureRules.checkApi(ALL_CLASSES);
+        ArchitectureRules.checkApi(LIBRARY);
     }
 
     @Test
     void shouldHaveNoImplementationInPublicPackages()
     {
-        ArchitectureRules.checkApiHasNoImplementation(ALL_CLASSES);
+        ArchitectureRules.checkApiHasNoImplementation(LIBRARY);
     }
 
     @Test

@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
 /**
- * Runs random scenarios for a given time, {@code mvn -q -Prun,swarm -Dswarm.minutes=10}, or for a given number of seeds,
- * {@code mvn -q -Prun,swarm -Dswarm.count=10000}. With {@code -Dswarm.baseline=COMMIT}, it runs the same seeds on another
- * commit and compares the totals.
+ * Runs random scenarios for a given time, {@code mvn -q -Prun,swarm -Dswarm.minutes=10}, or for a given number of
+ * seeds, {@code mvn -q -Prun,swarm -Dswarm.count=10000}. With {@code -Dswarm.baseline=COMMIT}, it runs the same seeds
+ * on another commit and compares the totals.
  */
 public final class Swarm
 {

@@ -1,4 +1,4 @@
-package io.hearsay.internal.core.testing;
+package io.hearsay.system.packaging;
 
 import java.util.ArrayDeque;
 import java.util.List;
@@ -16,30 +16,20 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Checks module dependencies, dependency cycles and the public API in the bytecode of the production classes.
+ * Checks dependency cycles and the public API in the bytecode of the production classes.
  */
-public final class ArchitectureRules
+final class ArchitectureRules
 {
     private static final int MAX_CYCLE = 4;
-    private static final String PERF = "io.hearsay.perf";
     private static final String AERON_API = "io.hearsay.aeron";
     private static final Set<String> API =
         Set.of("io.hearsay", "io.hearsay.engine", "io.hearsay.cache", "io.hearsay.test", AERON_API);
-    private static final String CORE = "io.hearsay.internal.core..";
-    private static final String CRYPTO = "io.hearsay.internal.crypto..";
-    private static final String IO = "io.hearsay..";
-    private static final String CLI = "io.hearsay.internal.cli..";
-    private static final String PROMETHEUS = "io.prometheus..";
-    private static final String NAMING = "javax.naming..";
     private static final String CAFFEINE = "com.github.benmanes.caffeine.cache";
-    private static final String AGRONA = "org.agrona..";
-    private static final String USER_ID = "com.sun.security.auth.module..";
 
     /** The cycle rules ignore references from public types to implementations, which static factories need. */
     private static final DescribedPredicate<JavaClass> PUBLIC_TYPE = resideInAnyPackage(API.toArray(String[]::new));
@@ -50,41 +40,27 @@ public final class ArchitectureRules
     }
 
     /** Imports the production classes in the given packages and their subpackages from the class path. */
-    public static JavaClasses mainClasses(final String... packages)
+    static JavaClasses mainClasses(final String... packages)
     {
         // The rules need only class names, so JDK and library classes are not loaded.
         ArchConfiguration.get().setResolveMissingDependenciesFromClassPath(false);
         return new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
-            .withImportOption((location) -> !location.contains("-tests.jar") && !location.contains("/system-tests/"))
+            .withImportOption((location) -> !location.contains("-tests.jar") && !location.contains("/hearsay/system/"))
             .importPackages(packages);
-    }
-
-    /** Checks that each module depends only on its permitted packages. */
-    public static void checkModules(final JavaClasses classes)
-    {
-        checkModule(classes, CORE, "java..", AGRONA, CORE);
-        checkModule(
-            classes, CRYPTO, "java..", "javax.crypto..", "javax.security.auth.x500..", AGRONA, CORE, CRYPTO, USER_ID,
-            "org.bouncycastle..");
-        checkModule(
-            classes.that(resideOutsideOfPackages(CORE, CRYPTO, CLI, PERF + "..")),
-            IO, "java..", AGRONA, CORE, CRYPTO, IO, "io.aeron..", "net.openhft.chronicle..", PROMETHEUS,
-            NAMING, "org.jspecify..", "com.fasterxml.jackson..", "tools.jackson..", CAFFEINE + "..");
-        checkModule(classes, CLI, "java..", AGRONA, IO, "picocli..", "com.fasterxml.jackson..");
     }
 
     /**
      * Checks that the signatures of the public API expose no internal types, and that all other package names contain
      * "internal".
      */
-    public static void checkApi(final JavaClasses classes)
+    static void checkApi(final JavaClasses classes)
     {
         for (final JavaClass type : classes)
         {
             final boolean isInApi = API.contains(type.getPackageName());
             assertTrue(
-                isInApi || type.getPackageName().contains(".internal") || type.getPackageName().startsWith(PERF),
+                isInApi || type.getPackageName().contains(".internal"),
                 () -> type.getName() + " must be in an API package or in a package whose name contains 'internal'.");
             if (isInApi && isPublic(type))
             {
@@ -94,7 +70,7 @@ public final class ArchitectureRules
     }
 
     /** Checks that the library's API packages contain only interfaces, builders, exceptions and immutable values. */
-    public static void checkApiHasNoImplementation(final JavaClasses classes)
+    static void checkApiHasNoImplementation(final JavaClasses classes)
     {
         for (final JavaClass type : classes)
         {
@@ -138,7 +114,7 @@ public final class ArchitectureRules
     }
 
     /** Checks that there are no dependency cycles between packages. */
-    public static void checkCycles(final JavaClasses classes)
+    static void checkCycles(final JavaClasses classes)
     {
         slices().matching("io.(**)").should().beFreeOfCycles()
             .ignoreDependency(PUBLIC_TYPE, IMPLEMENTATION).check(classes);
@@ -147,7 +123,7 @@ public final class ArchitectureRules
     /**
      * Checks that no dependency cycle contains more than four classes. A nested class counts as its outermost class.
      */
-    public static void checkClassCycles(final JavaClasses classes)
+    static void checkClassCycles(final JavaClasses classes)
     {
         final Map<String, Set<String>> uses = new TreeMap<>();
         for (final JavaClass type : classes)
@@ -185,13 +161,5 @@ public final class ArchitectureRules
     private static String outermost(final JavaClass type)
     {
         return type.getEnclosingClass().map(ArchitectureRules::outermost).orElse(type.getName());
-    }
-
-    private static void checkModule(final JavaClasses classes, final String module, final String... allowed)
-    {
-        classes().that().resideInAPackage(module)
-            .should().onlyDependOnClassesThat().resideInAnyPackage(allowed)
-            .allowEmptyShould(true)
-            .check(classes);
     }
 }
