@@ -50,7 +50,7 @@
         <hearsay.excluded.groups>long,system</hearsay.excluded.groups>
         <hearsay.test.long>false</hearsay.test.long>
         <!-- Most tests finish before the optimizing compiler pays off. The "long" profile enables it. -->
-        <hearsay.test.flags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</hearsay.test.flags>
+        <hearsay.test.flags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m</hearsay.test.flags>
         <!-- The number of test JVMs per module. Small modules use one, because they build beside other modules. -->
         <hearsay.test.forks>2</hearsay.test.forks>
         <!-- The "coverage" profile sets this property to the JaCoCo agent. -->

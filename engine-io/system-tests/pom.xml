@@ -19,6 +19,8 @@
         <hearsay.test.flags>
             -XX:+UseSerialGC -XX:MaxInlineLevel=4 -XX:FreqInlineSize=50 -XX:InlineSmallCode=500
         </hearsay.test.flags>
+        <!-- The tests run concurrently in one JVM, so that the engine is compiled only once. -->
+        <hearsay.test.forks>1</hearsay.test.forks>
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.install.skip>true</maven.install.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -219,7 +221,9 @@
                             <goal>test</goal>
                         </goals>
                         <configuration>
-                            <forkCount>1</forkCount>
+                            <systemPropertyVariables>
+                                <junit.jupiter.execution.parallel.enabled>false</junit.jupiter.execution.parallel.enabled>
+                            </systemPropertyVariables>
                             <includes>
                                 <include>**/*Check.java</include>
                             </includes>

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.hearsay.ClearCause;
 import io.hearsay.Hearsay;
 import io.hearsay.NodeClosedException;
 import io.hearsay.Topic;

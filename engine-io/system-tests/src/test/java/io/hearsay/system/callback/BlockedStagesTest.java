@@ -17,6 +17,7 @@ import io.hearsay.cache.NearCache;
 import io.hearsay.internal.core.testing.Await;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -25,6 +26,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests a node on which many dependent stages are blocked. */
+@ResourceLock("the threads of real nodes")
 class BlockedStagesTest extends HearsayFixture
 {
     private static final int STAGE_COUNT = 20;

@@ -20,6 +20,7 @@ import io.hearsay.Codec;
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayFixture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -30,6 +31,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Checks that the optional libraries are optional, and that no static state retains an application's class loader. */
+@ResourceLock("the threads of real nodes")
 class ClassLoaderTest extends HearsayFixture
 {
     private static final String JACKSON_2 = "com.fasterxml.jackson.databind.";

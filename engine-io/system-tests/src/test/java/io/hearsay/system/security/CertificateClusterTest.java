@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -31,6 +32,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Runs nodes with certificates through the public API, with default options and real sockets. */
 @Timeout(120)
+@ResourceLock("the threads of real nodes")
 class CertificateClusterTest
 {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -22,7 +22,6 @@ import java.util.stream.IntStream;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
-import io.hearsay.internal.host.Host;
 import io.hearsay.internal.sim.SimulatedDisk;
 import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.internal.sim.Simulation;
@@ -74,7 +73,7 @@ final class Cluster implements AutoCloseable
     private final Map<Integer, Long> diskFaultEndsNs = new HashMap<>();
     private final BitSet retired = new BitSet();
     private final List<String> log = new ArrayList<>();
-    private final LogCapture logCapture = new LogCapture(this::onLogged);
+    private final LogCapture logCapture = new LogCapture();
     private Certificates certificates;
     private long faultsEndNs;
     private int zoneCount;
@@ -557,6 +556,13 @@ final class Cluster implements AutoCloseable
         final String seedAddress = seed == null ? "" : seed.host().transport().address();
         final Map<String, String> seedValues = seed == null ? Map.of() : seed.values();
         final SimulatedHost host = simulation.newHost(node.toString(), address, seedAddress, properties);
+        logCapture.add(host, error ->
+        {
+            if (!host.isDead())
+            {
+                node.errors.add(new NodeHistory.ErrorReport(nowNs(), error));
+            }
+        });
         if (hasJournal(slot))
         {
             host.mount(disks.get(slot));
@@ -571,16 +577,10 @@ final class Cluster implements AutoCloseable
         return sizes.getOrDefault(option.key(), option.defaultValue());
     }
 
-    private void onLogged(final Host host, final Throwable error)
-    {
-        slots.stream().filter(process -> process.host() == host && !process.host().isDead())
-            .forEach(process -> process.node().errors.add(new NodeHistory.ErrorReport(nowNs(), error)));
-    }
-
     @Override
     public void close()
     {
-        CloseHelper.closeAll(simulation, logCapture::close);
+        CloseHelper.closeAll(simulation, logCapture);
     }
 
     /** Returns the steps of the scenario so far. */

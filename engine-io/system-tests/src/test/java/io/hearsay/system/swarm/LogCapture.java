@@ -1,41 +1,46 @@
 package io.hearsay.system.swarm;
 
-import java.util.function.BiConsumer;
-import java.util.logging.Handler;
-import java.util.logging.LogRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.logging.Logger;
 
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 
-/** Redirects Hearsay's log, which a node uses while its error handler is blocked or throws. */
-final class LogCapture extends Handler
+/** Redirects the log of simulated hosts, which a node uses while its error handler is blocked or throws. */
+final class LogCapture implements AutoCloseable
 {
-    private final Logger logger = Logger.getLogger(ErrorLogger.NAME);
-    private final BiConsumer<Host, Throwable> target;
+    private static final Logger LOGGER = Logger.getLogger(ErrorLogger.NAME);
+    /** Several simulations can run concurrently, so each record goes only to the target of its host. */
+    private static final Map<Host, Consumer<Throwable>> TARGETS = new ConcurrentHashMap<>();
 
-    LogCapture(final BiConsumer<Host, Throwable> target)
+    static
     {
-        this.target = target;
-        logger.setUseParentHandlers(false);
-        logger.addHandler(this);
+        LOGGER.setFilter(record ->
+        {
+            final Consumer<Throwable> target = TARGETS.get(Host.CURRENT.get());
+            if (target != null)
+            {
+                target.accept(record.getThrown());
+            }
+            return target == null;
+        });
     }
 
-    @Override
-    public void publish(final LogRecord record)
-    {
-        target.accept(Host.CURRENT.get(), record.getThrown());
-    }
+    private final List<Host> hosts = new ArrayList<>();
 
-    @Override
-    public void flush()
+    void add(final Host host, final Consumer<Throwable> target)
     {
+        hosts.add(host);
+        TARGETS.put(host, target);
     }
 
     @Override
     public void close()
     {
-        logger.removeHandler(this);
-        logger.setUseParentHandlers(true);
+        hosts.forEach(TARGETS::remove);
     }
 }

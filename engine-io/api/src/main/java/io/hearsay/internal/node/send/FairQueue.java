@@ -16,7 +16,7 @@ import io.hearsay.internal.node.callback.Mailbox;
  * <p>
  * The ring is FIFO, so it is kept as short as the engine's rate allows. A message goes straight into it while it is
  * short, and otherwise waits here. Both the publishing threads and the {@code Conductor} move waiting messages on. A
- * flow may queue a third of the unused budget, like a {@linkplain Mailboxes mailbox}.
+ * flow may queue a third of the unused budget, like a mailbox.
  */
 public final class FairQueue
 {
