@@ -32,11 +32,37 @@
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay</artifactId>
         </dependency>
-        <!-- This dependency also makes this module the last one of a build, so nothing runs beside a benchmark. -->
         <dependency>
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay-system-tests</artifactId>
             <version>${project.version}</version>
+        </dependency>
+        <!-- These two make this module the last one of a build, so that nothing runs beside a benchmark. -->
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-examples</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-spring-example</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
         </dependency>
         <dependency>
             <groupId>org.openjdk.jmh</groupId>

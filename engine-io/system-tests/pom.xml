@@ -113,33 +113,6 @@
                 </exclusion>
             </exclusions>
         </dependency>
-        <!-- The examples are built first, so that nothing runs beside the fault tests or the swarm. -->
-        <dependency>
-            <groupId>io.hearsay</groupId>
-            <artifactId>hearsay-examples</artifactId>
-            <version>${project.version}</version>
-            <type>pom</type>
-            <scope>test</scope>
-            <exclusions>
-                <exclusion>
-                    <groupId>*</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
-        <dependency>
-            <groupId>io.hearsay</groupId>
-            <artifactId>hearsay-spring-example</artifactId>
-            <version>${project.version}</version>
-            <type>pom</type>
-            <scope>test</scope>
-            <exclusions>
-                <exclusion>
-                    <groupId>*</groupId>
-                    <artifactId>*</artifactId>
-                </exclusion>
-            </exclusions>
-        </dependency>
         <dependency>
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay-core</artifactId>

@@ -24,9 +24,17 @@
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay</artifactId>
         </dependency>
+        <!-- Excludes the Protobuf formats, which account for 90% of the exporter's size. -->
         <dependency>
             <groupId>io.prometheus</groupId>
             <artifactId>prometheus-metrics-exporter-common</artifactId>
+            <version>${prometheus.version}</version>
+            <exclusions>
+                <exclusion>
+                    <groupId>io.prometheus</groupId>
+                    <artifactId>prometheus-metrics-exposition-formats</artifactId>
+                </exclusion>
+            </exclusions>
         </dependency>
         <dependency>
             <groupId>io.hearsay</groupId>

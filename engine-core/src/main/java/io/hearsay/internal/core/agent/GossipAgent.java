@@ -388,7 +388,8 @@ public final class GossipAgent implements Agent
         if (departure.hasStarted() && count > 0 && (unconfirmedCount > 0 || departure.isExpired()))
         {
             node.errorHandler.onError(new IllegalStateException(
-                "The engine closed before other nodes acknowledged all messages. Messages that may be lost: " + count +
+                "The engine closed before other nodes acknowledged all messages. " +
+                "Messages and fragments that may be lost: " + count +
                 ". Check that the other nodes are reachable and not overloaded, or increase hearsay.closeTimeout."));
         }
     }

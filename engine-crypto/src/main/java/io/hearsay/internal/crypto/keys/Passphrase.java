@@ -84,7 +84,7 @@ public final class Passphrase
         }
     }
 
-    /** Throws an {@link IllegalArgumentException} if the passphrase is too short or is a placeholder. */
+    /** Throws an {@link IllegalArgumentException} if the passphrase is too short, blank or a placeholder. */
     public static void validate(final char[] passphrase)
     {
         if (passphrase.length < MIN_LENGTH)
@@ -92,6 +92,10 @@ public final class Passphrase
             throw new IllegalArgumentException(
                 "The passphrase is " + (passphrase.length == 0 ? "empty" : "weak: it has fewer than " + MIN_LENGTH +
                 " characters") + ". Use several unrelated words or a key file.");
+        }
+        if (CharBuffer.wrap(passphrase).chars().allMatch(Character::isWhitespace))
+        {
+            throw new IllegalArgumentException("The passphrase is blank. Use several unrelated words or a key file.");
         }
         if (PLACEHOLDER.matcher(CharBuffer.wrap(passphrase)).matches())
         {

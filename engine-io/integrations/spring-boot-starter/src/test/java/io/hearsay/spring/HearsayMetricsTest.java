@@ -66,7 +66,7 @@ class HearsayMetricsTest
             assertTrue(bound.size() > CounterDescriptor.of(CounterScope.ENGINE).size(), bound::toString);
 
             final Set<String> queried =
-            names(QUERIED, Files.readString(Path.of("../../docs/operations/grafana.json")));
+                names(QUERIED, Files.readString(Path.of("../../docs/operations/grafana.json")));
             assertTrue(queried.size() > 10, queried::toString);
             // A lone node has no member that limits it.
             queried.remove("hearsay_publish_limited");
@@ -74,7 +74,7 @@ class HearsayMetricsTest
             assertEquals(onlyBound, queried, "the dashboard must query both bucket formats and no unknown metric");
 
             final Set<String> alerted =
-            names(QUERIED, Files.readString(Path.of("../../docs/operations/alerts.yml")));
+                names(QUERIED, Files.readString(Path.of("../../docs/operations/alerts.yml")));
             assertTrue(alerted.size() > 10, alerted::toString);
             alerted.removeAll(served);
             assertEquals(Set.of("hearsay_publish_limited"), alerted);

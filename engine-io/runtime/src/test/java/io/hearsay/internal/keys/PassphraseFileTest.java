@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 import io.hearsay.internal.crypto.keys.KeyFile;
+import io.hearsay.internal.crypto.keys.Passphrase;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -92,6 +93,12 @@ class PassphraseFileTest
     private static String explicit(final String passphrase)
     {
         return "passphrase=\"" + passphrase.replace("\"", "\"\"") + "\"";
+    }
+
+    @Test
+    void shouldRejectBlankPassphrase()
+    {
+        assertThrows(IllegalArgumentException.class, () -> Passphrase.validate(" ".repeat(20).toCharArray()));
     }
 
     private List<String> read(final String text) throws IOException

@@ -1,10 +1,18 @@
 package io.hearsay.examples.spring;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.Hearsay;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.metrics.MetricsServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.SpringBootVersion;
@@ -47,6 +55,19 @@ class CatalogTest
             node.close();
 
             assertEquals("DOWN", endpoint.healthForPath("readiness").getStatus().getCode());
+        }
+    }
+
+    @Test
+    void shouldServeMetricsWithThePrometheusVersionOfSpringBoot() throws IOException
+    {
+        try (ConfigurableApplicationContext application = Catalog.start("");
+            MetricsServer server = MetricsServer.start(
+                new InetSocketAddress("127.0.0.1", 0), GossipEngine.of(application.getBean(Hearsay.class)).directory(),
+                Host.REAL, Throwable::printStackTrace);
+            InputStream body = URI.create("http://127.0.0.1:" + server.port() + "/metrics").toURL().openStream())
+        {
+            assertTrue(new String(body.readAllBytes(), StandardCharsets.UTF_8).contains("hearsay_peers_live"));
         }
     }
 }

@@ -1,17 +1,17 @@
 package io.hearsay.internal.metrics;
 
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+
 import io.hearsay.internal.net.LocalAddress;
 import io.prometheus.metrics.config.PrometheusProperties;
 import io.prometheus.metrics.exporter.common.PrometheusScrapeHandler;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
-
-import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.InetSocketAddress;
-import java.nio.file.Path;
-import java.util.regex.Pattern;
 
 /** Serves the metrics, health probes and status page of one engine over HTTP. */
 public final class MetricsServer implements AutoCloseable
@@ -32,9 +32,7 @@ public final class MetricsServer implements AutoCloseable
     {
         final PrometheusRegistry registry = new PrometheusRegistry();
         registry.register(new EngineCollector(directory, clock, errorHandler));
-        // Ignore Prometheus settings from the environment, which are intended for other exporters in the process.
-        final PrometheusScrapeHandler scrapes =
-            new PrometheusScrapeHandler(PrometheusProperties.builder().build(), registry);
+        final PrometheusScrapeHandler scrapes = new PrometheusScrapeHandler(properties(), registry);
         final StatusPage page = new StatusPage(directory, clock);
         final HttpListener.Handler handler = request ->
         {
@@ -52,6 +50,19 @@ public final class MetricsServer implements AutoCloseable
         catch (final IOException ex)
         {
             throw LocalAddress.bindFailure(bind, ex);
+        }
+    }
+
+    /** Ignores the Prometheus settings in the environment, which are intended for other exporters in the process. */
+    private static PrometheusProperties properties()
+    {
+        try
+        {
+            return PrometheusProperties.builder().build();
+        }
+        catch (final NoSuchMethodError ignore) // Spring Boot 3.5 selects a version that has no builder.
+        {
+            return PrometheusProperties.get();
         }
     }
 
