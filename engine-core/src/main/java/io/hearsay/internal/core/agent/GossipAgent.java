@@ -21,6 +21,7 @@ import io.hearsay.internal.core.receive.PacketReceiver;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.status.Gauges;
 import io.hearsay.internal.core.status.StatusTables;
 import io.hearsay.internal.core.wire.MemberEntry;
@@ -387,7 +388,7 @@ public final class GossipAgent implements Agent
         // Before the timeout, a ring can only hold offers that raced with the shutdown, and those have failed.
         if (departure.hasStarted() && count > 0 && (unconfirmedCount > 0 || departure.isExpired()))
         {
-            node.errorHandler.onError(new IllegalStateException(
+            node.errorHandler.onError(new Warning(Warning.Code.CLOSED_UNACKNOWLEDGED,
                 "The engine closed before other nodes acknowledged all messages. " +
                 "Messages and fragments that may be lost: " + count +
                 ". Check that the other nodes are reachable and not overloaded, or increase hearsay.closeTimeout."));

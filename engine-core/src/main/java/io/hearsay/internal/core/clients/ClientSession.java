@@ -22,6 +22,7 @@ import io.hearsay.internal.core.reliability.BroadcastStream;
 import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.MessageJournal;
+import io.hearsay.internal.core.spi.Warning;
 import org.agrona.ErrorHandler;
 
 /**
@@ -359,7 +360,7 @@ final class ClientSession
             closeReason = ClientPort.CLOSED_CORRUPT;
             counters.increment(CounterDescriptor.CLIENTS_REJECTED);
             final boolean includesId = counters.get(CounterDescriptor.CLIENTS_REJECTED) <= MAX_LOGGED_IDS;
-            errorHandler.onError(new IllegalStateException(
+            errorHandler.onError(new Warning(Warning.Code.RING_CORRUPT,
                 "Disconnected " + (includesId ? "client " + port.id() : "another client") +
                 ": corrupt ring buffer. Restart the client and check that no other process writes to its file."));
         }
@@ -419,7 +420,7 @@ final class ClientSession
         if (stall.onCycle(isBlocking, readLength - readAhead, isCaughtUp, clock.nowNs()))
         {
             counters.increment(CounterDescriptor.CLIENT_STALLS);
-            errorHandler.onError(new IllegalStateException("A client has kept the log full for 5 s" +
+            errorHandler.onError(new Warning(Warning.Code.CLIENT_STALLED, "A client has kept the log full for 5 s" +
                 (port.label().isEmpty() ? "" : " (" + port.label() + ")") + ", so it now skips messages instead of " +
                 "slowing the publishers down. Check whether its process is paused, poll more often, or move slow " +
                 "work out of the handler."));

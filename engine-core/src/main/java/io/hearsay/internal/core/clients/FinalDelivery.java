@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.clients;
 
 import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.spi.Warning;
 import org.agrona.ErrorHandler;
 
 /**
@@ -45,7 +46,8 @@ final class FinalDelivery
     {
         if (hasBacklog())
         {
-            errorHandler.onError(new IllegalStateException("The engine is closing before a client has read all " +
+            errorHandler.onError(new Warning(Warning.Code.CLOSED_UNDELIVERED,
+                "The engine is closing before a client has read all " +
                 "messages. The journal does not deliver them again after a restart, so replay it to read them."));
         }
         return hasBacklog();

@@ -21,6 +21,7 @@ import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.MemberEntry;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.Object2IntHashMap;
@@ -246,7 +247,7 @@ public final class AddressBook
         firstContactTimer.stop();
         if (peers.isAwaitingFirstPeer())
         {
-            errorHandler.onError(new IllegalStateException(
+            errorHandler.onError(new Warning(Warning.Code.NO_CONTACT,
                 "No other node responded in the first 10 s. Check that other nodes are running, that " +
                 "hearsay.discovery lists their addresses, and that UDP is allowed in both directions. Nodes also " +
                 "ignore each other if their keys or cluster names differ, or if only one uses certificates."));
@@ -263,7 +264,7 @@ public final class AddressBook
         }
         if (reported.size() < MAX_REPORTED && reported.add(text))
         {
-            errorHandler.onError(new IllegalArgumentException(
+            errorHandler.onError(new Warning(Warning.Code.DISCOVERY_FAILED,
                 "Ignoring invalid discovery address \"" + text + "\": " + transport.rejectionReason(raw) + "."));
         }
     }

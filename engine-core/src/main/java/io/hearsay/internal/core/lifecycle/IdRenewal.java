@@ -14,6 +14,7 @@ import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.security.SecurityPolicy;
 import io.hearsay.internal.core.send.PacketSender;
+import io.hearsay.internal.core.spi.Warning;
 import org.agrona.ErrorHandler;
 import org.agrona.collections.LongArrayList;
 
@@ -206,7 +207,7 @@ public final class IdRenewal
         listener.accept(before);
         security.onIdRenewed();
         counters.increment(CounterDescriptor.IDS_RENEWED);
-        errorHandler.onError(new IllegalStateException(
+        errorHandler.onError(new Warning(Warning.Code.NODE_ID_CHANGED,
             "Node ID changed to " + Long.toHexString(localNode.id()) + " because " + cause));
         cause = null;
     }

@@ -6,6 +6,7 @@ import java.util.Map;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.MemberEntry;
 import org.agrona.ErrorHandler;
 
@@ -99,7 +100,8 @@ final class MemberConflicts
             Math.min(member.lastSeenNs(), conflict.rival.lastSeenNs()) - conflict.sinceNs > peerTimeoutNs)
         {
             conflicts.remove(member);
-            errorHandler.onError(new IllegalStateException("Two live members have the " + conflict.claim.attribute +
+            errorHandler.onError(new Warning(Warning.Code.MEMBER_CONFLICT, member.id(),
+                "Two live members have the " + conflict.claim.attribute +
                 " " + conflict.claim.value + ": " + describe(conflict.rival) + " and " + describe(member) + ". " +
                 (conflict.claim.attribute.equals(MemberEntry.ADDRESS) ? REMEDY :
                 "A lookup by name finds only one of them, so give each node a different hearsay.nodeName.")));
@@ -122,8 +124,10 @@ final class MemberConflicts
         unreached.put(member.id(), new Period(startNs, nowNs, known.isReported || isDue));
         if (isDue && !known.isReported)
         {
-            errorHandler.onError(new IllegalStateException("Other members can reach " + describe(member) +
-                (member.address().equals(localAddress) ? ", but it advertises the same address as this node. " :
+            final boolean isSameAddress = member.address().equals(localAddress);
+            final Warning.Code code = isSameAddress ? Warning.Code.MEMBER_CONFLICT : Warning.Code.MEMBER_NEVER_REACHED;
+            errorHandler.onError(new Warning(code, member.id(), "Other members can reach " + describe(member) +
+                (isSameAddress ? ", but it advertises the same address as this node. " :
                 ", but it has never responded to this node. Check that UDP is allowed in both directions. ") + REMEDY));
         }
     }

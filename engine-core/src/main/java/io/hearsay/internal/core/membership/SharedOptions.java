@@ -4,6 +4,7 @@ import java.util.List;
 
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.Settings;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.MemberEntry;
 import org.agrona.ErrorHandler;
 
@@ -51,7 +52,7 @@ final class SharedOptions
         }
         if (!differences.isEmpty())
         {
-            errorHandler.onError(new IllegalStateException(
+            errorHandler.onError(new Warning(Warning.Code.OPTIONS_DIFFER,
                 "Member " + remote.name() + " at " + remote.get(MemberEntry.ADDRESS) + " uses " +
                 differences +
                 ". Configure the same values on all nodes."));

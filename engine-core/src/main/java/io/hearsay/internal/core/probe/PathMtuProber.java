@@ -11,6 +11,7 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.ErrorHandler;
@@ -189,7 +190,7 @@ public final class PathMtuProber
         {
             final int longest = sender.bodyLength(path.length()) - BatchFlyweight.HEADER_LENGTH -
                 BatchFlyweight.ENTRY_HEADER_LENGTH;
-            errorHandler.onError(new IllegalStateException(
+            errorHandler.onError(new Warning(Warning.Code.LOW_PATH_MTU, peer.id(),
                 "The peer at " + transport.describe(peer.address()) + " cannot receive messages longer than " +
                 longest +
                 " bytes because the network path drops 1200-byte IP packets. Increase the path MTU to at least 1200 " +

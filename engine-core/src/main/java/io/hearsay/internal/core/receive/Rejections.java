@@ -8,6 +8,7 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.DirectBuffer;
@@ -124,7 +125,8 @@ public final class Rejections
     {
         final String source = transport.describe(address) +
             (peers.isDiscovered(address) ? "" : " (not listed by discovery)");
-        errorHandler.onError(new IllegalStateException("Rejected packet from " + source + ": " + reason));
+        errorHandler.onError(new Warning(Warning.Code.REJECTED_PACKET,
+            "Rejected packet from " + source + ": " + reason));
     }
 
     private static CounterDescriptor counterOf(final int code)

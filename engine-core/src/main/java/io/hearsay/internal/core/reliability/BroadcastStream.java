@@ -12,6 +12,7 @@ import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.ErrorHandler;
@@ -236,7 +237,7 @@ public final class BroadcastStream extends OutboundStream
             final long lostCount = isOnTopic(settled() + 1, BatchFlyweight.MEMBER_TOPIC) ? 0 : count;
             if (isolatedCount == 0 && lostCount > 0)
             {
-                errorHandler.onError(new IllegalStateException(NO_ACK_ERROR));
+                errorHandler.onError(new Warning(Warning.Code.UNACKNOWLEDGED, NO_ACK_ERROR));
             }
             hasStoppedWaiting = true;
             isolatedCount += lostCount;

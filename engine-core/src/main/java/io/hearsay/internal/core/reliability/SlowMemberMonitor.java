@@ -201,9 +201,22 @@ public final class SlowMemberMonitor
             reportedCause = cause;
             reportedMemberId = memberId;
             reportedNs = clock.nowNs();
-            errorHandler.onError(new Warning(
+            errorHandler.onError(new Warning(codeOf(cause), memberId, topicNumber,
                 cause.explain(TopicTable.labelOf(topicNumber, counters.topics().read()), describer.apply(memberId)) +
                 "."));
         }
+    }
+
+    private static Warning.Code codeOf(final LimitCause cause)
+    {
+        return switch (cause)
+        {
+            case LISTENER -> Warning.Code.LIMITED_BY_LISTENER;
+            case READER -> Warning.Code.LIMITED_BY_READER;
+            case LINK -> Warning.Code.LIMITED_BY_LINK;
+            case CPU -> Warning.Code.LIMITED_BY_CPU;
+            case SILENT -> Warning.Code.LIMITED_BY_SILENCE;
+            case NONE -> throw new IllegalArgumentException("There is no limit to report.");
+        };
     }
 }

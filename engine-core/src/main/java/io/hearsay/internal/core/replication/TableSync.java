@@ -18,6 +18,7 @@ import io.hearsay.internal.core.publish.Publisher;
 import io.hearsay.internal.core.rings.BatchReader;
 import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.spi.AuthorizationRules;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.Reconciliation;
 import io.hearsay.internal.core.table.TableHealth;
@@ -290,7 +291,8 @@ public final class TableSync
         if (awaitsWriter || differsFromReadOnlyPeer && table.writerCount() == 0 &&
             sources.authorization().hasTableWriters())
         {
-            errorHandler.onError(new IllegalStateException("Starting without the tables of the other members, " +
+            errorHandler.onError(new Warning(Warning.Code.NO_SYNC_SOURCE,
+                "Starting without the tables of the other members, " +
                 "because none of them may write tables, which the source of a sync must. Keep a member with the " +
                 "write-tables permission running, or give it a journal."));
         }
@@ -301,7 +303,8 @@ public final class TableSync
     {
         if (!table.hasSynced() && peers.discovery().hasSilentSeed())
         {
-            errorHandler.onError(new IllegalStateException("Starting a new cluster, because these seeds have not " +
+            errorHandler.onError(new Warning(Warning.Code.NEW_CLUSTER,
+                "Starting a new cluster, because these seeds have not " +
                 "responded for 30 s: " + peers.describeSilentSeeds() + ". If they are running, check the network, " +
                 "the key and the cluster name. Their tables will be merged once they respond."));
         }

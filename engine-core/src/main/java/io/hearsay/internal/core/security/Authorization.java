@@ -12,6 +12,7 @@ import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.spi.AuthorizationRules;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.Permissions;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.core.wire.BatchFlyweight;
@@ -90,7 +91,8 @@ public final class Authorization
                 stream.window.onRefused(first + i);
                 if (startsMessage(buffer, entry) && count(stream.publisher(), topic))
                 {
-                    report(stream.publisher(), "write tables", "Its writes are ignored");
+                    report(Warning.Code.UNAUTHORIZED_WRITER, stream.publisher(), 0,
+                        "write tables", "Its writes are ignored");
                 }
             }
             entry = BatchFlyweight.skipEntries(buffer, entry, 1);
@@ -115,7 +117,8 @@ public final class Authorization
         if (rules != null && !rules.permissionsOf(credentials.identity(nodeId)).mayServe(endpoint) &&
             count(nodeId, ~endpoint.hashCode()))
         {
-            report(nodeId, Permissions.describeServing(endpoint), "It receives no requests from this node");
+            report(Warning.Code.UNAUTHORIZED_SERVER, nodeId, 0,
+                Permissions.describeServing(endpoint), "It receives no requests from this node");
         }
     }
 
@@ -156,9 +159,8 @@ public final class Authorization
         BatchFlyweight.markDenied(buffer, entry);
         if (count(stream.publisher(), topic))
         {
-            report(
-                stream.publisher(), Permissions.describePublishing(topic, buffer, offset, length),
-                "Its messages are dropped");
+            report(Warning.Code.UNAUTHORIZED_PUBLISHER, stream.publisher(), topic,
+                Permissions.describePublishing(topic, buffer, offset, length), "Its messages are dropped");
         }
     }
 
@@ -203,9 +205,10 @@ public final class Authorization
         return reported.size() < MAX_REPORTS && reported.add(key);
     }
 
-    private void report(final long nodeId, final String action, final String consequence)
+    private void report(
+        final Warning.Code code, final long nodeId, final int topic, final String action, final String consequence)
     {
-        errorHandler.onError(new IllegalStateException("The identity " + credentials.identity(nodeId) +
+        errorHandler.onError(new Warning(code, nodeId, topic, "The identity " + credentials.identity(nodeId) +
             " (node " + HexFormat.of().toHexDigits(nodeId) + ") is not authorized to " + action + ". " + consequence +
             ". Add a rule to hearsay.authorizationFile on all nodes, or investigate that member."));
     }

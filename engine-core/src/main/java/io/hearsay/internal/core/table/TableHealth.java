@@ -7,6 +7,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.ReceiptFailure;
 import io.hearsay.internal.core.spi.EventLog;
+import io.hearsay.internal.core.spi.Warning;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 
@@ -76,7 +77,8 @@ public final class TableHealth
             if (clock.nowUs() >= nextClockReportUs)
             {
                 nextClockReportUs = clock.nowUs() + REPORT_INTERVAL_US;
-                report("Received a table entry dated more than a second in the future, which can override later " +
+                report(Warning.Code.FUTURE_DATED_ENTRY,
+                    "Received a table entry dated more than a second in the future, which can override later " +
                     "concurrent writes to its key. Check the clocks of all nodes.");
             }
         }
@@ -106,13 +108,22 @@ public final class TableHealth
         if (clock.nowUs() >= nextFullReportUs)
         {
             nextFullReportUs = clock.nowUs() + REPORT_INTERVAL_US;
-            report(replica.writerCount() == TableLimits.MAX_WRITERS ?
-                "This node rejected a table entry, because " + ReceiptFailure.TOO_MANY_WRITERS.explain("") + "." :
-                replica.store().isOutOfMemory() ?
-                "The table cannot grow because the file system of table.dat is full, so this node rejected an " +
-                "entry. Enlarge the file system, or remove keys." :
-                "The table is full, so this node rejected an entry. Set a larger hearsay.tableLength on all nodes, " +
-                "or remove keys.");
+            if (replica.writerCount() == TableLimits.MAX_WRITERS)
+            {
+                report(Warning.Code.TOO_MANY_WRITERS,
+                    "This node rejected a table entry, because " + ReceiptFailure.TOO_MANY_WRITERS.explain("") + ".");
+            }
+            else if (replica.store().isOutOfMemory())
+            {
+                report(Warning.Code.DISK_WRITE_FAILED,
+                    "The table cannot grow because the file system of table.dat is full, so this node rejected an " +
+                    "entry. Enlarge the file system, or remove keys.");
+            }
+            else
+            {
+                report(Warning.Code.TABLE_FULL, "The table is full, so this node rejected an entry. " +
+                    "Set a larger hearsay.tableLength on all nodes, or remove keys.");
+            }
         }
     }
 
@@ -122,7 +133,8 @@ public final class TableHealth
         counters.add(CounterDescriptor.TABLE_SYNC_DELETIONS, reconciliation.deletedCount());
         if (reconciliation.outdatedCount() > 0)
         {
-            report("Deleted " + reconciliation.deletedCount() + " keys, because member " + describer.apply(peerId) +
+            report(Warning.Code.OUTDATED_KEYS_DELETED,
+                "Deleted " + reconciliation.deletedCount() + " keys, because member " + describer.apply(peerId) +
                 " does not have them and its record of removals begins after this node's last sync. This is " +
                 "expected if this node was stopped or partitioned for weeks. Otherwise, investigate that member.");
         }
@@ -133,7 +145,8 @@ public final class TableHealth
         }
         if (reconciliation.suspectCount() > 0)
         {
-            report("Merged table entries that are older than this node's record of removals, probably after a " +
+            report(Warning.Code.OUTDATED_KEYS_MERGED,
+                "Merged table entries that are older than this node's record of removals, probably after a " +
                 "partition of more than 30 days. Check the tables for removed keys that have returned.");
         }
     }
@@ -181,13 +194,14 @@ public final class TableHealth
         if (replica.displaced().pollOverflow() && !hasReportedOverflow)
         {
             hasReportedOverflow = true;
-            report("Other members have replaced so many of this node's ephemeral entries that it cannot keep them " +
+            report(Warning.Code.EPHEMERAL_ENTRIES_LOST,
+                "Other members have replaced so many of this node's ephemeral entries that it cannot keep them " +
                 "all, so some keys will not return when those members leave. Use a separate key for each member.");
         }
     }
 
-    private void report(final String message)
+    private void report(final Warning.Code code, final String message)
     {
-        errorHandler.onError(new IllegalStateException(message));
+        errorHandler.onError(new Warning(code, message));
     }
 }

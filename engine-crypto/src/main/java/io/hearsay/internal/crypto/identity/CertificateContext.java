@@ -1,14 +1,15 @@
 package io.hearsay.internal.crypto.identity;
 
-import io.hearsay.internal.crypto.certificate.CertificateFiles;
-import io.hearsay.internal.crypto.cipher.Sha256;
-import org.agrona.ErrorHandler;
-import org.agrona.concurrent.EpochClock;
-
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.random.RandomGenerator;
+
+import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.crypto.certificate.CertificateFiles;
+import io.hearsay.internal.crypto.cipher.Sha256;
+import org.agrona.ErrorHandler;
+import org.agrona.concurrent.EpochClock;
 
 /**
  * The configuration of a node that uses certificates.
@@ -47,6 +48,6 @@ public record CertificateContext(
 
     void report(final String message)
     {
-        errorHandler.onError(new IllegalStateException(message));
+        errorHandler.onError(new Warning(Warning.Code.CERTIFICATE_PROBLEM, message));
     }
 }

@@ -8,6 +8,7 @@ import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.host.Wait;
@@ -282,7 +283,8 @@ public final class Attachment implements AutoCloseable
             }
             else if (previous.isEvicted())
             {
-                context.errorHandler().onError(new IllegalStateException("The client may have missed messages: it " +
+                context.errorHandler().onError(new Warning(Warning.Code.CLIENT_REATTACHED,
+                    "The client may have missed messages: it " +
                     "reattached after a disconnection (" + ClientConnection.toCloseReason(previous.reason()) +
                     "). Set a gapHandler to handle lost messages."));
             }

@@ -10,6 +10,7 @@ import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.engine.MessageHandler;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.journal.JournalHandler;
 import io.hearsay.internal.journal.JournalReader;
@@ -267,7 +268,8 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
         writeGap(Math.max(position, readPosition), 0, 1, 0, DeliveryDescriptor.GAP_CAUSE_NOT_IN_JOURNAL);
         if (cause != SkipCause.REMOVED)
         {
-            errorHandler.onError(new IllegalStateException("The journal is corrupt from position " + position + " to " +
+            errorHandler.onError(new Warning(Warning.Code.REPLAY_FAILED,
+                "The journal is corrupt from position " + position + " to " +
                 nextPosition + ", so the replay skips that part. Check the disk, and run 'hearsay journal verify'."));
         }
     }

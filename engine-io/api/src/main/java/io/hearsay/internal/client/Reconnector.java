@@ -3,6 +3,7 @@ package io.hearsay.internal.client;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import org.agrona.ErrorHandler;
 
@@ -84,7 +85,7 @@ final class Reconnector
                 if (responseDeadlineNs - nowNs < 0)
                 {
                     drop();
-                    report(new IllegalStateException(connector.timeoutMessage()));
+                    report(new Warning(Warning.Code.ATTACH_FAILED, connector.timeoutMessage()));
                 }
             }
             case ClientFileDescriptor.STATE_REJECTED ->
@@ -96,7 +97,7 @@ final class Reconnector
                 // because the client will attach once the engine has restarted.
                 if (!isClosing)
                 {
-                    report(new IllegalStateException(message));
+                    report(new Warning(Warning.Code.ATTACH_FAILED, message));
                 }
             }
             default -> drop();

@@ -1,11 +1,11 @@
 package io.hearsay.internal.launch;
 
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.engine.EngineResources;
 import io.hearsay.internal.host.ServiceTask;
 
@@ -77,7 +77,8 @@ final class EngineMonitor
             resources.counterReader().set(CounterDescriptor.DIRECTORY_LOST, isDirectoryLost ? 1 : 0);
             if (isDirectoryLost)
             {
-                resources.errors().onError(new IOException("Engine file " + lost + " was deleted or replaced. " +
+                resources.errors().onError(new Warning(Warning.Code.ENGINE_FILE_LOST,
+                    "Engine file " + lost + " was deleted or replaced. " +
                     "New clients and tools may be unable to attach. Restart the node, and exclude its directory " +
                     "from automatic cleanup."));
             }

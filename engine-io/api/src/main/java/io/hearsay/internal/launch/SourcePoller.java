@@ -5,10 +5,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.discovery.AddressSource;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.ServiceTask;
@@ -204,7 +204,7 @@ final class SourcePoller
             lookupStartNs.compareAndSet(startNs, null))
         {
             countFailure.run();
-            report(new TimeoutException("Lookup of " + source + " has not completed after " +
+            report(new Warning(Warning.Code.DISCOVERY_FAILED, "Lookup of " + source + " has not completed after " +
                 TimeUnit.NANOSECONDS.toSeconds(STALL_THRESHOLD_NS) + " s. Check the DNS server or registry. " +
                 "The node continues with the addresses found so far."));
         }

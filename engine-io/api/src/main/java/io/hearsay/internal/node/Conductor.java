@@ -20,6 +20,7 @@ import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.client.MemberMap;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.engine.EngineResources;
 import io.hearsay.internal.host.HeapExhaustion;
 import io.hearsay.internal.host.Host;
@@ -650,7 +651,8 @@ final class Conductor implements ConductorLoop.Work
         pollUntil(() -> mailboxes.isIdle() && completions.isIdle(), CALLBACK_GRACE_NS);
         if (durableTopics.isJournalUnused() && !mailboxes.isEmpty())
         {
-            errors.onError(new IllegalStateException("The node closed before its listeners had received all " +
+            errors.onError(new Warning(Warning.Code.CLOSED_UNDELIVERED,
+                "The node closed before its listeners had received all " +
                 "messages. To receive them from the journal after a restart, subscribe before calling start()."));
         }
 

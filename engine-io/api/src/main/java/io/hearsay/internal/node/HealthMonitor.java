@@ -11,6 +11,7 @@ import io.hearsay.Health;
 import io.hearsay.engine.CloseReason;
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.launch.EmbeddedEngine;
 import io.hearsay.internal.node.callback.CallbackPool;
 import io.hearsay.internal.node.callback.Mailboxes;
@@ -26,6 +27,7 @@ import org.agrona.ErrorHandler;
 final class HealthMonitor
 {
     private static final long ENGINE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
+    private static final String ENGINE_STUCK = "the engine's duty cycle is stuck, or the engine is not running";
 
     private final EngineClient client;
 
@@ -63,7 +65,8 @@ final class HealthMonitor
         isReceiving = !isPollFailing && !isEngineStuck && !mailboxes.pool.isSaturated() &&
             counter(CounterDescriptor.CATCHING_UP) == 0;
 
-        final List<String> problems = deliveryProblems();
+        final List<String> callbackProblems = mailboxes.problems();
+        final List<String> problems = deliveryProblems(callbackProblems);
         final EmbeddedEngine engine = ownedEngine.get();
         if (engine != null)
         {
@@ -75,7 +78,9 @@ final class HealthMonitor
             // Two listeners of the same topic have the same description.
             if (Collections.frequency(problems, problem) > Collections.frequency(reported, problem))
             {
-                errors.onError(new IllegalStateException("Delivery is impaired: " + problem + "."));
+                final Warning.Code code = callbackProblems.contains(problem) ? Warning.Code.CALLBACK_STALLED :
+                    problem.equals(ENGINE_STUCK) ? Warning.Code.ENGINE_STUCK : Warning.Code.DELIVERY_IMPAIRED;
+                errors.onError(new Warning(code, "Delivery is impaired: " + problem + "."));
             }
         }
         reported = problems;
@@ -95,7 +100,7 @@ final class HealthMonitor
 
     Health health()
     {
-        final List<String> problems = deliveryProblems();
+        final List<String> problems = deliveryProblems(mailboxes.problems());
         problems.addAll(HealthLine.engineProblems(this::counter));
         if (problems.isEmpty() && !client.isConnected())
         {
@@ -112,16 +117,16 @@ final class HealthMonitor
         return engine == null ? client.counter(descriptor) : engine.counterReader().get(descriptor);
     }
 
-    private List<String> deliveryProblems()
+    private List<String> deliveryProblems(final List<String> callbackProblems)
     {
-        final List<String> problems = new ArrayList<>(mailboxes.problems());
+        final List<String> problems = new ArrayList<>(callbackProblems);
         if (completions.isSaturated())
         {
             problems.add("blocked stages of futures occupy all threads, so no future can complete");
         }
         if (isEngineStuck)
         {
-            problems.add("the engine's duty cycle is stuck, or the engine is not running");
+            problems.add(ENGINE_STUCK);
         }
         if (isPollFailing)
         {

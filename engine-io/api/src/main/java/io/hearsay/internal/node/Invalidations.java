@@ -182,7 +182,7 @@ public final class Invalidations
     /** Passes a warning to the node's error handler. */
     public void warn(final String message)
     {
-        operations.report(new Warning(message));
+        operations.report(new Warning(Warning.Code.CACHE_CONFLICT, message));
     }
 
     /** Spring and Hibernate ignore the future, and a closed node no longer calls its error handler. */
@@ -226,7 +226,8 @@ public final class Invalidations
         }
         catch (final ExecutionException | TimeoutException ex)
         {
-            operations.report(new IllegalStateException("Stopped waiting for a cache invalidation before " + awaited +
+            operations.report(new Warning(Warning.Code.INVALIDATION_UNCONFIRMED,
+                "Stopped waiting for a cache invalidation before " + awaited +
                 ", so the old value may still be read. Check the members' health, or wait longer.", ex));
             return false;
         }

@@ -11,13 +11,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeoutException;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.Await;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemNanoClock;
@@ -149,7 +149,7 @@ class EngineDiscoveryTest
         final GossipEngine seed = launch(context -> context);
         final CompletableFuture<List<String>> response = new CompletableFuture<>();
         final GossipEngine engine = launch(context -> context.discovery(response::get));
-        Await.until(() -> errors.stream().anyMatch(TimeoutException.class::isInstance), "the report");
+        Await.until(() -> errors.stream().anyMatch(Warning.class::isInstance), "the report");
         assertEquals(1, engine.counter("discovery-failures"));
 
         response.complete(List.of(seed.localAddress()));

@@ -2,10 +2,10 @@ package io.hearsay.internal.launch;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.hearsay.engine.ManualHost;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.discovery.AddressSource;
 import org.agrona.ErrorHandler;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,7 @@ class SourcePollerTest implements AddressSource
         poller.lookUp();
 
         assertEquals(1, errors.size(), errors::toString);
-        assertInstanceOf(TimeoutException.class, errors.get(0));
+        assertInstanceOf(Warning.class, errors.get(0));
         assertEquals(1, failureCount.get());
         assertEquals(List.of("127.0.0.1:7400"), List.copyOf(poller.state().addresses()));
     }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.spi.ClientPort;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.shm.ClientEvents;
@@ -97,7 +98,7 @@ final class ClientRegistry implements MessageHandler
     private void reject(final String cause)
     {
         counters.increment(CounterDescriptor.CLIENTS_REJECTED);
-        errorHandler.onError(new IllegalArgumentException(cause));
+        errorHandler.onError(new Warning(Warning.Code.ATTACH_FAILED, cause));
     }
 
     private void attach(final long clientId)

@@ -1,6 +1,7 @@
 package io.hearsay.internal.engine;
 
 import io.hearsay.internal.core.rings.RingReader;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.Signal;
 import org.agrona.ErrorHandler;
 import org.agrona.MutableDirectBuffer;
@@ -94,7 +95,7 @@ final class CommandRing implements ControlledMessageHandler
     private void reset()
     {
         reader.reset();
-        errorHandler.onError(new IllegalStateException(
+        errorHandler.onError(new Warning(Warning.Code.RING_CORRUPT,
             "The engine's command ring was corrupt and has been reset. Clients that were attaching must retry."));
     }
 }

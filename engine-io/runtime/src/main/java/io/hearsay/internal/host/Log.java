@@ -17,6 +17,6 @@ final class Log
     static void error(final String name, final String message, final Throwable error)
     {
         System.getLogger(name)
-            .log(error instanceof Warning ? System.Logger.Level.WARNING : System.Logger.Level.ERROR, message, error);
+            .log(error instanceof Warning warning ? warning.code().level() : System.Logger.Level.ERROR, message, error);
     }
 }

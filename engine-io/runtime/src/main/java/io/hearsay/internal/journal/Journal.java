@@ -6,11 +6,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.spi.MessageJournal.ReadHandler;
 import io.hearsay.internal.core.spi.TableArchive;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.ServiceTask;
@@ -423,7 +423,8 @@ public final class Journal implements MessageJournal, AutoCloseable
         checkedNs = nowNs;
         if (isDiskHung() && !wasHung)
         {
-            context.errorHandler().onError(new IOException("Journal " + context.directory() + " has been waiting " +
+            context.errorHandler().onError(new Warning(Warning.Code.DISK_HUNG,
+                "Journal " + context.directory() + " has been waiting " +
                 "for its disk for 3 s. The node continues, but cannot store messages. Check the disk."));
         }
     }
@@ -455,7 +456,8 @@ public final class Journal implements MessageJournal, AutoCloseable
         signal.signal();
         if (thread != null && !awaitTermination())
         {
-            context.errorHandler().onError(new TimeoutException("Journal " + context.directory() + " has been " +
+            context.errorHandler().onError(new Warning(Warning.Code.DISK_HUNG,
+                "Journal " + context.directory() + " has been " +
                 "waiting for its disk for " + CLOSE_TIMEOUT_S + " s, and finishes closing in the background."));
             return;
         }

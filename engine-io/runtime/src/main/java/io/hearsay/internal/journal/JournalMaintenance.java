@@ -3,6 +3,7 @@ package io.hearsay.internal.journal;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.shm.DirectoryLock;
 import io.hearsay.internal.shm.FileFailure;
@@ -170,7 +171,7 @@ final class JournalMaintenance implements Agent
         isOutOfMemory = true;
         memoryRetryNs = nowNs() + context.timing().retryIntervalNs();
         rangeScan.leaveSegment();
-        context.errorHandler().onError(new IllegalStateException(
+        context.errorHandler().onError(new Warning(Warning.Code.JOURNAL_OUT_OF_MEMORY,
             "The journal ran out of memory and will retry once before failing. Increase the heap size (-Xmx).",
             error));
     }
@@ -215,7 +216,7 @@ final class JournalMaintenance implements Agent
             if (!isDiskFull)
             {
                 isDiskFull = true;
-                context.errorHandler().onError(new IOException(
+                context.errorHandler().onError(new Warning(Warning.Code.DISK_WRITE_FAILED,
                     "Journal " + context.directory() + " cannot be written and will retry: " +
                     FileFailure.describe(ex) + ". Check the free disk space.", ex));
             }
@@ -294,7 +295,8 @@ final class JournalMaintenance implements Agent
         {
             if (!isDiskFull)
             {
-                context.errorHandler().onError(new IOException("Journal " + context.directory() + " closed without " +
+                context.errorHandler().onError(new Warning(Warning.Code.DISK_WRITE_FAILED,
+                    "Journal " + context.directory() + " closed without " +
                     "its last records: " + FileFailure.describe(ex) + ". Check the free disk space.", ex));
             }
         }

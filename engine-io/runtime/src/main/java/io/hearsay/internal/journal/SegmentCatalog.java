@@ -7,6 +7,8 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.TreeMap;
 
+import io.hearsay.internal.core.spi.Warning;
+
 /**
  * Tracks the journal segments on disk, writes their indexes and applies the retention policy. The index of the most
  * recently removed segment is kept. It may be the only record of the positions at which the streams resume after a
@@ -84,7 +86,7 @@ final class SegmentCatalog
             if (!isIndexFailing)
             {
                 isIndexFailing = true;
-                context.errorHandler().onError(new IOException(
+                context.errorHandler().onError(new Warning(Warning.Code.DISK_WRITE_FAILED,
                     "Cannot write the index of the journal segment " + segment.path + " and will retry: " +
                     ex.getMessage() + ". Check the free disk space and the permissions.", ex));
             }
@@ -108,7 +110,8 @@ final class SegmentCatalog
         if (exceeds && !isVolumeReported)
         {
             isVolumeReported = true;
-            context.errorHandler().onError(new IllegalStateException("Journal " + context.directory() + " removes " +
+            context.errorHandler().onError(new Warning(Warning.Code.DISK_NEARLY_FULL,
+                "Journal " + context.directory() + " removes " +
                 "its oldest messages before it has reached hearsay.journalLength, because its volume is nearly " +
                 "full. Enlarge the volume, or reduce the option."));
         }

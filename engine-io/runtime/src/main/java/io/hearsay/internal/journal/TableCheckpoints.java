@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 
 import io.hearsay.internal.core.spi.TableArchive;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.shm.FileFailure;
 import io.hearsay.internal.shm.InvalidFileException;
@@ -298,7 +299,8 @@ final class TableCheckpoints implements TableArchive
     {
         if (failure != null && !isFailing)
         {
-            context.errorHandler().onError(new IOException("Journal " + context.directory() + " cannot write a " +
+            context.errorHandler().onError(new Warning(Warning.Code.DISK_WRITE_FAILED,
+                "Journal " + context.directory() + " cannot write a " +
                 "checkpoint of the tables and will retry: " + FileFailure.describe(failure) +
                 ". Check the free disk space.", failure));
         }

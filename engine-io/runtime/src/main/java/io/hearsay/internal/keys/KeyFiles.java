@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.protection.Keyring;
 import org.agrona.ErrorHandler;
@@ -84,9 +85,9 @@ public final class KeyFiles
             ex -> errorHandler.onError(failure(KeySource.describe(ex))));
     }
 
-    static IllegalStateException failure(final String reason)
+    static Warning failure(final String reason)
     {
-        return new IllegalStateException(
+        return new Warning(Warning.Code.KEY_FILE_REFUSED,
             "Cannot reload the cluster keys, so the current keys remain in use. " + reason);
     }
 

@@ -14,6 +14,7 @@ import java.util.function.ObjLongConsumer;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.EventLog;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.crypto.certificate.CertificateFiles;
 import io.hearsay.internal.crypto.identity.CertificateContext;
 import io.hearsay.internal.crypto.identity.CertificateCredentials;
@@ -220,7 +221,8 @@ public final class NodeCredentials implements CertificateCredentials.Workers
     {
         if (!handshakeThread.isShutdown())
         {
-            errorHandler.onError(new IllegalStateException(describe(ex) + " The previous content remains in use.", ex));
+            errorHandler.onError(new Warning(Warning.Code.CERTIFICATE_PROBLEM,
+                describe(ex) + " The previous content remains in use.", ex));
         }
     }
 

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 
+import io.hearsay.internal.core.spi.Warning;
 import org.agrona.ErrorHandler;
 
 /**
@@ -40,7 +41,8 @@ final class ErrorReporter
     {
         if (isDue(error, null))
         {
-            errorHandler.onError(new IOException("Socket at " + local + " failed: " + error.getMessage(), error));
+            errorHandler.onError(new Warning(Warning.Code.SOCKET_FAILED,
+                "Socket at " + local + " failed: " + error.getMessage(), error));
         }
     }
 

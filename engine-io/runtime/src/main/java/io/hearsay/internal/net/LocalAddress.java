@@ -18,6 +18,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
+import io.hearsay.internal.core.spi.Warning;
+
 /**
  * The local address of a UDP socket. This address determines which remote addresses the socket can reach. Immutable.
  */
@@ -114,7 +116,7 @@ public final class LocalAddress
      * Creates the exception for a failed send. The message states the local and remote addresses, the likely cause and
      * the remedy.
      */
-    IOException sendFailure(final InetSocketAddress peer, final IOException cause)
+    Warning sendFailure(final InetSocketAddress peer, final IOException cause)
     {
         final String message = String.valueOf(cause.getMessage());
         final String reason = address.getAddress().isLoopbackAddress() && !peer.getAddress().isLoopbackAddress() ?
@@ -123,7 +125,7 @@ public final class LocalAddress
             "a local firewall blocked the datagram. Allow outbound UDP to that address." :
             message.contains("unreachable") || message.contains("No route") ?
             "no route to host. Check the address and the routing table." : message;
-        return new IOException(
+        return new Warning(Warning.Code.SOCKET_FAILED,
             "Cannot send to " + AddressLiteral.format(peer) + " from " + this + ": " + reason, cause);
     }
 

@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 
 import io.hearsay.GapCause;
 import io.hearsay.Member;
+import io.hearsay.internal.core.spi.Warning;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -98,7 +99,7 @@ class CheckersTest
         c.onClosed(nowNs);
         b.listener().add(new Subscriber.GapNotice(nowNs, 3, 1, GapCause.LOST));
         a.cacheClears.add(Interval.at(nowNs));
-        warn("No other node acknowledged the latest messages");
+        warn(Warning.Code.UNACKNOWLEDGED);
 
         assertEquals(Set.of(Rule.NEEDLESS_GAP, Rule.NEEDLESS_CACHE_CLEAR, Rule.NEEDLESS_WARNING), brokenRules());
     }
@@ -235,7 +236,7 @@ class CheckersTest
             case SLOW_DELIVERY -> () -> b.listener().add(new Subscriber.Delivery(4 * SECOND_NS, publish(), A, true));
             case SLOW_RESPONSE -> () -> request().succeed(nowNs + 2 * SECOND_NS, null);
             case SLOW_RECEIPT -> () -> write(Operation.Type.INVALIDATE).succeed(nowNs + 2 * SECOND_NS, null);
-            case NEEDLESS_WARNING -> () -> warn("The table is full");
+            case NEEDLESS_WARNING -> () -> warn(Warning.Code.TABLE_FULL);
             case NEEDLESS_CACHE_CLEAR -> () -> b.cacheClears.add(Interval.at(nowNs));
             case READY_WITHOUT_TABLE -> this::becomeReadyWithoutValue;
             case READY_BEFORE_CATCH_UP -> this::catchUpAfterBecomingReady;
@@ -373,9 +374,9 @@ class CheckersTest
         history.faults.add(new Fault(kind, Set.of(node), new Interval(nowNs, nowNs + seconds * SECOND_NS)));
     }
 
-    private void warn(final String text)
+    private void warn(final Warning.Code code)
     {
-        b.errors.add(new NodeHistory.ErrorReport(nowNs, new IllegalStateException(text)));
+        b.errors.add(new NodeHistory.ErrorReport(nowNs, new Warning(code, "The text is irrelevant.")));
     }
 
     private void deliverToLaterProcess()

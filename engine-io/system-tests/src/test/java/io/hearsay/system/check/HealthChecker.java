@@ -6,8 +6,10 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.simnet.SimulatedTransport;
 
 /**
@@ -48,8 +50,9 @@ record HealthChecker(History history, Consumer<Violation> report)
     {
         final NodeHistory member = fault.nodes().iterator().next();
         // A real process can be short of processor time as well, whatever fault is injected.
-        final String linkCause = history.schedulingDelayNs() > 0 ? "(network link|CPU time)" : "network link";
-        final String cause = fault.kind() == Fault.Kind.SLOW_LINK ? linkCause : "CPU time";
+        final boolean isLink = fault.kind() == Fault.Kind.SLOW_LINK;
+        final Predicate<Warning.Code> isCause = code -> code == Warning.Code.LIMITED_BY_LINK && isLink ||
+            code == Warning.Code.LIMITED_BY_CPU && (!isLink || history.schedulingDelayNs() > 0);
         history.load().backlogs(fault.period()).filter(backlog -> backlog.node() != member).forEach(backlog ->
         {
             final Interval limited = new Interval(
@@ -57,8 +60,8 @@ record HealthChecker(History history, Consumer<Violation> report)
                 Math.min(Math.min(fault.period().endNs(), member.stopNs()), backlog.period().endNs()));
             if (limited.lengthNs() > DIAGNOSIS_NS + history.schedulingDelayNs() &&
                 history.faults.during(EnumSet.allOf(Fault.Kind.class), limited).count() == 1 &&
-                backlog.node().errors.stream().noneMatch(warning ->
-                warning.error().toString().matches(".* by member " + member + "\\b.*" + cause + ".*")))
+                backlog.node().errors.stream().noneMatch(logged -> logged.error() instanceof Warning warning &&
+                member.hasNodeId(warning.memberId()) && isCause.test(warning.code())))
             {
                 report.accept(new Violation(Rule.LIMIT_NOT_REPORTED, backlog.node(), member, null, limited,
                     "did not log that " + member + " limited " + backlog.flow() + " " + limited));
@@ -68,7 +71,7 @@ record HealthChecker(History history, Consumer<Violation> report)
 
     private static boolean isBug(final Throwable error)
     {
-        return error != null && !Responder.THROWING.reason().equals(error.getMessage()) &&
+        return error != null && !Responder.isInjected(error) &&
             (BUGS.stream().anyMatch(type -> type.isInstance(error)) || isTransportMisuse(error) ||
                 isBug(error.getCause()));
     }

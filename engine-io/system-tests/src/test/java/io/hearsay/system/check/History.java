@@ -147,11 +147,6 @@ public final class History
         return nodes.stream().filter(node -> node.hasNodeId(nodeId)).findFirst();
     }
 
-    Optional<NodeHistory> nodeNamed(final String name)
-    {
-        return nodes.stream().filter(node -> node.toString().equals(name)).findFirst();
-    }
-
     Load load()
     {
         return load;

@@ -20,4 +20,10 @@ public enum Responder
     {
         return reason;
     }
+
+    /** Returns true if a workload threw the exception. Its type varies on purpose, so the workload marks it. */
+    static boolean isInjected(final Throwable error)
+    {
+        return THROWING.reason.equals(error.getMessage());
+    }
 }

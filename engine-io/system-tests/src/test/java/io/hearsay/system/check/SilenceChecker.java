@@ -1,17 +1,19 @@
 package io.hearsay.system.check;
 
+import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
+import io.hearsay.BackPressureException;
 import io.hearsay.GapCause;
+import io.hearsay.GapException;
+import io.hearsay.TableFullException;
+import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.core.wire.TopicPrefix;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Checks that operations are silent: every warning and cache clear needs a fault that explains it, and a graceful start
@@ -19,7 +21,8 @@ import io.hearsay.GapCause;
  */
 record SilenceChecker(History history, Consumer<Violation> report)
 {
-    private static final Pattern SLOW_MEMBER = Pattern.compile("slowed down by member ([^\\s@.]+)");
+    private static final byte[] RESTRICTED = "restricted".getBytes(StandardCharsets.UTF_8);
+    private static final int RESTRICTED_TOPIC = TopicPrefix.number(new UnsafeBuffer(RESTRICTED), 0, RESTRICTED.length);
 
     void check()
     {
@@ -29,12 +32,12 @@ record SilenceChecker(History history, Consumer<Violation> report)
             {
                 // Some warnings are summaries, or follow a timeout of 10 s.
                 final Interval period = history.before(node, warning.timeNs(), Timeouts.DELIVERY_NS);
-                final String text = warning.error().toString();
-                if (!hasReason(node, text, period))
+                final Throwable error = warning.error();
+                if (!hasReason(node, error, period))
                 {
                     report.accept(new Violation(
-                        Rule.NEEDLESS_WARNING, node, slowMember(text).orElse(node), null, period,
-                        "at " + History.format(warning.timeNs()) + ": " + text));
+                        Rule.NEEDLESS_WARNING, node, memberOf(error).orElse(node), null, period,
+                        "at " + History.format(warning.timeNs()) + ": " + error));
                 }
             }
             node.cacheClears.stream().filter(clear -> !mayHaveMissedInvalidation(node, clear))
@@ -43,58 +46,74 @@ record SilenceChecker(History history, Consumer<Violation> report)
         }
     }
 
-    private boolean hasReason(final NodeHistory node, final String text, final Interval period)
+    private boolean hasReason(final NodeHistory node, final Throwable error, final Interval period)
     {
-        return reasons(node, text, period).entrySet().stream()
-            .anyMatch(entry -> Pattern.compile(entry.getKey()).matcher(text).find() && entry.getValue().getAsBoolean());
+        if (error instanceof Warning warning)
+        {
+            return isJustified(node, warning, period);
+        }
+        // Gaps and rejected operations repeat an event that another checker judges.
+        if (error instanceof GapException lost)
+        {
+            return hasGap(node.listener(), period, gap -> true) ||
+                history.faults.hasStalledReader(node, period) && lost.gap().cause() == GapCause.SLOW_CONSUMER;
+        }
+        if (error instanceof BackPressureException || error instanceof TableFullException)
+        {
+            return hasFailedOperation(node, period);
+        }
+        return Responder.isInjected(error) &&
+            (history.faults.has(node, Fault.Kind.THROWING_CALLBACK, period) || hasServedFailingRequest(node, period));
     }
 
-    /** Returns the condition that justifies each kind of warning, by a pattern of its text. Others have no reason. */
-    private Map<String, BooleanSupplier> reasons(final NodeHistory node, final String text, final Interval period)
+    /** Evaluates the condition that justifies a warning's code. Codes that are not listed are never justified. */
+    private boolean isJustified(final NodeHistory node, final Warning warning, final Interval period)
     {
         final Faults faults = history.faults;
-        final Map<String, BooleanSupplier> reasons = new HashMap<>();
+        return switch (warning.code())
+        {
+            case OPERATIONS_FAILED -> hasFailedOperation(node, period);
+            case CLIENT_STALLED -> faults.hasStalledReader(node, period);
+            case CALLBACK_STALLED, SLOW_LISTENER, ERRORS_DISCARDED ->
+                faults.has(node, Fault.SLOW_READERS, period) || faults.has(node, Fault.Kind.BLOCKED_STAGE, period);
+            case ENGINE_STUCK -> faults.has(node, Fault.Kind.PAUSE, period);
+            case LIMITED_BY_LISTENER, LIMITED_BY_READER, LIMITED_BY_LINK, LIMITED_BY_CPU, LIMITED_BY_SILENCE ->
+                memberOf(warning).filter(member -> isLimitedBy(node, member, warning.code(), period)).isPresent();
+            case UNACKNOWLEDGED, CLOSED_UNACKNOWLEDGED -> hasImpairedMember(node, period);
+            case NO_CONTACT -> hasImpairedMember(node, period) || hasSeedStopped(node, period);
+            case NEW_CLUSTER -> hasSeedStopped(node, period);
+            case MEMBER_NEVER_REACHED ->
+                memberOf(warning).filter(member -> history.maySeemFailed(node, member, period)).isPresent();
+            case NODE_ID_CHANGED -> faults.has(node, Fault.Kind.CLOCK_STEP, period);
+            case FUTURE_DATED_ENTRY -> faults.during(EnumSet.of(Fault.Kind.WRONG_CLOCK), Interval.ALWAYS)
+                .anyMatch(fault -> fault.period().extend(0, Math.abs(fault.amountNs())).overlaps(period));
+            case REJECTED_PACKET, REJECTED_HANDSHAKE -> faults.has(node, Fault.Kind.GARBAGE, period) ||
+                faults.any(Fault.Kind.EXCESSIVE_SKEW, period) || faults.any(Fault.Kind.FULL_SENDER_TABLE, period);
+            case UNAUTHORIZED_PUBLISHER -> warning.topic() == RESTRICTED_TOPIC &&
+                faults.any(Fault.Kind.UNAUTHORIZED_PUBLISHER, new Interval(0, period.endNs()));
+            case LOW_PATH_MTU -> faults.any(Fault.Kind.LOW_MTU, period);
+            case OPTIONS_DIFFER -> history.nodes.stream().anyMatch(member -> !member.sizes().equals(node.sizes()));
+            case TABLE_FULL -> history.load().mayFillTable(period.endNs());
+            case DISK_WRITE_FAILED, DISK_NEARLY_FULL -> faults.has(node, Fault.Kind.FULL_DISK, period);
+            case DISK_HUNG -> faults.has(node, Fault.Kind.HUNG_DISK, period);
+            default -> false;
+        };
+    }
 
-        // These warnings repeat an event that another checker judges.
-        reasons.put("Delivery gap:", () -> hasGap(node.listener(), period, gap -> true) ||
-            faults.hasStalledReader(node, period) && text.contains(GapCause.SLOW_CONSUMER.name()));
-        reasons.put("operations failed|The operation was not accepted", () -> history.operations.stream().anyMatch(
-            operation -> operation.node() == node && !operation.isConfirmed() && operation.period().overlaps(period)));
-        reasons.put("kept the log full", () -> faults.hasStalledReader(node, period));
-        reasons.put(Responder.THROWING.reason() + "|returned null", () ->
-            faults.has(node, Fault.Kind.THROWING_CALLBACK, period) || hasServedFailingRequest(node, period));
-        reasons.put("has been blocked|five seconds behind|publishers are being slowed|error handler was too slow", () ->
-            faults.has(node, Fault.SLOW_READERS, period) || faults.has(node, Fault.Kind.BLOCKED_STAGE, period));
-        reasons.put("duty cycle is stuck", () -> faults.has(node, Fault.Kind.PAUSE, period));
-        // Real processes compete for the processors of one machine, whatever faults are injected.
-        reasons.put("not get enough CPU time", () -> history.schedulingDelayNs() > 0);
-        reasons.put(SLOW_MEMBER.pattern(), () -> slowMember(text).filter(member ->
-            isLimitedBy(node, member, text, period)).isPresent());
-        // A member whose record has not arrived yet is identified by its address and its certificate.
-        reasons.put("slowed down by member (\\d|spiffe:)", () -> history.nodes.stream().anyMatch(member ->
-            member.addresses.stream().anyMatch(address -> text.contains(" " + address)) &&
-                isLimitedBy(node, member, text, period)));
-        reasons.put("No other node|closed before other nodes acknowledged", () ->
-            history.nodes.stream().anyMatch(member -> member != node && isImpaired(node, member, period)));
-        reasons.put("No other node responded|Starting a new cluster", () ->
-            node.seed() != null && node.seed().stopNs() <= period.endNs());
-        reasons.put("never responded to this node", () -> history.nodes.stream().anyMatch(member ->
-            text.matches("(?s).*\\(" + member + "[)@].*") && history.maySeemFailed(node, member, period)));
-        reasons.put("Node ID changed", () -> faults.has(node, Fault.Kind.CLOCK_STEP, period));
-        reasons.put("in the future", () -> faults.during(EnumSet.of(Fault.Kind.WRONG_CLOCK), Interval.ALWAYS)
-            .anyMatch(fault -> fault.period().extend(0, Math.abs(fault.amountNs())).overlaps(period)));
-        reasons.put("Rejected (packet|the node)", () -> faults.has(node, Fault.Kind.GARBAGE, period) ||
-            faults.any(Fault.Kind.EXCESSIVE_SKEW, period) || faults.any(Fault.Kind.FULL_SENDER_TABLE, period));
-        reasons.put("not authorized to publish to topic \"restricted\"", () ->
-            faults.any(Fault.Kind.UNAUTHORIZED_PUBLISHER, new Interval(0, period.endNs())));
-        reasons.put("path MTU", () -> faults.any(Fault.Kind.LOW_MTU, period));
-        reasons.put("Configure the same values", () ->
-            history.nodes.stream().anyMatch(member -> !member.sizes().equals(node.sizes())));
-        reasons.put("The table is full|tables are full", () -> history.load().mayFillTable(period.endNs()));
-        reasons.put("free disk space|No space left|The table cannot grow|volume is nearly full", () ->
-            faults.has(node, Fault.Kind.FULL_DISK, period));
-        reasons.put("waiting for its disk", () -> faults.has(node, Fault.Kind.HUNG_DISK, period));
-        return reasons;
+    private boolean hasFailedOperation(final NodeHistory node, final Interval period)
+    {
+        return history.operations.stream().anyMatch(
+            operation -> operation.node() == node && !operation.isConfirmed() && operation.period().overlaps(period));
+    }
+
+    private boolean hasImpairedMember(final NodeHistory node, final Interval period)
+    {
+        return history.nodes.stream().anyMatch(member -> member != node && isImpaired(node, member, period));
+    }
+
+    private static boolean hasSeedStopped(final NodeHistory node, final Interval period)
+    {
+        return node.seed() != null && node.seed().stopNs() <= period.endNs();
     }
 
     /**
@@ -123,31 +142,31 @@ record SilenceChecker(History history, Consumer<Violation> report)
             history.isUnreachable(node, request.node(), period, 0)));
     }
 
-    private Optional<NodeHistory> slowMember(final String text)
+    private Optional<NodeHistory> memberOf(final Throwable error)
     {
-        final Matcher matcher = SLOW_MEMBER.matcher(text);
-        return matcher.find() ? history.nodeNamed(matcher.group(1)) : Optional.empty();
+        return error instanceof Warning warning ? history.nodeOf(warning.memberId()) : Optional.empty();
     }
 
     /** Returns true if a member has the fault that a warning names as the cause of a limit. */
     private boolean isLimitedBy(
-        final NodeHistory node, final NodeHistory member, final String text, final Interval period)
+        final NodeHistory node, final NodeHistory member, final Warning.Code code, final Interval period)
     {
-        if (text.contains("listener"))
+        if (code == Warning.Code.LIMITED_BY_LISTENER || code == Warning.Code.LIMITED_BY_READER)
         {
             return history.faults.has(member, Fault.SLOW_READERS, period) ||
-                text.contains("journal") && isImpaired(node, member, period);
+                code == Warning.Code.LIMITED_BY_READER && isImpaired(node, member, period);
         }
-        if (text.contains("CPU time"))
+        if (code == Warning.Code.LIMITED_BY_CPU)
         {
-            return history.faults.any(Fault.Kind.LATE_TIMERS, period) ||
+            // Real processes compete for the processors of one machine, whatever faults are injected.
+            return history.schedulingDelayNs() > 0 || history.faults.any(Fault.Kind.LATE_TIMERS, period) ||
                 history.faults.has(member, EnumSet.of(Fault.Kind.SLOW_CPU, Fault.Kind.PAUSE), period);
         }
         if (history.schedulingDelayNs() > 0 && history.load().backlogs(period).findAny().isPresent())
         {
             return true; // A real link has a limited rate even without a fault.
         }
-        return text.contains("network link") && isLimitedByRoundTrips(node, period) || history.nodes.stream()
+        return code == Warning.Code.LIMITED_BY_LINK && isLimitedByRoundTrips(node, period) || history.nodes.stream()
             .anyMatch(other -> other != node && (member == node || other == member) && isImpaired(node, other, period));
     }
 

@@ -6,13 +6,20 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
+import java.io.Serializable;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+
+import io.hearsay.Gap;
+import io.hearsay.GapCause;
+import io.hearsay.GapException;
+import io.hearsay.internal.node.callback.MessageGap;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -74,12 +81,27 @@ final class EventLog
             final byte[] bytes = Base64.getDecoder().decode(text(0));
             try (ObjectInputStream in = new ObjectInputStream(new ByteArrayInputStream(bytes)))
             {
-                return (Throwable)in.readObject();
+                final Object error = in.readObject();
+                return error instanceof SerialGap gap ? gap.toException() : (Throwable)error;
             }
             catch (final IOException | ClassNotFoundException ex)
             {
                 throw new IllegalStateException("Cannot read a recorded exception.", ex);
             }
+        }
+    }
+
+    /** Replaces a {@link GapException}, whose gap is not serialized. */
+    private record SerialGap(long nodeId, long count, GapCause cause, Set<String> topics) implements Serializable
+    {
+        SerialGap(final Gap gap)
+        {
+            this(gap.nodeId(), gap.count(), gap.cause(), Set.copyOf(gap.topics()));
+        }
+
+        GapException toException()
+        {
+            return new GapException(new MessageGap(nodeId, count, cause, topics, false));
         }
     }
 
@@ -119,7 +141,7 @@ final class EventLog
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ObjectOutputStream objects = new ObjectOutputStream(bytes))
         {
-            objects.writeObject(error);
+            objects.writeObject(error instanceof GapException lost ? new SerialGap(lost.gap()) : error);
         }
         catch (final IOException ex)
         {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 
+import io.hearsay.internal.core.spi.Warning;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -141,7 +142,7 @@ class RestartCheck
         assertTrue(cluster.events(0, "DELIVERED").size() > deliveredCount + 1_000);
         assertEquals(List.of(), cluster.lines("FAILED"));
         final String errors = cluster.lines("ERROR").toString();
-        assertTrue(errors.contains("waiting for its disk"), errors);
+        assertTrue(errors.contains(Warning.Code.DISK_HUNG.name()), errors);
     }
 
     private void startOnLoopDevices() throws IOException

@@ -15,6 +15,7 @@ import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
 import io.hearsay.Table;
 import io.hearsay.Topic;
+import io.hearsay.internal.core.spi.Warning;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofMillis;
@@ -45,7 +46,8 @@ final class RestartWorkload
     {
         this.name = name;
         log = new FileOutputStream(logFile, true);
-        final HearsayBuilder builder = Hearsay.builder().onError(error -> log("ERROR", name, error));
+        final HearsayBuilder builder = Hearsay.builder().onError(error ->
+            log("ERROR", name, error instanceof Warning warning ? warning.code() + " " + error : error));
         final String engine = System.getProperty(ATTACH_PROPERTY);
         node = (engine == null ? builder : builder.attach(Path.of(engine))).build();
         log("BUILD", name, node.getClass().getProtectionDomain().getCodeSource().getLocation());

@@ -9,6 +9,7 @@ import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.spi.Warning;
 import org.agrona.ErrorHandler;
 
 /** Counts failed handshakes, and reports each reason once per address and hour. */
@@ -60,7 +61,7 @@ final class HandshakeFailures
             if (reported.add(text))
             {
                 unlistedCount += isListed ? 0 : 1;
-                errorHandler.onError(new IllegalStateException(text));
+                errorHandler.onError(new Warning(Warning.Code.REJECTED_HANDSHAKE, text));
             }
         }
     }

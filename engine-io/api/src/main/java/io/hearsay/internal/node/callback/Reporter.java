@@ -3,6 +3,7 @@ package io.hearsay.internal.node.callback;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.hearsay.internal.core.spi.EventLog;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import org.agrona.ErrorHandler;
@@ -83,7 +84,7 @@ public final class Reporter implements EventLog
         mailboxes.onTimer();
         if (discardedCount.get() > 0 && !handlerCalls.isFull())
         {
-            onError(new IllegalStateException(
+            onError(new Warning(Warning.Code.ERRORS_DISCARDED,
                 "Discarded " + discardedCount.getAndSet(0) +
                 " errors because the error handler was too slow. Avoid blocking in the handler."));
         }

@@ -24,6 +24,7 @@ import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.options.ProtocolParameters;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.node.callback.CallbackPool;
@@ -516,8 +517,8 @@ public final class Operations
             reportDeadlineNs = nowNs + REPORT_INTERVAL_NS;
             final long count = unreportedCount.getAndSet(0);
             final Throwable last = lastUnreported;
-            errors.onError(count == 1 ? last :
-                new IllegalStateException(count + " operations failed. The last failure was: " + last, last));
+            errors.onError(count == 1 ? last : new Warning(
+                Warning.Code.OPERATIONS_FAILED, count + " operations failed. The last failure was: " + last, last));
         }
         reportDropped();
     }
@@ -526,7 +527,8 @@ public final class Operations
     {
         if (droppedCount.get() > 0)
         {
-            errors.onError(new IllegalStateException("Dropped " + droppedCount.getAndSet(0) + " queued messages, " +
+            errors.onError(new Warning(Warning.Code.CLOSED_UNACKNOWLEDGED,
+                "Dropped " + droppedCount.getAndSet(0) + " queued messages, " +
                 "because the node closed before other nodes acknowledged the earlier ones, or lost its engine. " +
                 "Wait for the receipts before closing, or increase hearsay.closeTimeout."));
         }

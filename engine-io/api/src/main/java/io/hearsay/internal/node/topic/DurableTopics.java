@@ -20,6 +20,7 @@ import io.hearsay.Member;
 import io.hearsay.engine.History;
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.client.JournalMark;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.host.Host;
@@ -222,7 +223,8 @@ public final class DurableTopics
 
     private void reportDropped(final String name)
     {
-        errors.onError(new IllegalStateException("Topic \"" + name + "\" had no listener when the node started, so " +
+        errors.onError(new Warning(Warning.Code.POSITION_DISCARDED,
+            "Topic \"" + name + "\" had no listener when the node started, so " +
             "its position in the journal was discarded. Subscribe before start() to resume a topic."));
     }
 

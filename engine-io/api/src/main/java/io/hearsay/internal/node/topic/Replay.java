@@ -21,6 +21,7 @@ import io.hearsay.engine.MessageHeader;
 import io.hearsay.internal.client.DeliveredHeader;
 import io.hearsay.internal.client.JournalMark;
 import io.hearsay.internal.client.JournalReplay;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.node.callback.MessageGap;
@@ -208,7 +209,7 @@ final class Replay implements Runnable, AutoCloseable
         }
         catch (final IOException | UncheckedIOException ex)
         {
-            source.errors.onError(new IOException(
+            source.errors.onError(new Warning(Warning.Code.REPLAY_FAILED,
                 "Cannot replay the journal for " + subscription.mailbox + ": " + ex.getMessage(), ex));
             abandon();
             return true;

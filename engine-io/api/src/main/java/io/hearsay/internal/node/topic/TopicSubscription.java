@@ -265,7 +265,8 @@ public final class TopicSubscription
         if (limitingSinceNs != NONE && nowNs - limitingSinceNs >= REPORT_AFTER_NS && nowNs >= nextReportNs)
         {
             nextReportNs = nowNs + REPORT_INTERVAL_NS;
-            context.errors.onError(new Warning("The publishers are being slowed down, because " +
+            context.errors.onError(new Warning(Warning.Code.SLOW_LISTENER,
+                "The publishers are being slowed down, because " +
                 mailbox + " cannot keep up. Speed it up, or let it skip messages."));
         }
 
