@@ -137,4 +137,4 @@ groups:
           severity: critical
         annotations:
           summary: "Part of the engine on {{ $labels.instance }} has failed permanently."
-          description: "Run 'hearsay errors', then restart the node."
+          description: "Run 'hearsay errors', then restart the node while another member is running."

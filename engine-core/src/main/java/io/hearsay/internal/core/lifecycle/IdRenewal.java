@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.lifecycle;
 
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -11,6 +12,7 @@ import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.OriginTable;
 import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.security.SecurityPolicy;
 import io.hearsay.internal.core.send.PacketSender;
@@ -163,7 +165,10 @@ public final class IdRenewal
         clockOffsetUs = offsetUs;
         if (Math.abs(stepUs) > MAX_CLOCK_STEP_US)
         {
-            halt("the system clock jumped by " + stepUs / 1_000 + " ms. No action is required.");
+            // Even a small step can take the clock beyond the limit, because steps add up.
+            halt("the system clock jumped by " + stepUs / 1_000 + " ms. Check that it is now correct, because nodes " +
+                "reject each other's packets if their clocks differ by more than " +
+                TimeUnit.NANOSECONDS.toSeconds(ProtocolParameters.MAX_CLOCK_SKEW_NS) + " s.");
         }
         else if (sender.isExhausted() || localNode.origin().window.highest() > Origin.MAX_SEQUENCE - SEQUENCE_MARGIN)
         {

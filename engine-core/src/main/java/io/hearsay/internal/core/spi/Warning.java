@@ -5,6 +5,9 @@ import java.lang.System.Logger.Level;
 /** An operational condition that needs attention. It has no stack trace, because it does not indicate a bug. */
 public final class Warning extends IllegalStateException
 {
+    /** Follows the advice to restart a node, which may have the only copy of the tables. */
+    public static final String KEEP_TABLES = " To preserve the tables, keep another member running meanwhile.";
+
     private static final long serialVersionUID = 2L;
 
     /** Identifies a condition independently of its text. Conditions that mean loss or failure are logged as errors. */
@@ -116,6 +119,13 @@ public final class Warning extends IllegalStateException
         this.code = code;
         this.memberId = memberId;
         this.topic = topic;
+    }
+
+    /** Removes the stack trace from a new exception that reports a network condition with a public type. */
+    public static Throwable withoutStackTrace(final Throwable condition)
+    {
+        condition.setStackTrace(new StackTraceElement[0]);
+        return condition;
     }
 
     public Code code()

@@ -3,6 +3,7 @@ package io.hearsay.internal.core.table;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
+import io.hearsay.internal.core.spi.Warning;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
@@ -303,6 +304,7 @@ public final class TableReader
 
     static IllegalStateException corrupt()
     {
-        return new IllegalStateException("The table file is corrupt. Restart the engine to rebuild it.");
+        return new IllegalStateException("The table file is corrupt. Restart the engine to rebuild it." +
+            Warning.KEEP_TABLES);
     }
 }

@@ -1,12 +1,5 @@
 package io.hearsay.internal.crypto.identity;
 
-import io.hearsay.internal.core.spi.AuthorizationRules;
-import io.hearsay.internal.core.spi.Credentials;
-import io.hearsay.internal.crypto.certificate.Revocations;
-import io.hearsay.internal.crypto.certificate.TrustPolicy;
-import io.hearsay.internal.crypto.certificate.X509;
-import io.hearsay.internal.crypto.protection.Sessions;
-
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.util.ArrayList;
@@ -20,6 +13,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
+
+import io.hearsay.internal.core.spi.AuthorizationRules;
+import io.hearsay.internal.core.spi.Credentials;
+import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.crypto.certificate.Revocations;
+import io.hearsay.internal.crypto.certificate.TrustPolicy;
+import io.hearsay.internal.crypto.certificate.X509;
+import io.hearsay.internal.crypto.protection.Sessions;
 
 /**
  * Implements {@link Credentials} for the agent. Each operation that needs public-key cryptography or a file runs on the
@@ -139,7 +140,8 @@ public final class CertificateCredentials implements Credentials
                 switchTo(renewed);
                 callback.accept(renewed.nodeId());
             };
-        }, reason -> context.report("Cannot certify a new node ID. Restart the node. The reason is: " + reason));
+        }, reason -> context.report(
+            "Cannot certify a new node ID. Restart the node." + Warning.KEEP_TABLES + " The reason is: " + reason));
     }
 
     @Override
@@ -149,7 +151,7 @@ public final class CertificateCredentials implements Credentials
         {
             final Initiation initiation = new PendingRequest(handshakes.initiate());
             return () -> callback.accept(initiation);
-        }, reason -> context.report("Cannot start a handshake. Restart the node."));
+        }, reason -> context.report("Cannot start a handshake. Restart the node." + Warning.KEEP_TABLES));
     }
 
     @Override

@@ -1,13 +1,5 @@
 package io.hearsay.internal.crypto.identity;
 
-import io.hearsay.internal.core.wire.ControlFlyweight;
-import io.hearsay.internal.crypto.certificate.AllowedIdentities;
-import io.hearsay.internal.crypto.certificate.CertificateFiles;
-import io.hearsay.internal.crypto.certificate.Crl;
-import io.hearsay.internal.crypto.certificate.Revocations;
-import io.hearsay.internal.crypto.certificate.TrustPolicy;
-import io.hearsay.internal.crypto.certificate.ValidatedChain;
-
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
@@ -20,6 +12,15 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+
+import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.core.wire.ControlFlyweight;
+import io.hearsay.internal.crypto.certificate.AllowedIdentities;
+import io.hearsay.internal.crypto.certificate.CertificateFiles;
+import io.hearsay.internal.crypto.certificate.Crl;
+import io.hearsay.internal.crypto.certificate.Revocations;
+import io.hearsay.internal.crypto.certificate.TrustPolicy;
+import io.hearsay.internal.crypto.certificate.ValidatedChain;
 
 /**
  * Owns this node's certificate, the trusted CAs and the CRLs, and validates everything against them. After its
@@ -126,7 +127,8 @@ public final class TrustManager
             if (!allowed.select(read.chain().get(0)).contains(current.identity()))
             {
                 throw new CertificateException(
-                    "the certificate is not for " + current.identity() + ". Restart the node to change its identity.");
+                    "the certificate is not for " + current.identity() + ". Restart the node to change its identity." +
+                    Warning.KEEP_TABLES);
             }
 
             final boolean isSame = read.chain().equals(files.chain()) && next.trustedUntilMs(current.chain()) > 0;

@@ -240,7 +240,7 @@ final class SuiteRing implements AutoCloseable
         if (!sending.algorithm().isKeyed())
         {
             throw new IllegalArgumentException(
-                "Cannot change keys: this node is insecure and sends plaintext. Restart it with a cluster key.");
+                "Cannot change keys: this node is insecure and sends plaintext.");
         }
     }
 

@@ -38,7 +38,7 @@ final class EngineMonitor
         new ServiceTask(
             () -> run(released),
             () -> {},
-            "the engine directory and discovery are no longer monitored. Restart the node.",
+            "the engine directory and discovery are no longer monitored. Restart the node." + Warning.KEEP_TABLES,
             resources.errors()).start("hearsay-monitor");
     }
 
@@ -80,7 +80,7 @@ final class EngineMonitor
                 resources.errors().onError(new Warning(Warning.Code.ENGINE_FILE_LOST,
                     "Engine file " + lost + " was deleted or replaced. " +
                     "New clients and tools may be unable to attach. Restart the node, and exclude its directory " +
-                    "from automatic cleanup."));
+                    "from automatic cleanup." + Warning.KEEP_TABLES));
             }
         }
     }

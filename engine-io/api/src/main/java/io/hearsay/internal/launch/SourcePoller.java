@@ -1,8 +1,11 @@
 package io.hearsay.internal.launch;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -83,7 +86,8 @@ final class SourcePoller
             () -> run(released),
             countFailure,
             source +
-            " is no longer polled: call GossipEngine.discover() when the cluster changes, or restart the node.",
+            " is no longer polled: call GossipEngine.discover() when the cluster changes, or restart the node." +
+            Warning.KEEP_TABLES,
             errorHandler).start("hearsay-discovery");
     }
 
@@ -214,7 +218,9 @@ final class SourcePoller
     {
         if (!isClosed) // Closing interrupts the lookup, and the resulting exception is not a real failure.
         {
-            errorHandler.onError(error);
+            final boolean isIo = error instanceof IOException || error instanceof UncheckedIOException;
+            errorHandler.onError(isIo ? new Warning(Warning.Code.DISCOVERY_FAILED,
+                Objects.requireNonNullElse(error.getMessage(), error.toString())) : error);
         }
     }
 

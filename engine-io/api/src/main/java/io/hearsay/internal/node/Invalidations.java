@@ -228,7 +228,8 @@ public final class Invalidations
         {
             operations.report(new Warning(Warning.Code.INVALIDATION_UNCONFIRMED,
                 "Stopped waiting for a cache invalidation before " + awaited +
-                ", so the old value may still be read. Check the members' health, or wait longer.", ex));
+                ", so the old value may still be read. Check the members' health, or wait longer." +
+                (ex.getCause() == null ? "" : " The failure was: " + ex.getCause())));
             return false;
         }
     }

@@ -14,6 +14,7 @@ import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.History;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.Await;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
@@ -113,7 +114,7 @@ class ThreadFailureTest
             assertEquals(MESSAGES + TestEngines.STARTUP_MESSAGES, engine.counter("journal-appended"));
             assertEquals(1, engine.counter("threads-failed"));
             assertReported(
-                "Thread hearsay-journal was terminated by java.lang.AssertionError: no more: ", "Restart the node.");
+                "Thread hearsay-journal was terminated by java.lang.AssertionError: no more: ", Warning.KEEP_TABLES);
             fault = null;
         }
 
@@ -219,7 +220,7 @@ class ThreadFailureTest
             await(engine, CounterDescriptor.THREADS_FAILED, 1);
             assertReported(
                 "Thread hearsay-discovery was terminated by java.lang.NoClassDefFoundError: a/b/C: ",
-                " or restart the node.");
+                " or restart the node." + Warning.KEEP_TABLES);
             publish(engine, 1);
             assertFalse(engine.isClosed());
         }

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.net.AddressLiteral;
 import io.hearsay.internal.shm.FileFailure;
 import org.agrona.ErrorHandler;
@@ -125,13 +126,13 @@ final class FileDiscovery implements AddressSource
             else if (!rawAddress.isEmpty() && ++invalidCount <= MAX_REPORTED)
             {
                 final String shown = rawAddress.substring(0, Math.min(MAX_SHOWN, rawAddress.length()));
-                errorHandler.onError(new IllegalArgumentException(
+                errorHandler.onError(new Warning(Warning.Code.DISCOVERY_FAILED,
                     path + ":" + number + " is skipped because it is not a valid host:port address: " + shown));
             }
         }
         if (invalidCount > MAX_REPORTED)
         {
-            errorHandler.onError(new IllegalArgumentException(
+            errorHandler.onError(new Warning(Warning.Code.DISCOVERY_FAILED,
                 path + ": " + (invalidCount - MAX_REPORTED) + " more lines with invalid addresses were skipped."));
         }
 

@@ -152,7 +152,8 @@ public final class Journal implements MessageJournal, AutoCloseable
         thread = new ServiceTask(
             this::runMaintenance,
             () -> isFailed = true,
-            "The node continues without journaling and sets the journal-failed counter. Restart the node.",
+            "The node continues without journaling and sets the journal-failed counter. Restart the node." +
+            Warning.KEEP_TABLES,
             context.errorHandler()).start(maintenance.roleName());
     }
 

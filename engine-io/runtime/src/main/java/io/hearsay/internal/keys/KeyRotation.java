@@ -16,8 +16,8 @@ import org.agrona.concurrent.AtomicBuffer;
  * Keeps a keyring equal to its {@link KeyFiles}. A background thread reads the files, and the agent thread installs the
  * keys at its next heartbeat.
  * <p>
- * New keys are rejected unless they include the current sending key. Every step of a rotation meets this condition, but
- * a file that ends early, or that replaces the key in one step, would disconnect the node from its peers.
+ * New keys are accepted if they include the current sending key, or if this node already accepts the first of them. A
+ * node can therefore miss any one step of a rotation. A file that meets neither condition would disconnect the node.
  */
 public final class KeyRotation implements AutoCloseable
 {
@@ -123,6 +123,13 @@ public final class KeyRotation implements AutoCloseable
 
     private void install(final List<ClusterKey> keys)
     {
+        final int sendingId = keys.get(0).id();
+        if (keyring.entries().stream().anyMatch(entry -> entry.keyId() == sendingId))
+        {
+            keyring.addKey(keys.get(0)); // This rejects a different key with the same ID.
+            keyring.useKey(sendingId);
+        }
+
         final List<KeyringEntry> unlisted = keyring.entries().stream()
             .filter(entry -> keys.stream().noneMatch(key -> key.id() == entry.keyId())).toList();
         for (final KeyringEntry entry : unlisted)
@@ -130,14 +137,14 @@ public final class KeyRotation implements AutoCloseable
             if (entry.isSending())
             {
                 throw new IllegalArgumentException(
-                    "Key " + ClusterKey.format(entry.keyId()) + " is used for sending, but is no longer listed. " +
-                    "List it after the new key before you remove it, or restart the node.");
+                    "Key " + ClusterKey.format(entry.keyId()) + " is used for sending, but is no longer listed, and " +
+                    "the first key is new to this node. List both keys until all nodes have loaded the new key.");
             }
         }
 
         // Remove keys first, because the keyring may be full.
         unlisted.stream().mapToInt(KeyringEntry::keyId).distinct().forEach(keyring::removeKey);
         keys.forEach(keyring::addKey);
-        keyring.useKey(keys.get(0).id());
+        keyring.useKey(sendingId);
     }
 }

@@ -42,7 +42,7 @@ final class ErrorReporter
         if (isDue(error, null))
         {
             errorHandler.onError(new Warning(Warning.Code.SOCKET_FAILED,
-                "Socket at " + local + " failed: " + error.getMessage(), error));
+                "Socket at " + local + " failed: " + error.getMessage(), error instanceof IOException ? null : error));
         }
     }
 

@@ -126,7 +126,7 @@ public final class LocalAddress
             message.contains("unreachable") || message.contains("No route") ?
             "no route to host. Check the address and the routing table." : message;
         return new Warning(Warning.Code.SOCKET_FAILED,
-            "Cannot send to " + AddressLiteral.format(peer) + " from " + this + ": " + reason, cause);
+            "Cannot send to " + AddressLiteral.format(peer) + " from " + this + ": " + reason);
     }
 
     boolean canReach(final InetSocketAddress remote)

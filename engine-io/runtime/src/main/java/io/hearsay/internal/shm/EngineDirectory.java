@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.crypto.keys.PathCheck;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
@@ -279,7 +280,8 @@ public final class EngineDirectory implements AutoCloseable
         catch (final InvalidPathException ex)
         {
             throw new IOException(
-                JOURNAL_PATH_FILE_NAME + " does not contain a valid path. Restart the engine to recreate the file.",
+                JOURNAL_PATH_FILE_NAME + " does not contain a valid path. Restart the engine to recreate the file." +
+                Warning.KEEP_TABLES,
                 ex);
         }
     }

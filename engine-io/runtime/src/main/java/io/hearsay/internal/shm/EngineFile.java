@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.counters.StatusDescriptor;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.Disk;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.AtomicBuffer;
@@ -183,7 +184,8 @@ public final class EngineFile implements AutoCloseable
             !ClientFileDescriptor.isRingLength(header.getInt(PUBLICATION_RING_LENGTH_OFFSET)) ||
             !ClientFileDescriptor.isRingLength(header.getInt(DELIVERY_RING_LENGTH_OFFSET)))
         {
-            throw new InvalidFileException(path + " is truncated or corrupt. Restart the engine to recreate the file.");
+            throw new InvalidFileException(path + " is truncated or corrupt. Restart the engine to recreate the file." +
+                Warning.KEEP_TABLES);
         }
 
         return new EngineFile(

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.spi.TableMemory;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.table.TableLayout;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.host.Disk;
@@ -157,7 +158,8 @@ public final class TableFile implements TableMemory, AutoCloseable
             if (Integer.bitCount(length) != 1 || length < EngineOption.TABLE_LENGTH.min() ||
                 fileLength(length) != mapped.capacity())
             {
-                throw new InvalidFileException(path + " is truncated or corrupt. Restart the engine.");
+                throw new InvalidFileException(path + " is truncated or corrupt. Restart the engine." +
+                    Warning.KEEP_TABLES);
             }
 
             return new TableFile(mapped, length, writing);

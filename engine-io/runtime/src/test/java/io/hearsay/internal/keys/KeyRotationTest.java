@@ -8,7 +8,9 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
+import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.keys.KeyFile;
 import io.hearsay.internal.crypto.protection.ClusterProtection;
 import io.hearsay.internal.crypto.protection.Keyring;
@@ -20,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -30,6 +34,7 @@ class KeyRotationTest
 {
     private static final String OLD = "1".repeat(64) + "\n";
     private static final String NEW = "2".repeat(64) + "\n";
+    private static final String UNKNOWN = "3".repeat(64) + "\n";
 
     private final List<Throwable> errors = new ArrayList<>();
     private final UnsafeBuffer table =
@@ -60,11 +65,11 @@ class KeyRotationTest
         final List<KeyringEntry> before = keyring.entries();
 
         for (final String text : List.of(
-            "", "text", NEW.substring(0, 30), NEW, NEW + OLD.substring(0, 30), OLD.repeat(9)))
+            "", "text", NEW.substring(0, 30), UNKNOWN, NEW + OLD.substring(0, 30), OLD.repeat(9)))
         {
             change(text);
             assertEquals(before, keyring.entries());
-            assertReported(text.equals(NEW) ? "is used for sending" : file.toString());
+            assertReported(text.equals(UNKNOWN) ? "is used for sending" : file.toString());
         }
         Files.delete(file);
         run();
@@ -75,6 +80,31 @@ class KeyRotationTest
         change(NEW + OLD);
         assertEquals(List.of(false, true), sending());
         assertEquals(List.of(), errors);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void shouldFollowRotationThatSkipsStep(final int skipped) throws IOException
+    {
+        start(KeySource.keyFile(file), OLD);
+        // The last step begins the next rotation.
+        final List<String> steps = new ArrayList<>(List.of(OLD + NEW, NEW + OLD, NEW, NEW + UNKNOWN));
+        steps.remove(skipped);
+        for (final String step : steps)
+        {
+            change(step);
+            assertKeyringMatchesFile();
+        }
+    }
+
+    @Test
+    void shouldRecoverFromFileThatEndedAfterFirstKey() throws IOException
+    {
+        start(KeySource.keyFile(file), OLD);
+        change(OLD + NEW);
+        change(NEW);
+        change(NEW + OLD);
+        assertKeyringMatchesFile();
     }
 
     @Test
@@ -160,6 +190,15 @@ class KeyRotationTest
             rotation.onHeartbeat();
         }
         assertEquals(keyring.entries(), new KeyTable(table).entries());
+    }
+
+    private void assertKeyringMatchesFile() throws IOException
+    {
+        final List<ClusterKey> keys = KeySource.keyFile(file).read("prod");
+        assertEquals(
+            keys.stream().collect(Collectors.toMap(ClusterKey::id, key -> key == keys.get(0))),
+            keyring.entries().stream().collect(Collectors.toMap(KeyringEntry::keyId, KeyringEntry::isSending)));
+        assertEquals(List.of(), errors);
     }
 
     private List<Boolean> sending()

@@ -18,6 +18,7 @@ import io.hearsay.Member;
 import io.hearsay.MemberUnreachableException;
 import io.hearsay.Subscription;
 import io.hearsay.engine.GapHandler;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.node.callback.Registrations.Registration;
 import org.agrona.ErrorHandler;
@@ -115,8 +116,8 @@ public final class GapListeners implements GapHandler
             final Member member = destinations.remove(origin);
             if (member != null)
             {
-                errors.onError(new MemberUnreachableException(
-                    "One-way messages to " + member + " may have been lost: the member has left or is unreachable."));
+                errors.onError(Warning.withoutStackTrace(new MemberUnreachableException(
+                    "One-way messages to " + member + " may have been lost: the member has left or is unreachable.")));
             }
         }
         else
@@ -171,7 +172,7 @@ public final class GapListeners implements GapHandler
 
     private void report()
     {
-        unreported.values().forEach(gap -> errors.onError(new GapException(gap)));
+        unreported.values().forEach(gap -> errors.onError(Warning.withoutStackTrace(new GapException(gap))));
         unreported.clear();
     }
 }

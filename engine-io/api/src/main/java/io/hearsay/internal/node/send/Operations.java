@@ -14,6 +14,7 @@ import java.util.function.ToLongFunction;
 
 import io.hearsay.BackPressureException;
 import io.hearsay.HearsayException;
+import io.hearsay.MemberUnreachableException;
 import io.hearsay.NodeClosedException;
 import io.hearsay.NotConfirmedException;
 import io.hearsay.Receipt;
@@ -516,11 +517,22 @@ public final class Operations
         {
             reportDeadlineNs = nowNs + REPORT_INTERVAL_NS;
             final long count = unreportedCount.getAndSet(0);
-            final Throwable last = lastUnreported;
+            final Throwable last = forLog(lastUnreported);
             errors.onError(count == 1 ? last : new Warning(
                 Warning.Code.OPERATIONS_FAILED, count + " operations failed. The last failure was: " + last, last));
         }
         reportDropped();
+    }
+
+    /** Omits the stack trace of a network condition. It makes a copy, because the application may have the original. */
+    private static Throwable forLog(final Throwable failure)
+    {
+        if (failure instanceof NotConfirmedException)
+        {
+            return Warning.withoutStackTrace(new NotConfirmedException(failure.getMessage()));
+        }
+        return failure instanceof MemberUnreachableException ?
+            Warning.withoutStackTrace(new MemberUnreachableException(failure.getMessage())) : failure;
     }
 
     private void reportDropped()
