@@ -158,6 +158,7 @@ public final class EngineAgent implements Agent
             clients.collectCounters();
             commands.checkStuck();
             keys.onHeartbeat();
+            counters.set(CounterDescriptor.KEY_FILE_REFUSED, keys.isRefused() ? 1 : 0);
             updateJournalCounters(nowNs);
         }
 

@@ -61,7 +61,10 @@ public final class KeyFiles
         return sources.isEmpty();
     }
 
-    /** Reads the keys if a file has changed, and passes them to a consumer that must close them. */
+    /**
+     * Reads the keys if a file has changed, and passes them to a consumer that must close them. The list is empty if
+     * the passphrases are the same as in the previous list.
+     */
     void poll(final long nowNs, final Consumer<List<ClusterKey>> onKeys, final ErrorHandler errorHandler)
     {
         watched.poll(
@@ -70,11 +73,7 @@ public final class KeyFiles
             {
                 try
                 {
-                    final List<ClusterKey> keys = read();
-                    if (!keys.isEmpty())
-                    {
-                        onKeys.accept(keys);
-                    }
+                    onKeys.accept(read());
                 }
                 catch (final IllegalStateException ex)
                 {

@@ -29,6 +29,9 @@ public final class KeyRotation implements AutoCloseable
     private final ErrorHandler errorHandler;
     private final AtomicReference<List<ClusterKey>> pending = new AtomicReference<>(List.of());
     private ScheduledExecutorService thread;
+    /** The verdict on the latest keys. It outlasts a failed read, because unchanged passphrases yield no keys. */
+    private boolean areKeysRefused;
+    private volatile boolean hasReadFailed;
     private volatile boolean isClosed;
 
     /** Writes the initial {@link KeyTable}. The caller remains responsible for closing the keyring. */
@@ -62,9 +65,11 @@ public final class KeyRotation implements AutoCloseable
             try
             {
                 install(keys);
+                areKeysRefused = false;
             }
             catch (final IllegalArgumentException ex)
             {
+                areKeysRefused = true;
                 onError(KeyFiles.failure(files + ": " + ex.getMessage()));
             }
             finally
@@ -73,6 +78,12 @@ public final class KeyRotation implements AutoCloseable
             }
         }
         table.write(keyring);
+    }
+
+    /** Returns true while the files are unreadable or their latest keys were refused. Called on the agent thread. */
+    public boolean isRefused()
+    {
+        return hasReadFailed || areKeysRefused;
     }
 
     /** Stops watching, and zeroes the keys that have not been installed. Idempotent. */
@@ -91,21 +102,31 @@ public final class KeyRotation implements AutoCloseable
     {
         try
         {
-            files.poll(nowNs, this::onKeys, this::onError);
+            files.poll(nowNs, this::onKeys, this::onReadFailed);
         }
         catch (final Throwable ex)
         {
-            onError(ex); // The scheduler would cancel a task that throws.
+            onReadFailed(ex); // The scheduler would cancel a task that throws.
         }
     }
 
     private void onKeys(final List<ClusterKey> keys)
     {
-        pending.getAndSet(keys).forEach(ClusterKey::close);
+        if (!keys.isEmpty())
+        {
+            pending.getAndSet(keys).forEach(ClusterKey::close);
+        }
+        hasReadFailed = false;
         if (isClosed)
         {
             discardPending();
         }
+    }
+
+    private void onReadFailed(final Throwable error)
+    {
+        hasReadFailed = true;
+        onError(error);
     }
 
     private void discardPending()

@@ -122,6 +122,21 @@ class KeyRotationTest
     }
 
     @Test
+    void shouldRestoreVerdictWhenUnchangedPassphraseIsReadableAgain() throws IOException
+    {
+        start(KeySource.passphraseFile(file), "the old passphrase");
+        for (final String text : List.of("the old passphrase", "the new passphrase", "the old passphrase"))
+        {
+            change(text);
+            assertEquals(text.contains("new"), rotation.isRefused());
+            change("");
+            assertTrue(rotation.isRefused());
+            change(text);
+            assertEquals(text.contains("new"), rotation.isRefused());
+        }
+    }
+
+    @Test
     void shouldNotAcceptAddedTextOnReload() throws IOException
     {
         start(KeySource.passphraseFile(file), "the old passphrase");
@@ -208,6 +223,7 @@ class KeyRotationTest
 
     private void assertReported(final String part)
     {
+        assertTrue(rotation.isRefused());
         assertEquals(1, errors.size(), errors.toString());
         final String message = errors.remove(0).getMessage();
         assertTrue(message.contains(part) && message.contains("current keys remain in use"), message);
