@@ -1,10 +1,12 @@
 package io.hearsay.spring;
 
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hearsay.Hearsay;
 import io.hearsay.cache.NearCache;
+import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.spring.NearCacheMetrics;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.cache.CacheMeterBinder;
@@ -47,8 +49,15 @@ class CacheMetricsTest extends CacheMeterBinderCompatibilityKit<NearCache<?, ?>>
     @Override
     public void dereferenceCache()
     {
+        final WeakReference<Object> reference = new WeakReference<>(cache);
         cache.close();
         super.dereferenceCache();
+        // The kit collects garbage only once, when one of the node's threads may still be visiting the cache.
+        Await.until(() ->
+        {
+            System.gc();
+            return reference.refersTo(null);
+        }, "the node to release the cache");
     }
 
     @Override

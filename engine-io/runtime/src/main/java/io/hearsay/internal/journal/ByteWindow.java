@@ -47,9 +47,9 @@ final class ByteWindow
         catch (final LinkageError ex)
         {
             throw new IOException(
-                "The journal requires net.openhft:chronicle-bytes on the class path. Use the version from hearsay-bom." +
-                (ByteWindow.class.getModule().isNamed() ?
-                " On the module path, also set the JVM flag --add-modules chronicle.bytes,org.slf4j,jdk.unsupported." : ""),
+                "The journal requires net.openhft:chronicle-bytes on the class path. Use the version from " +
+                "hearsay-bom." + (ByteWindow.class.getModule().isNamed() ? " On the module path, also set the JVM " +
+                "flag --add-modules chronicle.bytes,org.slf4j,jdk.unsupported." : ""),
                 ex);
         }
     }
