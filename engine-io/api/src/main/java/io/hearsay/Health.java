@@ -25,4 +25,15 @@ public interface Health
      * @return an unmodifiable list, which is empty if the node is healthy.
      */
     List<String> problems();
+
+    /**
+     * Describes each condition that needs attention, but does not make the node unhealthy or unready. For example, a
+     * node that has never reached a member names the silent addresses. The wording may change between releases.
+     *
+     * @return an unmodifiable list, which is usually empty.
+     */
+    default List<String> notices()
+    {
+        return List.of();
+    }
 }

@@ -115,7 +115,8 @@ public final class GossipAgent implements Agent
         clients = new ClientSessions(
             node.env, node.localNode, node.topology, node.store, push.publisher, journalCursor, members.list());
         departure = new Departure(
-            node.env, node.peers, node.sender, clients, members, push.streams, pull.ackSender, pull.syncWriter);
+            node.env, node.peers, node.sender, clients, members, push.streams, pull.ackSender, pull.syncWriter,
+            membership.handover);
 
         gauges = newGauges();
         steps = dutyCycle();
@@ -141,7 +142,7 @@ public final class GossipAgent implements Agent
     private DutyStep[] dutyCycle()
     {
         return new DutyStep[]{
-            () -> timers.run(TimerId.FIRST_CONTACT, TimerId.ANNOUNCEMENT),
+            () -> timers.run(TimerId.SEED_RETRY, TimerId.ANNOUNCEMENT),
             this::publish, // Publish before receiving, so that a message is not delayed by polling the socket.
             this::send,
             this::flush,
@@ -257,8 +258,6 @@ public final class GossipAgent implements Agent
     public void leave()
     {
         departure.begin();
-        // A node that is leaving no longer synchronizes its table.
-        timers.get(TimerId.TABLE_SYNC).stop();
         timers.get(TimerId.READINESS).stop();
     }
 

@@ -5,6 +5,7 @@ import io.hearsay.internal.core.discovery.SeedRetry;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.journal.JournalCheckpoints;
+import io.hearsay.internal.core.lifecycle.Handover;
 import io.hearsay.internal.core.lifecycle.Readiness;
 import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.membership.Members;
@@ -27,6 +28,7 @@ final class MembershipWiring
     final AddressBook addressBook;
     final SeedRetry seedRetry;
     final Readiness readiness;
+    final Handover handover;
 
     MembershipWiring(
         final NodeComponents node,
@@ -38,7 +40,8 @@ final class MembershipWiring
     {
         tableSync = new TableSync(
             node.env, node.topology, node.peers, node.sender, node.table, node.tableHealth, push.publisher,
-            new SyncSources(node.localNode, node.authorization, this::entryOf, probes.security::isAdmitting));
+            new SyncSources(node.localNode, node.authorization, this::entryOf, probes.security::isAdmitting),
+            node.isolation, node.store.origins());
         final RewriteBroadcaster rewrites = new RewriteBroadcaster(push.publisher, node.sender);
         tableMaintenance = new TableMaintenance(node.table, node.localNode::id, push.streams::isLive, rewrites);
         // The table has its own clock, so the timer is armed on its behalf.
@@ -62,6 +65,8 @@ final class MembershipWiring
         pull.startPositions.hasLeft(members::hasLeft);
         addressBook = new AddressBook(node.env, node.localNode, node.peers, transport, members);
         seedRetry = new SeedRetry(node.env, node.peers, transport);
+        handover = new Handover(
+            node.env, node.store, node.sender, push.streams, pull.syncWriter, pull.requester, tableSync, memberSync);
         readiness = new Readiness(
             node.env, node.table, node.store.origins(), node.peers, node.sender, pull.requester, memberSync,
             new JournalCheckpoints(node.env, node.store.journal(), node.table, members));

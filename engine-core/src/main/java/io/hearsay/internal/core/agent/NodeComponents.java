@@ -7,6 +7,7 @@ import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.TimerTable;
 import io.hearsay.internal.core.log.MessageStore;
+import io.hearsay.internal.core.node.Isolation;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.options.EngineOption;
@@ -42,6 +43,7 @@ public final class NodeComponents
     public final PacketSender sender;
     public final TableReplica table;
     public final TableHealth tableHealth;
+    public final Isolation isolation;
     public final EntryReceiver entryReceiver;
     /** Is null unless the cluster uses certificates. */
     public final Credentials credentials;
@@ -79,6 +81,7 @@ public final class NodeComponents
         authorization = new Authorization(env, credentials);
 
         peers = new PeerTable(context.transport(), settings, random, counters);
+        isolation = new Isolation(env, peers, table);
         peers.localId(nodeId);
         entryReceiver = new EntryReceiver(table, tableHealth, store.origins(), new PeerClocks(clock, peers));
         topology = new Topology(localNode, peers);

@@ -50,15 +50,15 @@ final class ReceiveWiring
         };
         idRenewal = new IdRenewal(
             node.env, node.localNode, node.store.origins(), node.peers, node.sender, onRenewal, probes.security,
-            clockOffsetUs);
+            clockOffsetUs, node.isolation);
         final Releaser releaser = new Releaser(
             node.env, node.store, membership.members.list(), node.authorization,
             new Releaser.Readers(node.entryReceiver, membership.tableSync, membership.memberSync), pull.responder,
             pull.ackSender);
         final Acceptor acceptor = new Acceptor(
             node.env, node.localNode, node.store, releaser, pull.lifecycle, pull.startPositions, pull.requester,
-            pull.ackSender);
-        final Rejections rejections = new Rejections(node.env, node.peers, transport, protection);
+            pull.ackSender, node.sender);
+        final Rejections rejections = new Rejections(node.env, node.peers, transport, protection, node.isolation);
         packetReceiver = new PacketReceiver(
             node.env, node.localNode, node.peers, protection, rejections,
             newDispatcher(node, probes, pull, push, membership, acceptor), idRenewal, probes.security);
@@ -79,12 +79,12 @@ final class ReceiveWiring
         final MessageReceiver messageReceiver = new MessageReceiver(node.peers, pull.ackSender, relaying, originGate);
         final ProbeReceiver probeReceiver = new ProbeReceiver(
             node.clock, node.rtt, node.peers, node.sender, pull.ackSender, probes.prober, probes.multicastProber,
-            pull.advertiser);
+            pull.advertiser, node.isolation);
         final AckReceiver ackReceiver = new AckReceiver(
             node.env, node.localNode, node.rtt, node.sender, push.ackWindows, push.streams, probes.pathMtuProber,
             probeReceiver);
         final RequestReceiver requestReceiver =
-            new RequestReceiver(node.counters, node.localNode, pull.responder, membership.memberSync);
+            new RequestReceiver(node.counters, node.localNode, pull.responder, membership.memberSync, node.clock);
 
         final StreamLeases leases = new StreamLeases(
             node.clock, node.settings.get(EngineOption.PEER_TIMEOUT), membership.readiness::onContact);
@@ -93,7 +93,8 @@ final class ReceiveWiring
         final StatusReceiver statusReceiver = new StatusReceiver(
             node.clock, node.localNode, pull.lifecycle, pull.startPositions, pull.requester, leases, replier);
         final SyncReceiver syncReceiver = new SyncReceiver(
-            node.counters, membership.tableSync, membership.memberSync, pull.suspicions, statusReceiver, replier);
+            node.counters, membership.tableSync, membership.memberSync, pull.suspicions, statusReceiver, replier,
+            membership.handover);
 
         return new PacketDispatcher(
             messageReceiver, ackReceiver, syncReceiver, requestReceiver, probeReceiver, probes.security,

@@ -32,6 +32,15 @@ import org.agrona.ErrorHandler;
  */
 final class ClientSession
 {
+    private enum State
+    {
+        ATTACHED,
+        /** The engine is shutting down. The client cannot publish, but receives what the engine still acknowledges. */
+        RECEIVING,
+        /** The client receives nothing more, and the engine publishes the rest of its rings. */
+        DETACHING
+    }
+
     private static final int RECORDS_PER_CYCLE = 256;
     private static final int OPEN = -1;
 
@@ -65,12 +74,12 @@ final class ClientSession
     private final DeliveryRing ring;
     private final Delivery delivery;
 
-    /** Is set while the engine is shutting down and still delivers messages to the client. */
+    /** Is set while the engine is shutting down and still delivers the broadcasts that it journals. */
     private FinalDelivery finalDelivery;
     private boolean hasMissedFinalMessages;
     private boolean isPublished;
     private long claimTimeoutNs;
-    private boolean isDetaching;
+    private State state = State.ATTACHED;
     private int detachReason;
     private int closeReason = OPEN;
     private int row = CounterTable.NO_ROW;
@@ -131,7 +140,7 @@ final class ClientSession
     /** Returns true if the engine has disconnected the client, which may reattach while this session is draining. */
     boolean isEvicted()
     {
-        return isDetaching && detachReason == ClientPort.CLOSED_TIMED_OUT;
+        return isDetaching() && detachReason == ClientPort.CLOSED_TIMED_OUT;
     }
 
     /** Delays publishing until the given sessions have closed. */
@@ -156,7 +165,8 @@ final class ClientSession
         for (int i = 0, next = 0; i < publications.size(); i++)
         {
             final int count = publications.get(next).drain();
-            final int skipped = count >= 0 && isDetaching ? publications.get(next).skipExpiredClaim(claimTimeoutNs) : 0;
+            final int skipped =
+                count >= 0 && isDetaching() ? publications.get(next).skipExpiredClaim(claimTimeoutNs) : 0;
             if (count == RingReader.CORRUPT || skipped == RingReader.CORRUPT)
             {
                 onCorrupt();
@@ -174,7 +184,7 @@ final class ClientSession
             }
         }
 
-        if (isDetaching)
+        if (isDetaching())
         {
             finish();
         }
@@ -190,9 +200,9 @@ final class ClientSession
         }
         if (finalDelivery != null && !finalDelivery.onCycle())
         {
-            detach(detachReason);
+            endFinalDelivery();
         }
-        if (delivery == null || isDetaching && finalDelivery == null || closeReason != OPEN)
+        if (delivery == null || state == State.DETACHING || closeReason != OPEN)
         {
             return 0;
         }
@@ -207,7 +217,10 @@ final class ClientSession
         final long position = delivery.cursor().position();
         final int count = delivery.onCycle(RECORDS_PER_CYCLE);
         readLength += delivery.cursor().position() - position;
-        applyStallRule();
+        if (state == State.ATTACHED || finalDelivery != null)
+        {
+            applyStallRule();
+        }
         if (ring.isCorrupt())
         {
             onCorrupt();
@@ -234,7 +247,7 @@ final class ClientSession
     /** Returns the time at which this session has work, unless the client wakes the agent earlier. */
     long deadlineNs()
     {
-        return Math.min(publicationDeadlineNs(), isDetaching ? clock.retryNs() : deliveryDeadlineNs());
+        return Math.min(publicationDeadlineNs(), isDetaching() ? clock.retryNs() : deliveryDeadlineNs());
     }
 
     private long publicationDeadlineNs()
@@ -267,40 +280,58 @@ final class ClientSession
      */
     void detach(final int reason)
     {
-        if (!isDetaching)
+        if (state == State.ATTACHED)
         {
-            isDetaching = true;
             detachReason = reason;
             publications.forEach(ClientPublication::restartClaimTimeout);
-            if (delivery != null)
-            {
-                delivery.close();
-            }
         }
-        else if (finalDelivery != null)
+        if (finalDelivery != null && reason == ClientPort.CLOSED_BY_ENGINE)
         {
-            hasMissedFinalMessages = reason == ClientPort.CLOSED_BY_ENGINE && finalDelivery.reportBacklog(errorHandler);
-            finalDelivery = null;
+            endFinalDelivery();
+        }
+        if (state != State.DETACHING && delivery != null)
+        {
             delivery.close();
         }
+        finalDelivery = null;
+        state = State.DETACHING;
+    }
+
+    private void endFinalDelivery()
+    {
+        hasMissedFinalMessages = finalDelivery.reportBacklog(errorHandler);
+        finalDelivery = null;
+        delivery.omitBroadcasts();
+    }
+
+    private boolean isDetaching()
+    {
+        return state != State.ATTACHED;
+    }
+
+    /** Returns true if a point-to-point message has not reached the application of a client that still receives. */
+    boolean hasUndeliveredPointToPoint()
+    {
+        // The client raises its count before it frees a message's space in the ring, so the order matters.
+        return state == State.RECEIVING && (delivery.hasUnreadPointToPoint() || port.undeliveredCount() > 0);
     }
 
     /** Detaches the client at engine shutdown. The client is immediately notified that it must stop publishing. */
     void leave()
     {
-        if (!isDetaching)
+        if (!isDetaching())
         {
             counters.add(CounterDescriptor.CLOSE_ABANDONED, queuedCount());
             port.onClosing(ClientPort.CLOSED_BY_ENGINE);
-            if (journal == null || ring == null || followsJournal || port.skipsWhenSlow())
+            detachReason = ClientPort.CLOSED_BY_ENGINE;
+            state = ring == null ? State.DETACHING : State.RECEIVING;
+            if (ring != null && journal != null && !followsJournal && !port.skipsWhenSlow())
             {
-                detach(ClientPort.CLOSED_BY_ENGINE);
-            }
-            else
-            {
-                isDetaching = true;
-                detachReason = ClientPort.CLOSED_BY_ENGINE;
                 finalDelivery = new FinalDelivery(clock, delivery, ring);
+            }
+            else if (ring != null)
+            {
+                delivery.omitBroadcasts();
             }
         }
         claimTimeoutNs = SHUTDOWN_CLAIM_TIMEOUT_NS;
@@ -320,12 +351,12 @@ final class ClientSession
 
     int queuedCount()
     {
-        return isDetaching ? 0 : Math.max(0, port.queuedCount());
+        return isDetaching() ? 0 : Math.max(0, port.queuedCount());
     }
 
     int readAheadLength()
     {
-        return isDetaching || ring == null || !delivery.cursor().preventsEviction() ?
+        return isDetaching() || ring == null || !delivery.cursor().preventsEviction() ?
             0 : Math.max(0, port.readAheadLength());
     }
 
@@ -345,7 +376,7 @@ final class ClientSession
      */
     void abandon()
     {
-        if (!isDetaching)
+        if (!isDetaching())
         {
             counters.increment(CounterDescriptor.CLIENT_TIMEOUTS);
         }
@@ -390,7 +421,7 @@ final class ClientSession
         table.set(row, CounterDescriptor.CLIENT_DELIVERED, delivered);
         table.set(
             row, CounterDescriptor.CLIENT_LAG,
-            isDetaching || delivery == null ? 0 : log.head() - delivery.cursor().position());
+            isDetaching() || delivery == null ? 0 : log.head() - delivery.cursor().position());
         table.set(row, CounterDescriptor.CLIENT_STALLED, stall.durationNs(clock.nowNs()));
         table.end(row);
     }
@@ -446,6 +477,6 @@ final class ClientSession
         final boolean isWaiting =
             detachReason == ClientPort.CLOSED_BY_ENGINE && hasPendingReceipts && broadcast.canConfirm();
         isPublished = !isWaiting;
-        closeReason = isWaiting || finalDelivery != null ? OPEN : detachReason;
+        closeReason = isWaiting || state == State.RECEIVING ? OPEN : detachReason;
     }
 }

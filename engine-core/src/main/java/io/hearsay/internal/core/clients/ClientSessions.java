@@ -74,6 +74,12 @@ public final class ClientSessions
         return sessions.stream().anyMatch(session -> session.queuedCount() > 0);
     }
 
+    /** Returns true if a point-to-point message that a closing engine has acknowledged has not been delivered. */
+    public boolean hasUndeliveredPointToPoint()
+    {
+        return sessions.stream().anyMatch(ClientSession::hasUndeliveredPointToPoint);
+    }
+
     /** Returns true if a ring that can contain broadcasts has not been read completely. */
     public boolean hasUnpublished()
     {
@@ -219,7 +225,7 @@ public final class ClientSessions
         publisher.streams().monitor().onPaced(memberId, topic);
     }
 
-    /** Starts a graceful shutdown. Clients can no longer send or receive, but their queued messages are published. */
+    /** Starts a graceful shutdown. Clients can no longer send, but their queued messages are published. */
     public void leave()
     {
         for (int i = 0; i < sessions.size(); i++)

@@ -33,7 +33,6 @@ final class Delivery
     private final JournalMarks marks;
     private final long clientId;
     private final boolean deliversLocal;
-    private final boolean followsJournal;
     private final LogCursor cursor;
     private final MissedMessages missed;
     private final DeliveryLatency latency;
@@ -48,6 +47,10 @@ final class Delivery
     /** The number of entries of the batch at the cursor that have been delivered or filtered out. */
     private int passedCount;
     private int deliveredCount;
+    /** Is true if the client reads the broadcasts from the journal, or if the engine is closing. */
+    private boolean omitsBroadcasts;
+    /** The position in the ring after the last point-to-point message. */
+    private long pointToPointEnd;
 
     Delivery(
         final Env env,
@@ -66,9 +69,9 @@ final class Delivery
         buffer = log.buffer();
         clientId = port.id();
         deliversLocal = port.deliversLocal();
-        followsJournal = port.replays();
+        omitsBroadcasts = port.replays();
         attachedAt = log.head();
-        start = port.fromRetained() && !followsJournal ? log.tail() : attachedAt;
+        start = port.fromRetained() && !omitsBroadcasts ? log.tail() : attachedAt;
         missed = new MissedMessages(env.counters(), ring);
         latency = new DeliveryLatency(env, log);
         cursor = new LogCursor(this::onUnreadEvicted);
@@ -87,6 +90,20 @@ final class Delivery
     boolean isIdle()
     {
         return cursor.position() == log.head() && missed.isReported() && !needsSnapshot && snapshot.isEmpty();
+    }
+
+    /** Stops delivering broadcasts, and stops holding up the log. */
+    void omitBroadcasts()
+    {
+        omitsBroadcasts = true;
+        passedCount = passedCount > 0 && isBatchForClient(log.offset(cursor.position())) ? passedCount : 0;
+        cursor.preventsEviction(false);
+    }
+
+    /** Returns true if the client has yet to read a point-to-point message. */
+    boolean hasUnreadPointToPoint()
+    {
+        return cursor.position() < log.pointToPointEnd() || ring.position() - ring.used() < pointToPointEnd;
     }
 
     /** Unregisters the cursor, so that the log no longer retains records for this client. */
@@ -160,7 +177,7 @@ final class Delivery
         final int batch = record + RecordDescriptor.BODY_OFFSET;
         final boolean isLocal = RecordDescriptor.is(buffer, record, RecordDescriptor.LOCAL);
         final boolean isAddressed =
-            BatchFlyweight.isPointToPoint(buffer, batch) ? !isLocal : !followsJournal && (deliversLocal || !isLocal);
+            BatchFlyweight.isPointToPoint(buffer, batch) ? !isLocal : !omitsBroadcasts && (deliversLocal || !isLocal);
         return isAddressed && RecordDescriptor.isReleasedBatch(buffer, record) &&
             !BatchFlyweight.isInternalTopic(BatchFlyweight.topic(buffer, batch));
     }
@@ -169,7 +186,7 @@ final class Delivery
     {
         final boolean isBroadcast = RecordDescriptor.isBroadcastLoss(buffer, record) ||
             RecordDescriptor.gapCause(buffer, record) == DeliveryDescriptor.GAP_CAUSE_INCOMPLETE;
-        return !(followsJournal && isBroadcast) && (RecordDescriptor.isReport(buffer, record) ?
+        return !(omitsBroadcasts && isBroadcast) && (RecordDescriptor.isReport(buffer, record) ?
             RecordDescriptor.isReportFor(buffer, record, clientId) :
             !RecordDescriptor.isDuplicate(buffer, record, start));
     }
@@ -187,6 +204,7 @@ final class Delivery
         final int count = BatchFlyweight.count(buffer, batch);
         final boolean isHistory = cursor.position() < attachedAt;
         int entry = BatchFlyweight.skipEntries(buffer, batch + BatchFlyweight.HEADER_LENGTH, passedCount);
+        final long ringPosition = ring.position();
         while (passedCount < count)
         {
             final int run = topics.isAll() ? count - passedCount : countRun(batch, entry, count - passedCount);
@@ -201,6 +219,10 @@ final class Delivery
             entry = passedCount < count ? BatchFlyweight.skipEntries(buffer, entry, passed) : entry;
         }
         passedCount = 0;
+        if (BatchFlyweight.isPointToPoint(buffer, batch) && ring.position() != ringPosition)
+        {
+            pointToPointEnd = ring.position();
+        }
         latency.onDelivered(record, attachedAt);
         return true;
     }

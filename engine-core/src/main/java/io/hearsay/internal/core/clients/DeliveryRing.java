@@ -79,6 +79,12 @@ final class DeliveryRing
         return (int)(tail - head);
     }
 
+    /** Returns the position after the last record. */
+    long position()
+    {
+        return tail;
+    }
+
     /** Returns true if half of the ring is free. Otherwise the caller's write counts as blocked. */
     boolean checkHalfFree()
     {

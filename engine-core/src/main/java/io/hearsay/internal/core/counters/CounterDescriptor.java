@@ -205,6 +205,13 @@ public enum CounterDescriptor
         197, "late-starts", "streams",
         "Streams that this node receives without the messages from before it joined. Each clears the caches."),
     CLOSING(GAUGE, 196, "closing", "boolean", "1 once the engine has begun a graceful shutdown, otherwise 0."),
+    NODE_STATE(GAUGE, 251, "node-state", "code",
+        "State of the node that owns the engine: 1 syncing, 2 running, 3 degraded, 4 closed, 5 failed, or 0 for none."),
+    SILENT_SEEDS(GAUGE, 252, "silent-seeds", "addresses",
+        "Discovery addresses that have not responded, while the node has never had contact with a member. A " +
+        "discovery source that has no result counts as one."),
+    EXCLUSION_CAUSE(GAUGE, 253, "exclusion-cause", "code",
+        "Why the node is excluded from its cluster: 1 key mismatch, 2 clock skew, 3 clock step, 4 key file, or 0."),
     JOURNAL_DAMAGED(163, "journal-damaged", "records", "Corrupt or truncated journal records and files found."),
     JOURNAL_POSITION(GAUGE, 145, "journal-position", "bytes",
         "Write position of the journal, counted from its creation."),
@@ -260,7 +267,7 @@ public enum CounterDescriptor
         DELIVERY_TIMEOUTS, PEER_LIMITING_TIME, BEST_EFFORT_DROPPED, CLIENT_STALLS,
         CERTIFICATE_EXPIRY, DISCOVERY_FAILURES, MEMBERS, LOG_LENGTH, UNACKED_BYTES, TABLE_USED, TABLE_CAPACITY,
         TABLE_DEGRADED, JOURNAL_LENGTH, JOURNAL_DISK_FULL, JOURNAL_FAILED, JOURNAL_SKIPPED, JOURNAL_DAMAGED,
-        DIRECTORY_LOST, THREADS_FAILED, PEER_RTT, MEMBER_STATE, MEMBER_UNREACHABLE_MEMBERS, CLIENT_LAG);
+        DIRECTORY_LOST, THREADS_FAILED, PEER_RTT, MEMBER_STATE, MEMBER_UNREACHABLE_MEMBERS, CLIENT_LAG, SILENT_SEEDS);
 
     private final CounterScope scope;
     private final CounterKind kind;

@@ -37,12 +37,6 @@ public final class AddressBook
     /** The maximum number of newly discovered addresses that this node probes in one burst. */
     private static final int MAX_PROBE_BURST = PeerTable.MIN_PROBE_BUDGET;
 
-    /**
-     * The time after startup at which a node logs an error if it has not found any peer. The delay is long enough to
-     * probe each discovered address several times.
-     */
-    private static final long FIRST_PEER_NS = 10_000_000_000L;
-
     /** The number of probe intervals after which other remembered addresses are selected. */
     private static final int PROBES_PER_ROTATION = 3;
 
@@ -53,7 +47,6 @@ public final class AddressBook
     private static final long BATCH_NS_PER_MEMBER = 100_000;
 
     private final CycleClock clock;
-    private final Timer firstContactTimer;
     private final Timer timer;
     private final LocalNode localNode;
     private final PeerTable peers;
@@ -86,7 +79,6 @@ public final class AddressBook
     {
         clock = env.clock();
         timer = env.timer(TimerId.ADDRESSES).handler(this::onCycle).poller(this::pollInput);
-        firstContactTimer = env.timer(TimerId.FIRST_CONTACT).handler(this::checkFirstContact);
         this.localNode = localNode;
         this.peers = peers;
         counters = env.counters();
@@ -235,24 +227,6 @@ public final class AddressBook
         {
             transport.release(address);
         }
-    }
-
-    private int checkFirstContact()
-    {
-        if (!firstContactTimer.await(CycleClock.START_NS + FIRST_PEER_NS))
-        {
-            return 0;
-        }
-
-        firstContactTimer.stop();
-        if (peers.isAwaitingFirstPeer())
-        {
-            errorHandler.onError(new Warning(Warning.Code.NO_CONTACT,
-                "No other node responded in the first 10 s. Check that other nodes are running, that " +
-                "hearsay.discovery lists their addresses, and that UDP is allowed in both directions. Nodes also " +
-                "ignore each other if their keys or cluster names differ, or if only one uses certificates."));
-        }
-        return 0;
     }
 
     private void report(final String raw)

@@ -6,8 +6,6 @@ package io.hearsay.internal.core.env;
  */
 public enum TimerId
 {
-    /** Warns if no other node has responded soon after the start. */
-    FIRST_CONTACT,
     /** Tries to reach silent seeds from a new port. */
     SEED_RETRY,
     /** Applies discovered and learned addresses. It runs first, so that even the first messages are kept for them. */
@@ -73,6 +71,8 @@ public enum TimerId
     /** Copies the tables and the member list to the journal directory. */
     CHECKPOINT,
 
+    /** Decides whether this node is alone or excluded. */
+    ISOLATION,
     /** Decides when the initial sync has finished. */
     READINESS,
     /** Advertises messages that peers may be missing. */

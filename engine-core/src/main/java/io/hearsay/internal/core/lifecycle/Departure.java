@@ -1,5 +1,8 @@
 package io.hearsay.internal.core.lifecycle;
 
+import java.util.List;
+import java.util.stream.Stream;
+
 import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -15,23 +18,27 @@ import io.hearsay.internal.core.pull.SyncWriter;
 import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.send.PacketSender;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import org.agrona.ErrorHandler;
 
 import static io.hearsay.internal.core.options.ProtocolParameters.ACK_TIMEOUT_NS;
 
 /**
  * Performs a graceful shutdown over several duty cycles. It waits for the clients to withdraw their endpoints, stops
- * them from offering messages, publishes their remaining messages, waits for ACKs, and then notifies the peers of its
- * final sequence number. The shutdown takes at most <code>closeTimeout</code>, plus 5% for that notification.
+ * them from offering messages, publishes their remaining messages, waits for ACKs and for the {@link Handover}, and
+ * then notifies the peers of its final sequence number. The shutdown takes at most <code>closeTimeout</code>, plus 5%
+ * for that notification.
  */
 public final class Departure
 {
-    private static final int RUNNING = 0;
-    private static final int BEGINNING = 1;
-    private static final int WITHDRAWING = 2;
-    private static final int DRAINING = 3;
-    private static final int NOTIFYING = 4;
-    private static final int LEFT = 5;
+    private enum Phase
+    {
+        RUNNING, BEGINNING, WITHDRAWING, DRAINING, NOTIFYING, LEFT
+    }
+
+    /** The time that clients get for their point-to-point messages once nothing else delays the departure. */
+    private static final long DELIVERY_GRACE_NS = 1_000 * CycleClock.MS_NS;
 
     /**
      * Maximum number of times that each peer is notified that this node is leaving. A peer that misses all
@@ -45,8 +52,9 @@ public final class Departure
 
     private final CycleClock clock;
     private final Timer timer;
-    private final Timer repairTimer;
-    private final Timer memberSyncTimer;
+    /** The timers that run until the departure, because the other members need their results. */
+    private final List<Timer> servingTimers;
+    private final ErrorHandler errorHandler;
     private final PeerTable peers;
     private final PacketSender sender;
     private final ClientSessions clients;
@@ -56,12 +64,15 @@ public final class Departure
     private final SyncWriter syncWriter;
     private final EngineCounters counters;
     private final long closeTimeoutNs;
-    private int phase = RUNNING;
+    private final Handover handover;
+    private Phase phase = Phase.RUNNING;
     private long expiryNs;
     private long roundNs;
     private int roundCount;
     private int nextAddress;
+    private long deliveryDeadlineNs = CycleClock.NEVER;
     private boolean hasAbandoned;
+    private boolean hasUndelivered;
 
     public Departure(
         final Env env,
@@ -71,12 +82,13 @@ public final class Departure
         final Members members,
         final OutboundStreams streams,
         final AckSender ackSender,
-        final SyncWriter syncWriter)
+        final SyncWriter syncWriter,
+        final Handover handover)
     {
         clock = env.clock();
         timer = env.timer(TimerId.DEPARTURE).handler(this::onCycle);
-        repairTimer = env.timer(TimerId.REPAIR);
-        memberSyncTimer = env.timer(TimerId.MEMBER_SYNC);
+        servingTimers = Stream.of(TimerId.REPAIR, TimerId.MEMBER_SYNC, TimerId.TABLE_SYNC).map(env::timer).toList();
+        errorHandler = env.errorHandler();
         this.peers = peers;
         this.sender = sender;
         this.clients = clients;
@@ -86,22 +98,23 @@ public final class Departure
         this.syncWriter = syncWriter;
         counters = env.counters();
         closeTimeoutNs = env.settings().get(EngineOption.CLOSE_TIMEOUT);
+        this.handover = handover;
     }
 
     public void begin()
     {
-        phase = Math.max(phase, BEGINNING);
+        phase = hasStarted() ? phase : Phase.BEGINNING;
         timer.wake();
     }
 
     public boolean hasStarted()
     {
-        return phase != RUNNING;
+        return phase != Phase.RUNNING;
     }
 
     public boolean isComplete()
     {
-        return phase == LEFT && (isExpired() || clients.isDelivered());
+        return phase == Phase.LEFT && (isExpired() || clients.isDelivered());
     }
 
     private int onCycle()
@@ -116,7 +129,7 @@ public final class Departure
             case BEGINNING:
                 expiryNs = clock.nowNs() + closeTimeoutNs;
                 counters.set(CounterDescriptor.CLOSING, 1);
-                phase = WITHDRAWING;
+                phase = Phase.WITHDRAWING;
                 return 1 + awaitWithdrawal();
 
             case WITHDRAWING:
@@ -147,7 +160,8 @@ public final class Departure
 
         members.onLeaving();
         clients.leave();
-        phase = DRAINING;
+        handover.begin();
+        phase = Phase.DRAINING;
         return 1;
     }
 
@@ -162,20 +176,33 @@ public final class Departure
             // messages.
             streams.broadcast().stopWaiting();
         }
+        final Peer dependent = handover.serve();
         // Even a lost internal message would be a gap, because its destination cannot know what it contained.
-        if (isPublished && (!streams.hasUnsettled() && !streams.awaitsDestination() || hasNoRecipient) || isExpired())
+        final boolean isDrained = isPublished && dependent == null &&
+            (!streams.hasUnsettled() && !streams.awaitsDestination() || hasNoRecipient);
+        if (isDrained)
         {
-            hasAbandoned = clients.hasUnpublished() || counters.get(CounterDescriptor.CLOSE_ABANDONED) > 0;
-            sender.leave();
-            repairTimer.stop(); // Until now, the receipts of the other members have needed this node's ACKs.
-            memberSyncTimer.stop();
-            phase = NOTIFYING;
-            roundCount = 0;
-            nextAddress = peers.addressLimit();
-            return 1;
+            deliveryDeadlineNs = Math.min(deliveryDeadlineNs, clock.nowNs() + DELIVERY_GRACE_NS);
+        }
+        hasUndelivered = clients.hasUndeliveredPointToPoint();
+        if (!isExpired() && (!isDrained || hasUndelivered && clock.nowNs() < deliveryDeadlineNs))
+        {
+            return 0;
         }
 
-        return 0;
+        if (dependent != null && !streams.hasUnsettled()) // Unsettled messages have their own report.
+        {
+            errorHandler.onError(new Warning(Warning.Code.CLOSED_BEFORE_HANDOVER, dependent.id(),
+                "The engine closed while member " + members.describe(dependent.id()) + " was still fetching messages " +
+                "or tables from it. Stop a node only after the others are ready, or increase hearsay.closeTimeout."));
+        }
+        hasAbandoned = clients.hasUnpublished() || counters.get(CounterDescriptor.CLOSE_ABANDONED) > 0;
+        sender.leave();
+        servingTimers.forEach(Timer::stop);
+        phase = Phase.NOTIFYING;
+        roundCount = 0;
+        nextAddress = peers.addressLimit();
+        return 1;
     }
 
     /**
@@ -210,7 +237,7 @@ public final class Departure
         if (nextAddress < peers.addressLimit())
         {
             final int sent = probeNext();
-            phase = sent == 0 && isOverdue ? LEFT : phase;
+            phase = sent == 0 && isOverdue ? Phase.LEFT : phase;
             return sent;
         }
 
@@ -219,7 +246,7 @@ public final class Departure
             roundCount > 0 && peers.livePeerCount() == 0 && (isRoundOver || ackSender.isEmpty());
         if (areAllNotified || roundCount > 0 && isOverdue || roundCount == MAX_NOTIFICATIONS && isRoundOver)
         {
-            phase = LEFT;
+            phase = Phase.LEFT;
         }
         else if (roundCount == 0 || isRoundOver)
         {
@@ -259,7 +286,7 @@ public final class Departure
                     break;
                 }
                 final long packetNumber = sender.isLeaving() && peers.at(nextAddress) != null ?
-                    syncWriter.sealDeparture(finalSequence()) :
+                    syncWriter.sealDeparture(finalSequence(), hasUndelivered) :
                     sender.seal(PacketFlyweight.PUSH_MESSAGE, 0, clock.nowUs());
                 sender.sendTo(nextAddress, clock.nowNs());
                 peers.onProbeSent(nextAddress, null, packetNumber, clock.nowNs());
@@ -273,7 +300,7 @@ public final class Departure
     /** A failed peer is notified once. If it is only paused, it later finds out that it has missed messages. */
     private boolean mayBePaused(final Peer peer)
     {
-        return phase == NOTIFYING && roundCount == 1 && peer != null && peer.isVerified() && !peer.hasDeparted();
+        return phase == Phase.NOTIFYING && roundCount == 1 && peer != null && peer.isVerified() && !peer.hasDeparted();
     }
 
     /** Abandoned messages count as one more message, which peers report as a gap because no node has it. */

@@ -11,6 +11,7 @@ import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.OriginTable;
+import io.hearsay.internal.core.node.Isolation;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -64,6 +65,7 @@ public final class IdRenewal
     /** Receives the broadcast stream of the previous ID after each change. */
     private final Consumer<Origin> listener;
     private final SecurityPolicy security;
+    private final Isolation isolation;
 
     /** Pairs of a recent former ID and the first packet number that this node did not use under it, oldest first. */
     private final LongArrayList formerIds = new LongArrayList();
@@ -79,7 +81,8 @@ public final class IdRenewal
         final PacketSender sender,
         final Consumer<Origin> listener,
         final SecurityPolicy security,
-        final long clockOffsetUs)
+        final long clockOffsetUs,
+        final Isolation isolation)
     {
         clock = env.clock();
         this.localNode = localNode;
@@ -92,6 +95,7 @@ public final class IdRenewal
         this.listener = listener;
         this.security = security;
         this.clockOffsetUs = clockOffsetUs;
+        this.isolation = isolation;
     }
 
     /**
@@ -165,6 +169,7 @@ public final class IdRenewal
         clockOffsetUs = offsetUs;
         if (Math.abs(stepUs) > MAX_CLOCK_STEP_US)
         {
+            isolation.onClockStep();
             // Even a small step can take the clock beyond the limit, because steps add up.
             halt("the system clock jumped by " + stepUs / 1_000 + " ms. Check that it is now correct, because nodes " +
                 "reject each other's packets if their clocks differ by more than " +

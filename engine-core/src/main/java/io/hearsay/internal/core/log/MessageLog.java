@@ -41,6 +41,7 @@ public final class MessageLog
     private final EvictionHandler evictionHandler;
     private LogCursor[] cursors = new LogCursor[0];
     private long head;
+    private long pointToPointEnd;
     private long tail;
 
     public MessageLog(final int capacity, final EvictionHandler evictionHandler)
@@ -76,6 +77,18 @@ public final class MessageLog
     public long head()
     {
         return head;
+    }
+
+    /** Records that the newest record contains point-to-point messages for the clients. */
+    public void markPointToPoint()
+    {
+        pointToPointEnd = head;
+    }
+
+    /** Returns the position after the last record that contains point-to-point messages for the clients. */
+    public long pointToPointEnd()
+    {
+        return pointToPointEnd;
     }
 
     public long tail()

@@ -1,5 +1,8 @@
 package io.hearsay.internal.core.membership;
 
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.NodeState;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
@@ -18,10 +21,12 @@ import org.agrona.ExpandableArrayBuffer;
 final class MemberAnnouncer implements EndpointRegistry
 {
     private static final long MIN_INTERVAL_NS = CycleClock.MS_NS;
+    private static final long STATE_INTERVAL_NS = 100 * CycleClock.MS_NS;
     private static final int MAX_QUEUED_LENGTH = 256 * 1024;
 
     private final CycleClock clock;
     private final Timer timer;
+    private final EngineCounters counters;
     private final LocalNode localNode;
     private final Outbox outbox;
     private final SecurityPolicy security;
@@ -29,6 +34,8 @@ final class MemberAnnouncer implements EndpointRegistry
     private final MemberEndpoints endpoints = new MemberEndpoints();
     private MemberEntry entry;
     private byte[] description;
+    private NodeState state = NodeState.NONE;
+    private long changedNs = CycleClock.NEVER;
 
     /** The node ID under which this node last published its record. */
     private long announcedId;
@@ -49,6 +56,7 @@ final class MemberAnnouncer implements EndpointRegistry
     {
         clock = env.clock();
         timer = env.timer(TimerId.ANNOUNCEMENT);
+        counters = env.counters();
         this.localNode = localNode;
         this.outbox = outbox;
         this.security = security;
@@ -136,6 +144,16 @@ final class MemberAnnouncer implements EndpointRegistry
     /** Queues this node's record for broadcast if a broadcast is due. Returns true if it was queued. */
     boolean announce()
     {
+        // A node that closes promptly announces only its departure.
+        final NodeState current = NodeState.of(counters.get(CounterDescriptor.NODE_STATE));
+        changedNs = current == state ? CycleClock.NEVER : Math.min(changedNs, clock.nowNs());
+        if (current != state && (current != NodeState.CLOSED || timer.await(changedNs + STATE_INTERVAL_NS)))
+        {
+            state = current;
+            isDue = true;
+        }
+        timer.armDeferrable(STATE_INTERVAL_NS);
+
         if (outbox.isBroken())
         {
             outbox.open(0); // The record must be the first message of the new stream.
@@ -149,7 +167,8 @@ final class MemberAnnouncer implements EndpointRegistry
         version = Math.max(clock.nowUs(), announcedId == localNode.id() ? version + 1 : 1);
         announcedId = localNode.id();
         announcedNs = clock.nowNs();
-        description = security.describe(announcedId, version, endpoints.addTo(entry));
+        description = security.describe(announcedId, version,
+            endpoints.addTo(state == NodeState.NONE ? entry : entry.with(MemberEntry.STATE, state.label())));
         outbox.add(buffer, MemberRecordFlyweight.put(buffer, announcedId, version, 0, 0, description));
         isDue = false;
         return true;

@@ -134,6 +134,12 @@ public final class MemberSync
         return !hasMatched || members.hasUnreachedMember() || members.list().hasPresumedMember();
     }
 
+    /** Returns true once this node has had the same member list as a peer, or knows a second other member. */
+    public boolean isIntroduced()
+    {
+        return hasMatched || registry.currentCount() > 2;
+    }
+
     /** Records the end of this node's initial sync. */
     public void onReady()
     {

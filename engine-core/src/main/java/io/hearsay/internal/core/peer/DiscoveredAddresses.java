@@ -170,15 +170,25 @@ public final class DiscoveredAddresses
         return localAddresses.wasAnyLocal(addresses.configured);
     }
 
-    public boolean hasSilentSeed()
+    public int silentSeedCount()
     {
-        return silentSeeds().findAny().isPresent();
+        int count = 0;
+        for (int i = addresses.configured.nextSetBit(0); i >= 0; i = addresses.configured.nextSetBit(i + 1))
+        {
+            count += isSilent(i) ? 1 : 0;
+        }
+        return count;
+    }
+
+    private boolean isSilent(final int seed)
+    {
+        return !localAddresses.wasLocal(seed) && addresses.peer(seed) == null && !addresses.aliases.containsKey(seed);
     }
 
     /** Returns the addresses from the configured discovery at which no node has responded. */
     IntStream silentSeeds()
     {
-        return seeds().filter(address -> addresses.peer(address) == null && !addresses.aliases.containsKey(address));
+        return seeds().filter(this::isSilent);
     }
 
     /** Returns the addresses from the configured discovery, except for this node's. */

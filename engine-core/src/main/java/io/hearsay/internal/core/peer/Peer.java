@@ -23,6 +23,7 @@ public final class Peer extends Liveness<Peer>
     private final long id;
     private final NetworkPath path;
     private final AckState acks = new AckState();
+    private final HandoverState handover = new HandoverState();
     private final PeerProgress broadcastProgress = new PeerProgress();
     private final PeerProgress pointToPointProgress = new PeerProgress();
     private int address;
@@ -48,6 +49,7 @@ public final class Peer extends Liveness<Peer>
     private byte responseSlot = NONE;
     /** True if the peer has not yet finished its initial sync of the replicated table. */
     private boolean isNew;
+    private boolean hasBeenNew;
     /** The peer's wall clock minus this node's monotonic clock. It is too low by the one-way delay. */
     private long clockOffsetUs = UNKNOWN_OFFSET;
     private long lastSentAtUs;
@@ -276,6 +278,17 @@ public final class Peer extends Liveness<Peer>
         return isNew;
     }
 
+    /** Returns true if this node had contact with the peer during the peer's initial sync. */
+    public boolean hasBeenNew()
+    {
+        return hasBeenNew;
+    }
+
+    public HandoverState handover()
+    {
+        return handover;
+    }
+
     /** Returns the time at which the failure detector last declared the peer live. */
     public long liveSinceNs()
     {
@@ -294,6 +307,7 @@ public final class Peer extends Liveness<Peer>
     public void onNewFlag(final boolean isSet)
     {
         isNew = isSet;
+        hasBeenNew |= isSet;
     }
 
     /**

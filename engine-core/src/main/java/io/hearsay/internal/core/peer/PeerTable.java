@@ -219,10 +219,10 @@ public final class PeerTable
         return address >= 0;
     }
 
-    /** Returns true if other nodes may exist but this node does not know any peer yet. */
-    public boolean isAwaitingFirstPeer()
+    /** Returns true if this node has ever received a packet from a peer. */
+    public boolean hasHadContact()
     {
-        return addresses.peerCount() == 0 && expectsOtherNodes();
+        return firstContactNs != Long.MAX_VALUE;
     }
 
     /** Returns the peer at an address, or null if there is none. */

@@ -126,6 +126,12 @@ public final class PullRequester implements OriginHandler
         return repairAt(origin.index()).wanted(origin);
     }
 
+    /** Returns true if a peer is the one that has advertised the messages that this node is missing from a stream. */
+    public boolean isSuppliedBy(final Origin origin, final Peer peer)
+    {
+        return origin.sync.isRepairing() && repairAt(origin.index()).isSuppliedBy(origin, peer);
+    }
+
     private void activateIfNeeded(final Origin origin)
     {
         final StreamRepair repair = repairAt(origin.index());

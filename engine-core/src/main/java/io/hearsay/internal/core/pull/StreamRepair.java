@@ -355,6 +355,11 @@ final class StreamRepair
             policy.patience(source == publisher || source == availability.advertiser()) * ACK_TIMEOUT_NS;
     }
 
+    boolean isSuppliedBy(final Origin origin, final Peer peer)
+    {
+        return availability.hasAdvertiser(origin.window.contiguous() + 1) && availability.advertiser() == peer;
+    }
+
     /**
      * Prefers the publisher, which retains the messages until they are acknowledged. If messages are relayed, other
      * peers are tried first to spare the publisher's uplink. Random peers are tried in between, even if they have

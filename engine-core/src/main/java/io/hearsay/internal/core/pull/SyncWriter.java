@@ -108,6 +108,14 @@ public final class SyncWriter
         digestCount++;
     }
 
+    /** Adds a {@linkplain RangeFlyweight#HANDOVER handover record}, which must be the first record. */
+    public void addHandover(final int flags)
+    {
+        RangeFlyweight.put(buffer, at, flags, RangeFlyweight.HANDOVER, RangeFlyweight.HANDOVER);
+        at += RangeFlyweight.LENGTH;
+        digestCount++;
+    }
+
     /**
      * Adds the status of a broadcast stream for any receiver. Returns false if this node knows no message of the
      * stream.
@@ -156,11 +164,16 @@ public final class SyncWriter
      *
      * @param last the final sequence number of the local broadcast stream, whether or not that message was sent.
      */
-    public long sealDeparture(final long last)
+    public long sealDeparture(final long last, final boolean hasUndelivered)
     {
         begin();
+        if (hasUndelivered)
+        {
+            addHandover(RangeFlyweight.UNDELIVERED);
+        }
+        final int status = at;
         put(localNode.origin(), 1, StatusFlyweight.NO_START);
-        buffer.putLong(RECORDS_OFFSET + StatusFlyweight.HIGHEST_OFFSET, last, ByteOrder.BIG_ENDIAN);
+        buffer.putLong(status + StatusFlyweight.HIGHEST_OFFSET, last, ByteOrder.BIG_ENDIAN);
         return seal(true);
     }
 

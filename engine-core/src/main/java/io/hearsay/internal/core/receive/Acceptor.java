@@ -16,6 +16,7 @@ import io.hearsay.internal.core.pull.PullRequester;
 import io.hearsay.internal.core.pull.StartPositions;
 import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.security.signing.Segments;
+import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.DirectBuffer;
@@ -38,6 +39,7 @@ public final class Acceptor
     private final AckSender ackSender;
     private final MessageLog log;
     private final OriginTable origins;
+    private final PacketSender sender;
     private Packet packet;
     private int recordFlags;
     private int acceptedCount;
@@ -54,7 +56,8 @@ public final class Acceptor
         final OriginLifecycle lifecycle,
         final StartPositions startPositions,
         final PullRequester requester,
-        final AckSender ackSender)
+        final AckSender ackSender,
+        final PacketSender sender)
     {
         clock = env.clock();
         this.localNode = localNode;
@@ -67,6 +70,7 @@ public final class Acceptor
         this.ackSender = ackSender;
         log = store.log();
         origins = store.origins();
+        this.sender = sender;
     }
 
     /** Appends the new messages of a PushMessage or PullResponse to the log. */
@@ -101,7 +105,8 @@ public final class Acceptor
         final long first = BatchFlyweight.firstSequence(packet.buffer, batch);
         final long last = first + count - 1;
         final boolean isPointToPoint = first > Origin.MAX_SEQUENCE;
-        if (id == localNode.id() && !isPointToPoint)
+        // A leaving node must not acknowledge point-to-point messages, because it no longer delivers them.
+        if (isPointToPoint ? sender.isLeaving() : id == localNode.id())
         {
             return reject(CounterDescriptor.MESSAGES_REJECTED, count);
         }

@@ -110,6 +110,11 @@ public final class PacketReceiver implements PacketHandler
             peers.onBytes(address, length);
             security.onHandshake(address, buffer, packet.body);
         }
+        else if (packet.isLeaving && !peers.hasHadContact())
+        {
+            // The sender can no longer introduce this node, and its departure is no evidence that the cluster is new.
+            counters.increment(CounterDescriptor.REJECTED_MISDIRECTED);
+        }
         else if (!security.intercept(address, buffer, offset))
         {
             packet.peer = peers.onPacket(address, packet.sender, length, clock.nowNs());

@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.receive;
 
 import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.node.Isolation;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.peer.RttStats;
@@ -24,6 +25,7 @@ public final class ProbeReceiver
     private final Prober prober;
     private final MulticastProber multicastProber;
     private final Advertiser advertiser;
+    private final Isolation isolation;
 
     public ProbeReceiver(
         final CycleClock clock,
@@ -33,7 +35,8 @@ public final class ProbeReceiver
         final AckSender ackSender,
         final Prober prober,
         final MulticastProber multicastProber,
-        final Advertiser advertiser)
+        final Advertiser advertiser,
+        final Isolation isolation)
     {
         this.clock = clock;
         this.rtt = rtt;
@@ -43,6 +46,7 @@ public final class ProbeReceiver
         this.prober = prober;
         this.multicastProber = multicastProber;
         this.advertiser = advertiser;
+        this.isolation = isolation;
     }
 
     /** Must be called for every authenticated packet, after its body has been processed. */
@@ -68,6 +72,7 @@ public final class ProbeReceiver
         {
             // A probe is not enough, because the peer may only be verifying this node's new address, which can fail.
             packet.peer.clearSuspicion();
+            isolation.onContact(packet.peer);
         }
     }
 

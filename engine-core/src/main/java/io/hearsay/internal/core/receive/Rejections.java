@@ -2,8 +2,10 @@ package io.hearsay.internal.core.receive;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.ExclusionCause;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.node.Isolation;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketProtection;
@@ -42,10 +44,15 @@ public final class Rejections
     private final ErrorHandler errorHandler;
     private final PacketTransport transport;
     private final PacketProtection protection;
+    private final Isolation isolation;
     private final Long2LongCounterMap counts = new Long2LongCounterMap(0);
 
     public Rejections(
-        final Env env, final PeerTable peers, final PacketTransport transport, final PacketProtection protection)
+        final Env env,
+        final PeerTable peers,
+        final PacketTransport transport,
+        final PacketProtection protection,
+        final Isolation isolation)
     {
         this.peers = peers;
         clock = env.clock();
@@ -53,6 +60,7 @@ public final class Rejections
         errorHandler = env.errorHandler();
         this.transport = transport;
         this.protection = protection;
+        this.isolation = isolation;
     }
 
     /** Records a packet with an invalid header. */
@@ -87,6 +95,11 @@ public final class Rejections
         counters.increment(counterOf(code));
         // A packet that waited in the socket while this node was paused says nothing about the sender's clock.
         final boolean hasWaited = code == PacketProtection.STALE && clock.receiveDelayNs() >= LONG_PAUSE_NS;
+        if (code == PacketProtection.STALE ? !hasWaited : counterOf(code) == CounterDescriptor.REJECTED_UNKNOWN_KEY)
+        {
+            isolation.onRejected(
+                address, code == PacketProtection.STALE ? ExclusionCause.CLOCK_SKEW : ExclusionCause.KEY_MISMATCH);
+        }
         if (!hasWaited && shouldReport(address, -code))
         {
             final String reason = protection.explain(code, packet, offset);

@@ -112,6 +112,10 @@ public final class Releaser
         {
             readers.tableSync.onBatch(origin, log, batch);
         }
+        else if (origin.isPointToPoint())
+        {
+            store.log().markPointToPoint();
+        }
     }
 
     /** Releases the held batches of a stream that no hole precedes, and returns their number. */

@@ -2,6 +2,7 @@ package io.hearsay.internal.core.receive;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.lifecycle.Handover;
 import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.probe.Suspicions;
@@ -19,6 +20,7 @@ public final class SyncReceiver
     private final Suspicions suspicions;
     private final StatusReceiver statusReceiver;
     private final SyncReplier replier;
+    private final Handover handover;
 
     public SyncReceiver(
         final EngineCounters counters,
@@ -26,7 +28,8 @@ public final class SyncReceiver
         final MemberSync memberSync,
         final Suspicions suspicions,
         final StatusReceiver statusReceiver,
-        final SyncReplier replier)
+        final SyncReplier replier,
+        final Handover handover)
     {
         this.counters = counters;
         this.tableSync = tableSync;
@@ -34,6 +37,7 @@ public final class SyncReceiver
         this.suspicions = suspicions;
         this.statusReceiver = statusReceiver;
         this.replier = replier;
+        this.handover = handover;
     }
 
     void onSync(final Packet packet)
@@ -47,6 +51,7 @@ public final class SyncReceiver
     private void read(final Peer peer, final DirectBuffer buffer, final int offset, final int length)
     {
         replier.begin();
+        boolean isQueried = false;
         final int statuses = StatusFlyweight.firstStatus(buffer, offset);
         for (int at = offset + StatusFlyweight.DIGEST_COUNT_LENGTH; at < statuses; at += RangeFlyweight.LENGTH)
         {
@@ -62,6 +67,10 @@ public final class SyncReceiver
             {
                 suspicions.onReport(RangeFlyweight.origin(buffer, at));
             }
+            else if (RangeFlyweight.first(buffer, at) == RangeFlyweight.HANDOVER)
+            {
+                isQueried = handover.onRecord(peer, RangeFlyweight.origin(buffer, at));
+            }
             else
             {
                 counters.increment(CounterDescriptor.SYNC_RECORDS_IGNORED);
@@ -76,5 +85,9 @@ public final class SyncReceiver
         }
         memberSync.onSyncRead(peer);
         replier.reply(peer);
+        if (isQueried)
+        {
+            handover.reply(peer);
+        }
     }
 }

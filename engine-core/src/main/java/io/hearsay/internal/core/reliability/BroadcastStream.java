@@ -12,6 +12,7 @@ import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
@@ -34,6 +35,7 @@ public final class BroadcastStream extends OutboundStream
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
     private final int minMembers;
+    private final PacketSender sender;
     private final MemberCounts memberCounts = new MemberCounts();
 
     /** The number of messages that this node broadcast under its previous IDs. */
@@ -49,7 +51,7 @@ public final class BroadcastStream extends OutboundStream
     /** The position up to which the log had released the stream when no further member was expected. */
     private long releasedWithoutNewcomer;
 
-    BroadcastStream(final Env env, final MessageStore store, final PeerTable peers)
+    BroadcastStream(final Env env, final MessageStore store, final PeerTable peers, final PacketSender sender)
     {
         super(env, store);
         this.store = store;
@@ -57,6 +59,7 @@ public final class BroadcastStream extends OutboundStream
         counters = env.counters();
         errorHandler = env.errorHandler();
         minMembers = env.settings().getInt(EngineOption.MIN_MEMBERS);
+        this.sender = sender;
     }
 
     /** Returns the receipt number of the broadcast with the given sequence number. */
@@ -191,8 +194,7 @@ public final class BroadcastStream extends OutboundStream
     @Override
     Vacancy vacancy()
     {
-        final boolean hadContact = peers.firstContactNs() != Long.MAX_VALUE;
-        if (peers.candidateCount() == 0 && (hadContact || !peers.expectsOtherNodes()))
+        if (peers.candidateCount() == 0 && (peers.hasHadContact() || !sender.isNew() || !peers.expectsOtherNodes()))
         {
             return Vacancy.ALONE;
         }

@@ -65,7 +65,7 @@ public final class OutboundStreams implements PeerHandler
         this.sender = sender;
         counters = env.counters();
         monitor = new SlowMemberMonitor(env, localNode, peers);
-        broadcast = new BroadcastStream(env, store, peers);
+        broadcast = new BroadcastStream(env, store, peers, sender);
         broadcast.begin(localNode.origin());
         streams.add(broadcast);
     }

@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.replication;
 
 import java.util.ArrayList;
+import java.util.function.LongPredicate;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -33,6 +34,7 @@ final class SyncResponder
     private final Publisher publisher;
     private final EngineCounters counters;
     private final SyncChannel refusals;
+    private final LongPredicate hasReleased;
 
     /** Pairs of a session number and a peer ID that await a refusal. A requester that gets none times out. */
     private final LongArrayList refused = new LongArrayList();
@@ -58,7 +60,12 @@ final class SyncResponder
         private int reservedLength;
     }
 
-    SyncResponder(final Env env, final Topology topology, final TableReplica replica, final Publisher publisher)
+    SyncResponder(
+        final Env env,
+        final Topology topology,
+        final TableReplica replica,
+        final Publisher publisher,
+        final LongPredicate hasReleased)
     {
         clock = env.clock();
         this.topology = topology;
@@ -66,6 +73,7 @@ final class SyncResponder
         this.publisher = publisher;
         counters = env.counters();
         refusals = new SyncChannel(publisher);
+        this.hasReleased = hasReleased;
     }
 
     /** Handles one part of a request. A request replaces an earlier session with the same peer. */
@@ -156,7 +164,7 @@ final class SyncResponder
         final Session session = sessions.get(next);
         final Outbox outbox = session.channel.outbox();
         // A request can arrive before its sender has replaced the previous node at its address in the peer table.
-        final boolean isAbsent = topology.isAbsent(outbox.peerId());
+        final boolean isAbsent = topology.isAbsent(outbox.peerId()) || hasReleased.test(outbox.peerId());
         final int work = isAbsent || outbox.isBroken() ? 0 : serve(session);
         session.activeNs = work > 0 ? clock.nowNs() : session.activeNs;
         if (session.state == State.FLUSHING && session.channel.isEmpty() || outbox.isBroken() ||
@@ -170,6 +178,11 @@ final class SyncResponder
             }
         }
         return refusedCount + work;
+    }
+
+    boolean isServing(final long peerId)
+    {
+        return sessions.stream().limit(activeCount).anyMatch(session -> session.channel.peerId() == peerId);
     }
 
     /** Returns true if no session or refusal is in progress. */

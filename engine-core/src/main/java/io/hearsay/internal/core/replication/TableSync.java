@@ -9,9 +9,12 @@ import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.log.OriginTable;
+import io.hearsay.internal.core.node.Isolation;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.Settings;
+import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.publish.Publisher;
@@ -26,6 +29,7 @@ import io.hearsay.internal.core.table.TableReplica;
 import io.hearsay.internal.core.wire.TableSyncFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
+import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * Schedules anti-entropy for the replicated tables, and decides when the replica is complete. Periodic syncs
@@ -59,6 +63,7 @@ public final class TableSync
 
     private final CycleClock clock;
     private final Timer timer;
+    private final Timer isolationTimer;
     private final ErrorHandler errorHandler;
     private final PeerTable peers;
     private final PacketSender sender;
@@ -78,6 +83,8 @@ public final class TableSync
      * before a restart probe it once per <code>probeInterval</code>.
      */
     private final long contactDeadlineNs;
+    private final Isolation isolation;
+    private final OriginTable origins;
 
     /** A direct-mapped cache of the digest differences for which a session has changed nothing. */
     private final long[] fruitless = new long[64];
@@ -88,6 +95,13 @@ public final class TableSync
     private long lastDigest;
     private long digestAtStart;
     private boolean isPeerNew;
+    private Peer sessionPeer;
+    private long sessionStartNs;
+    /** The established peers that have offered their tables during the initial sync, by node ID. */
+    private final Long2ObjectHashMap<Peer> offeringPeers = new Long2ObjectHashMap<>();
+    /** The time at which this node founded a cluster. It is 0 if it has not, or has reported an older cluster. */
+    private long foundedNs;
+    private boolean isClosing;
     private long sourceId;
     private long sourceUs;
     private AuthorizationRules fruitlessRules;
@@ -103,12 +117,15 @@ public final class TableSync
         final TableReplica table,
         final TableHealth health,
         final Publisher publisher,
-        final SyncSources sources)
+        final SyncSources sources,
+        final Isolation isolation,
+        final OriginTable origins)
     {
         this.sources = sources;
         clocks = new PeerClocks(env.clock(), peers);
         clock = env.clock();
         timer = env.timer(TimerId.TABLE_SYNC).handler(this::onCycle).poller(this::pollTable);
+        isolationTimer = env.timer(TimerId.ISOLATION);
         errorHandler = env.errorHandler();
         this.peers = peers;
         this.sender = sender;
@@ -118,7 +135,7 @@ public final class TableSync
         livePeers = publisher.streams().broadcast().members();
         reconciliation = new Reconciliation(table, sources::isDenied);
         requester = new SyncRequester(env, new SyncChannel(publisher), reconciliation, health, isLive);
-        responder = new SyncResponder(env, topology, table, publisher);
+        responder = new SyncResponder(env, topology, table, publisher, this::hasReleased);
         reader = new BatchReader(
             TableSyncFlyweight.BODY_OFFSET + EntryFlyweight.MAX_LENGTH,
             env.clock()::nowNs,
@@ -127,9 +144,11 @@ public final class TableSync
         final Settings settings = env.settings();
         contactDeadlineNs = CycleClock.START_NS +
             Math.min(2 * settings.get(EngineOption.PROBE_INTERVAL), settings.get(EngineOption.PEER_TIMEOUT));
+        this.isolation = isolation;
+        this.origins = origins;
     }
 
-    /** Advances the sessions in both directions. The timer is stopped when the node starts to leave. */
+    /** Advances the sessions in both directions. */
     private int onCycle()
     {
         if (table.digest() != lastDigest)
@@ -144,16 +163,13 @@ public final class TableSync
             {
                 table.confirmClock();
             }
-            complete();
         }
-        // Only a seed may found a cluster alone. Any other node is more likely to be cut off from an existing one.
-        if (!table.isComplete() && timer.await(SEED_DEADLINE_NS) && peers.peerCount() == 0 &&
-            peers.discovery().isSeed())
+        if (!table.isComplete() && livePeers.isEmpty() && (isLastNode() || hasWaitedAsSeed()))
         {
             completeWithoutSource();
         }
 
-        if (!table.isComplete() && hasPeersButNoSource() && !mayHaveSyncedPeer())
+        if (!table.isComplete() && !isClosing && hasPeersButNoSource() && !mayHaveSyncedPeer())
         {
             completeWithoutWriter();
         }
@@ -197,6 +213,11 @@ public final class TableSync
     public void onDigest(final Peer peer, final long digest)
     {
         table.confirmClock();
+        if (!table.isComplete() && !peer.isNew() && sources.contains(peer.id()))
+        {
+            offeringPeers.put(peer.id(), peer);
+        }
+        warnOfOlderCluster(peer);
         final long difference = difference(digest);
         if (!sources.contains(peer.id()))
         {
@@ -205,16 +226,20 @@ public final class TableSync
         else if (digest == table.digest())
         {
             health.onCaughtUp(peer.id());
+            peer.handover().onReconciled(clock.nowNs());
             onCompared(peer.isNew(), true);
         }
         else if (fruitless[slot(difference)] == difference)
         {
+            peer.handover().onReconciled(clock.nowNs());
             onCompared(peer.isNew(), !health.isMissingWrite());
         }
         else if (isSessionDue(peer))
         {
             digestAtStart = table.digest();
             isPeerNew = peer.isNew();
+            sessionPeer = peer;
+            sessionStartNs = clock.nowNs();
             requester.start(peer.id());
             timer.wake();
         }
@@ -222,17 +247,68 @@ public final class TableSync
 
     private boolean isSessionDue(final Peer peer)
     {
+        if (requester.state() != SyncRequester.State.IDLE || !peers.isLive(peer) || requester.isAvoided(peer.id()) ||
+            isClosing && table.isComplete())
+        {
+            return false;
+        }
+        if (peer.handover().isClosing())
+        {
+            return dependsOn(peer);
+        }
+
         final long nowNs = clock.nowNs();
         final boolean isBusy = nowNs - changedNs < MIN_PAUSE_NS && nowNs - finishedNs < BUSY_INTERVAL_NS;
-        return requester.state() == SyncRequester.State.IDLE && nowNs >= nextSessionNs && peers.isLive(peer) &&
-            !requester.isAvoided(peer.id()) &&
+        return nowNs >= nextSessionNs &&
             !(table.isComplete() && (isBusy || peer.isNew() && nowNs - peer.liveSinceNs() < NEW_PEER_GRACE_NS));
+    }
+
+    /** Returns true if a closing peer may have entries that this node is missing, and cannot obtain elsewhere. */
+    public boolean dependsOn(final Peer closing)
+    {
+        if (!sources.contains(closing.id()) || closing.handover().isReconciled())
+        {
+            return false;
+        }
+        if (!table.isComplete())
+        {
+            return !hasStayingSource();
+        }
+        // The members on this node's side of a partition have missed the same writes.
+        final Origin stream = origins.find(closing.id());
+        return !hasStayingSource() && !closing.isNew() || stream != null && stream.window.highestMissed() > 0;
+    }
+
+    /** Returns true if a responsive peer has the tables, and will hand them over to this node before it closes. */
+    public boolean hasStayingSource()
+    {
+        return livePeers.stream().anyMatch(peer -> !peer.isNew() && !peer.handover().isClosing() &&
+            peer.broadcastProgress().acked() >= 0 && !MemberState.of(peer, clock.nowNs()).isSilent() &&
+            sources.contains(peer.id()));
+    }
+
+    public boolean isServing(final Peer peer)
+    {
+        return responder.isServing(peer.id());
+    }
+
+    /** A closing node still serves its peers and continues its initial sync for them, but founds no cluster. */
+    public void onClosing()
+    {
+        isClosing = true;
+    }
+
+    private boolean hasReleased(final long peerId)
+    {
+        final Peer peer = peers.find(peerId);
+        return peer != null && peer.handover().hasReleased();
     }
 
     private void onFinished()
     {
         requester.reset();
         finishedNs = clock.nowNs();
+        sessionPeer.handover().onReconciled(sessionStartNs);
         if (table.digest() == digestAtStart && !reconciliation.hasDeferred() &&
             (!reconciliation.hasRejected() || health.isMissingWrite()))
         {
@@ -299,16 +375,59 @@ public final class TableSync
         completeWithoutSource();
     }
 
+    /** Returns true if no other node exists, or if all nodes that this node knows have left gracefully. */
+    private boolean isLastNode()
+    {
+        return clock.nowNs() >= contactDeadlineNs && !peers.expectsOtherNodes() && peers.candidateCount() == 0 &&
+            peers.discovery().silentSeedCount() == 0 && !sources.isAdmitting().getAsBoolean();
+    }
+
+    /** Only a seed starts without the nodes that it cannot reach. Any other node is more likely to be partitioned. */
+    private boolean hasWaitedAsSeed()
+    {
+        return timer.await(SEED_DEADLINE_NS) && (peers.discovery().isSeed() || isLastNode());
+    }
+
+    /** Ends the initial sync although no established peer has confirmed it, unless this node must keep waiting. */
     private void completeWithoutSource()
     {
-        if (!table.hasSynced() && peers.discovery().hasSilentSeed())
+        final boolean hasUnreachableSource =
+            offeringPeers.values().stream().anyMatch(peer -> !peer.hasDeparted() && !peers.isLive(peer));
+        if (isClosing || isolation.isExcluded() || hasUnreachableSource && !hasWaitedAsSeed())
+        {
+            return;
+        }
+
+        if (offeringPeers.values().stream().anyMatch(peer -> !peers.isLive(peer)))
+        {
+            errorHandler.onError(new Warning(Warning.Code.SYNC_INCOMPLETE,
+                "Starting with incomplete tables (" + table.valueCount() + " entries), because every member that had " +
+                "them " + (hasUnreachableSource ? "is unreachable" : "has left") + ". Write the missing entries " +
+                "again. Stop a node only after its successor is ready, or increase hearsay.closeTimeout."));
+        }
+        else if (!table.hasSynced() && peers.discovery().silentSeedCount() > 0)
         {
             errorHandler.onError(new Warning(Warning.Code.NEW_CLUSTER,
                 "Starting a new cluster, because these seeds have not " +
                 "responded for 30 s: " + peers.describeSilentSeeds() + ". If they are running, check the network, " +
                 "the key and the cluster name. Their tables will be merged once they respond."));
         }
+        foundedNs = clock.nowNs();
         complete();
+    }
+
+    /** A peer belongs to an older cluster if it did not join through this one, and was active before its foundation. */
+    private void warnOfOlderCluster(final Peer peer)
+    {
+        final Origin stream = foundedNs == 0 || peer.hasBeenNew() ? null : origins.find(peer.id());
+        if (stream != null && stream.createdNs() < CycleClock.START_NS && peer.liveSinceNs() > foundedNs)
+        {
+            foundedNs = 0;
+            errorHandler.onError(new Warning(Warning.Code.OLDER_CLUSTER, peer.id(),
+                "This node started a new cluster, but the member at " + sender.describe(peer.address()) +
+                " belongs to an older one. Their tables are being merged, so this node's writes may replace values " +
+                "that it has never read. Check those values, and list at least two seeds in hearsay.discovery."));
+        }
     }
 
     private void complete()
@@ -317,6 +436,8 @@ public final class TableSync
         {
             table.complete();
             sender.onInitialSyncComplete();
+            offeringPeers.clear();
+            isolationTimer.wake();
         }
     }
 
@@ -337,7 +458,7 @@ public final class TableSync
         }
 
         return clock.nowNs() < contactDeadlineNs ||
-            clock.nowNs() < SEED_DEADLINE_NS && !table.hasSynced() && peers.discovery().hasSilentSeed();
+            clock.nowNs() < SEED_DEADLINE_NS && !table.hasSynced() && peers.discovery().silentSeedCount() > 0;
     }
 
     /** Combines a peer's digest with the local digest into a value that is never 0. */

@@ -231,6 +231,12 @@ public final class PacketSender
         isNew = false;
     }
 
+    /** Returns true until this node has the tables of a cluster, or has founded one. */
+    public boolean isNew()
+    {
+        return isNew;
+    }
+
     /** Sets whether ACKs have the RESUMED flag. */
     public void isResumed(final boolean value)
     {

@@ -135,6 +135,12 @@ public interface ClientPort
         return 0;
     }
 
+    /** Returns how many one-way messages wait for their listeners. The value is not trusted. */
+    default int undeliveredCount()
+    {
+        return 0;
+    }
+
     /** Returns the member whose listener has been slowing one of the client's topics down for seconds, or 0. */
     default long pacingMemberId()
     {

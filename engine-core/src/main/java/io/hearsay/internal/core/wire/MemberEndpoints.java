@@ -129,7 +129,7 @@ public final class MemberEndpoints
     {
         final boolean isReady = advertisements.values().stream().allMatch(Advertisement::isReady);
         return advertisements.isEmpty() ? entry : entry.with(MemberEntry.ENDPOINTS, text())
-            .with(MemberEntry.STATE, isReady ? MemberEntry.RUNNING : MemberEntry.UNREADY);
+            .with(MemberEntry.READY, Boolean.toString(isReady));
     }
 
     private String text()

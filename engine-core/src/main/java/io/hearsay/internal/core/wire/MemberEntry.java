@@ -50,11 +50,11 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
     /** The endpoints that the member serves, in the format of {@link MemberEndpoints}, if there are any. */
     public static final String ENDPOINTS = "endpoints";
 
-    /** Is {@link #RUNNING} if the member's endpoints are ready for requests. It is absent if there are none. */
+    /** The name of the attribute that contains the state of the node that owns the engine, in lower case. */
     public static final String STATE = "state";
 
-    public static final String RUNNING = "running";
-    public static final String UNREADY = "unready";
+    /** The name of the attribute that is <code>true</code> if all nodes that serve the endpoints are running. */
+    public static final String READY = "ready";
 
     /** The subject alternative name of the member's certificate. The engine rejects records with any other value. */
     public static final String IDENTITY = "identity";
@@ -223,7 +223,7 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
     {
         return !Arrays.equals(metadata, earlier.metadata) || !get(NAME).equals(earlier.get(NAME)) ||
             !get(ADDRESS).equals(earlier.get(ADDRESS)) || !get(TAGS).equals(earlier.get(TAGS)) ||
-            !get(ENDPOINTS).equals(earlier.get(ENDPOINTS)) || !get(STATE).equals(earlier.get(STATE));
+            !get(ENDPOINTS).equals(earlier.get(ENDPOINTS)) || !get(READY).equals(earlier.get(READY));
     }
 
     /** Decodes the value of a member entry. Skips malformed attribute lines and truncates oversized metadata. */

@@ -47,6 +47,17 @@ public final class RangeFlyweight
     /** The value that marks the node whose ID is in the origin field as unresponsive. */
     public static final long SUSPICION = MEMBER_LOOKUP + 1;
 
+    /** Identifies the handover record of a PullSync, whose origin field contains the following flags. */
+    public static final long HANDOVER = SUSPICION + 1;
+    /** The sender is closing. Without a reply flag, the record is a query. */
+    public static final int CLOSING = 1;
+    /** The reply that the sender still depends on the receiver. */
+    public static final int DEPEND = 2;
+    /** The reply that the sender no longer depends on the receiver. */
+    public static final int RELEASE = 4;
+    /** The departing sender has not delivered all point-to-point messages that it has acknowledged. */
+    public static final int UNDELIVERED = 8;
+
     /** Length of the destination node ID that precedes the records of a PullRequest. */
     public static final int TO_LENGTH = Long.BYTES;
 

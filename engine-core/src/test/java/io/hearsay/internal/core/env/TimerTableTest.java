@@ -89,6 +89,6 @@ class TimerTableTest
     private int runAt(final long timeNs)
     {
         clock.update(timeNs, 0);
-        return timers.run(TimerId.FIRST_CONTACT, TimerId.STATUS);
+        return timers.run(TimerId.SEED_RETRY, TimerId.STATUS);
     }
 }

@@ -199,6 +199,15 @@ final class ClientConnection implements Publication.Connection
         }
     }
 
+    void undeliveredCount(final int count)
+    {
+        if (enter())
+        {
+            file.undeliveredCount(count);
+            exit();
+        }
+    }
+
     void pacing(final long memberId, final int topic)
     {
         if (enter())

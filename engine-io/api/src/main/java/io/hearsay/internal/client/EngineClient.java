@@ -736,6 +736,12 @@ public final class EngineClient implements GossipClient
         attachment().current().queuedCount(count);
     }
 
+    /** Reports how many one-way messages wait for their listeners, so that a closing engine waits for them. */
+    public void undeliveredCount(final int count)
+    {
+        attachment().current().undeliveredCount(count);
+    }
+
     /** Tells the engine that a member's listener limits a topic, or that none does if the node ID is 0. */
     public void pacing(final long memberId, final int topic)
     {
@@ -746,6 +752,12 @@ public final class EngineClient implements GossipClient
     public Limit limit()
     {
         return attachment().current().view.limit();
+    }
+
+    /** Returns the engine's health findings that do not fail readiness. */
+    public List<String> notices()
+    {
+        return attachment().current().view.notices();
     }
 
     /** Returns the reason why the engine has disconnected the client, or null if it has not. */

@@ -15,6 +15,7 @@ import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.FileFailure;
 import io.hearsay.internal.shm.TableFile;
 import io.hearsay.internal.status.EngineStatus;
+import io.hearsay.internal.status.HealthLine;
 import io.hearsay.internal.status.Limit;
 import org.agrona.CloseHelper;
 
@@ -95,6 +96,11 @@ final class EngineView implements AutoCloseable
     synchronized Limit limit()
     {
         return readStatus((current, ignore) -> Limit.of(current), null, null);
+    }
+
+    synchronized List<String> notices()
+    {
+        return readStatus((current, ignore) -> HealthLine.notices(current), null, List.of());
     }
 
     private <A, T> T readStatus(final BiFunction<EngineStatus, A, T> query, final A argument, final T ifDisconnected)

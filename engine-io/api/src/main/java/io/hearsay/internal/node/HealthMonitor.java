@@ -5,74 +5,151 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
 
 import io.hearsay.Health;
+import io.hearsay.Hearsay;
 import io.hearsay.engine.CloseReason;
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.NodeState;
 import io.hearsay.internal.core.spi.Warning;
-import io.hearsay.internal.launch.EmbeddedEngine;
 import io.hearsay.internal.node.callback.CallbackPool;
+import io.hearsay.internal.node.callback.Callbacks;
+import io.hearsay.internal.node.callback.GapListeners;
 import io.hearsay.internal.node.callback.Mailboxes;
+import io.hearsay.internal.node.callback.StateListeners;
+import io.hearsay.internal.node.lifecycle.Component;
+import io.hearsay.internal.node.lifecycle.Lifecycle;
+import io.hearsay.internal.node.lifecycle.Lifecycle.Phase;
 import io.hearsay.internal.shm.HeartbeatMonitor;
 import io.hearsay.internal.status.HealthLine;
 import org.agrona.ErrorHandler;
 
 /**
- * Monitors a node's health. Each new problem in delivering messages to the application is reported to the error
- * handler. External tools can read the number of problems from an engine counter. The {@link Conductor} thread updates
- * the monitor, and any thread may query it.
+ * Derives a node's health and state. It reports each new delivery problem to the error handler, and publishes the state
+ * of an engine's owner in the engine's file. The {@code Conductor} updates the monitor, and any thread may query it.
  */
-final class HealthMonitor
+final class HealthMonitor implements Component
 {
     private static final long ENGINE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
     private static final String ENGINE_STUCK = "the engine's duty cycle is stuck, or the engine is not running";
 
     private final EngineClient client;
 
-    /** Supplies the engine that the node owns, or null if the node is attached to another engine. */
-    private final Supplier<EmbeddedEngine> ownedEngine;
+    private final NodeEngine engine;
     private final Mailboxes mailboxes;
     private final CallbackPool completions;
     private final ErrorHandler errors;
     private final HeartbeatMonitor engineProgress;
+    private final Lifecycle lifecycle;
+    private final GapListeners gaps;
+    private final StateListeners states;
+    private final BooleanSupplier isSynced;
     private List<String> reported = List.of();
+    private boolean hasFailedSinceTimer;
+    private String lastFailure;
     private volatile boolean isEngineStuck;
     private volatile boolean isPollFailing;
     private volatile boolean isReceiving = true;
 
     HealthMonitor(
         final EngineClient client,
-        final Supplier<EmbeddedEngine> ownedEngine,
-        final Mailboxes mailboxes,
-        final CallbackPool completions,
-        final ErrorHandler errors,
-        final long nowNs)
+        final NodeEngine engine,
+        final Callbacks callbacks,
+        final long nowNs,
+        final Lifecycle lifecycle,
+        final GapListeners gaps,
+        final StateListeners states,
+        final BooleanSupplier isSynced)
     {
         this.client = client;
-        this.ownedEngine = ownedEngine;
-        this.mailboxes = mailboxes;
-        this.completions = completions;
-        this.errors = errors;
+        this.engine = engine;
+        mailboxes = callbacks.mailboxes;
+        completions = callbacks.completions;
+        errors = callbacks.errors;
         engineProgress = new HeartbeatMonitor(ENGINE_TIMEOUT_NS, 0, nowNs);
+        this.lifecycle = lifecycle;
+        this.gaps = gaps;
+        this.states = states;
+        this.isSynced = isSynced;
     }
 
-    void update(final long nowNs, final long gapCount, final boolean hasPollFailed)
+    /** Records an exception from a component, and reports it unless it repeats the previous one. */
+    void onFailure(final Throwable failure)
     {
-        isPollFailing = hasPollFailed;
-        isEngineStuck = !engineProgress.isAlive(counter(CounterDescriptor.DUTY_CYCLES), nowNs);
+        hasFailedSinceTimer = true;
+        try
+        {
+            if (!failure.toString().equals(lastFailure))
+            {
+                errors.onError(failure);
+                lastFailure = failure.toString();
+            }
+        }
+        catch (final OutOfMemoryError ignore)
+        {
+            // The failure has been recorded, so health checks still report it.
+        }
+    }
+
+    @Override
+    public boolean onTimer(final long nowNs)
+    {
+        if (!lifecycle.phase().isClosing())
+        {
+            update(nowNs);
+        }
+        states.update(publishState());
+        lastFailure = hasFailedSinceTimer ? lastFailure : null;
+        hasFailedSinceTimer = false;
+        return !reported.isEmpty() || !isReceiving;
+    }
+
+    @Override
+    public void onPhase(final Phase phase)
+    {
+        if (phase == Phase.CLOSED)
+        {
+            states.clear();
+        }
+        else
+        {
+            states.update(publishState());
+        }
+    }
+
+    /** Returns the current state after publishing it, so that no probe reports an older state than the API has. */
+    Hearsay.State publishState()
+    {
+        engine.checkStopped();
+        final Hearsay.State state = switch (lifecycle.phase())
+        {
+            case CREATED -> Hearsay.State.CREATED;
+            // The engine may not have attached the client yet, which is not a problem.
+            case STARTING -> client.isStarted() ? Hearsay.State.SYNCING : Hearsay.State.CREATED;
+            case SYNCING, RUNNING -> !problems().isEmpty() ? Hearsay.State.DEGRADED :
+                isSynced.getAsBoolean() ? Hearsay.State.RUNNING : Hearsay.State.SYNCING;
+            default -> lifecycle.failure() == null ? Hearsay.State.CLOSED : Hearsay.State.FAILED;
+        };
+        if (state != Hearsay.State.CREATED)
+        {
+            engine.counter(CounterDescriptor.NODE_STATE, NodeState.valueOf(state.name()).ordinal());
+        }
+        return state;
+    }
+
+    private void update(final long nowNs)
+    {
+        isPollFailing = hasFailedSinceTimer;
+        isEngineStuck = !engineProgress.isAlive(engine.counter(CounterDescriptor.DUTY_CYCLES), nowNs);
         isReceiving = !isPollFailing && !isEngineStuck && !mailboxes.pool.isSaturated() &&
-            counter(CounterDescriptor.CATCHING_UP) == 0;
+            engine.counter(CounterDescriptor.CATCHING_UP) == 0;
 
         final List<String> callbackProblems = mailboxes.problems();
         final List<String> problems = deliveryProblems(callbackProblems);
-        final EmbeddedEngine engine = ownedEngine.get();
-        if (engine != null)
-        {
-            engine.counterReader().set(CounterDescriptor.DELIVERY_PROBLEMS, problems.size());
-            engine.counterReader().set(CounterDescriptor.DELIVERY_GAPS, gapCount);
-        }
+        engine.counter(CounterDescriptor.DELIVERY_PROBLEMS, problems.size());
+        engine.counter(CounterDescriptor.DELIVERY_GAPS, gaps.count());
         for (final String problem : new LinkedHashSet<>(problems))
         {
             // Two listeners of the same topic have the same description.
@@ -92,29 +169,28 @@ final class HealthMonitor
         return isReceiving && mailboxes.excess() < 0 && client.isConnected();
     }
 
-    /** Returns true if the latest update has found a problem with delivery, or a delay. */
-    boolean hasDeliveryProblems()
-    {
-        return !reported.isEmpty() || !isReceiving;
-    }
-
     Health health()
     {
+        engine.checkStopped();
+        if (lifecycle.phase().isClosing())
+        {
+            return HealthReport.of(lifecycle.failure() == null ? "the node is closed" :
+                client.isStarted() ? "the engine has stopped" : "the node has failed to start");
+        }
+        return client.isStarted() ?
+            new HealthReport(problems(), client.notices()) : HealthReport.of("the node has not been started");
+    }
+
+    private List<String> problems()
+    {
         final List<String> problems = deliveryProblems(mailboxes.problems());
-        problems.addAll(HealthLine.engineProblems(this::counter));
+        problems.addAll(HealthLine.engineProblems(engine::counter));
         if (problems.isEmpty() && !client.isConnected())
         {
             problems.add("the client is not attached to the engine");
         }
 
-        return new HealthReport(problems.isEmpty() ? problems : problems.stream().distinct().toList());
-    }
-
-    /** Reads an owned engine directly, so that its counters are available while the client is disconnected. */
-    private long counter(final CounterDescriptor descriptor)
-    {
-        final EmbeddedEngine engine = ownedEngine.get();
-        return engine == null ? client.counter(descriptor) : engine.counterReader().get(descriptor);
+        return problems.isEmpty() ? problems : problems.stream().distinct().toList();
     }
 
     private List<String> deliveryProblems(final List<String> callbackProblems)

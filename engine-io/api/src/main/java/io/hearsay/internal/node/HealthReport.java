@@ -5,16 +5,23 @@ import java.util.List;
 import io.hearsay.Health;
 
 /** Implements {@link Health}. */
-record HealthReport(List<String> problems) implements Health
+record HealthReport(List<String> problems, List<String> notices) implements Health
 {
     HealthReport
     {
         problems = List.copyOf(problems);
+        notices = List.copyOf(notices);
+    }
+
+    static HealthReport of(final String problem)
+    {
+        return new HealthReport(List.of(problem), List.of());
     }
 
     @Override
     public String toString()
     {
-        return isHealthy() ? "healthy" : "unhealthy: " + String.join("; ", problems);
+        return (isHealthy() ? "healthy" : "unhealthy: " + String.join("; ", problems)) +
+            (notices.isEmpty() ? "" : "; notice: " + String.join("; ", notices));
     }
 }

@@ -28,6 +28,9 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.node.lifecycle.Component;
+import io.hearsay.internal.node.lifecycle.Lifecycle;
+import io.hearsay.internal.node.lifecycle.Lifecycle.Phase;
 import io.hearsay.internal.node.send.Operations;
 import org.agrona.DirectBuffer;
 
@@ -39,7 +42,7 @@ import org.agrona.DirectBuffer;
  * The conductor passes each invalidation to its cache directly, and never waits for a callback. Any response to a later
  * request therefore proves that the member has the invalidation in its cache.
  */
-public final class Invalidations
+public final class Invalidations implements Component
 {
     private static final long FIRST_REPEAT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int MAX_FAILED = 4_096;
@@ -51,6 +54,8 @@ public final class Invalidations
     private final EngineClient client;
     private final Operations operations;
     private final BooleanSupplier isReceiving;
+    private final Lifecycle lifecycle;
+    private final NodeEngine engine;
     private final Function<Duration, Map<Member, CompletableFuture<?>>> pinger;
 
     /** The caches by topic number. The lists are immutable, and can contain caches of different names. */
@@ -98,7 +103,9 @@ public final class Invalidations
         final Operations operations,
         final Executor executor,
         final BooleanSupplier isReceiving,
-        final Function<Duration, Map<Member, CompletableFuture<?>>> pinger)
+        final Function<Duration, Map<Member, CompletableFuture<?>>> pinger,
+        final Lifecycle lifecycle,
+        final NodeEngine engine)
     {
         this.host = host;
         this.client = client;
@@ -106,6 +113,8 @@ public final class Invalidations
         this.executor = executor;
         this.isReceiving = isReceiving;
         this.pinger = pinger;
+        this.lifecycle = lifecycle;
+        this.engine = engine;
     }
 
     public synchronized void add(final Receiver cache)
@@ -200,9 +209,9 @@ public final class Invalidations
     /** Waits until the members have applied the invalidations so far. Returns false and reports it if they have not. */
     public boolean await(final Duration timeout)
     {
-        if (client.isNew())
+        if (client.isNew() || client.isStarted() && isAlone())
         {
-            return false; // The invalidations are sent at the start, so there is no failure to report.
+            return false; // The invalidations are sent once there is a member, so there is no failure to report.
         }
 
         final long deadlineNs = host.nanoTime() + Math.min(Long.MAX_VALUE / 4, TimeUnit.NANOSECONDS.convert(timeout));
@@ -290,29 +299,63 @@ public final class Invalidations
         hasContactedMember = true;
     }
 
-    /** Follows the state of the node. The conductor calls this method in every cycle. */
-    void doWork()
+    @Override
+    public int doWork(final long nowNs)
     {
         if (isUsable || !caches.isEmpty())
         {
             update();
         }
+        return 0;
     }
 
-    synchronized void onTimer(final long nowNs)
+    @Override
+    public synchronized boolean onTimer(final long nowNs)
     {
-        if (!failed.isEmpty() && nowNs - repeatNs >= 0)
+        doWork(nowNs);
+        if (!failed.isEmpty() && operations.isAccepting() && nowNs - repeatNs >= 0)
         {
             repeatIntervalNs *= 2;
             repeatNs = nowNs + repeatIntervalNs;
             onMissed(ClearCause.MEMBER_FAILURE);
         }
-        flush();
+        if (operations.isAccepting())
+        {
+            flush();
+        }
+        return false;
     }
 
-    /** Returns true if no cache has an invalidation that it still has to send. */
-    boolean flush()
+    @Override
+    public void onPhase(final Phase phase)
     {
+        if (phase == Phase.LEAVING && !flush())
+        {
+            engine.counter(CounterDescriptor.CLOSE_ABANDONED, 1); // The other members get a gap, which clears caches.
+        }
+    }
+
+    @Override
+    public boolean drain(final Phase phase)
+    {
+        return phase != Phase.DRAINING || flush() || !client.isConnected() || lifecycle.isCloseTimeoutExpired() ||
+            lifecycle.elapsedNs() >= Lifecycle.GRACE_NS;
+    }
+
+    /** Returns true if the node has never had contact with a member, although discovery lists other nodes. */
+    private boolean isAlone()
+    {
+        return client.counter(CounterDescriptor.SILENT_SEEDS) > 0;
+    }
+
+    /** Returns true if no cache has an invalidation that it still has to send to a member. */
+    private boolean flush()
+    {
+        if (isAlone())
+        {
+            return true;
+        }
+
         boolean isFlushed = true;
         for (final List<Receiver> list : caches.values())
         {
@@ -326,7 +369,7 @@ public final class Invalidations
 
     private synchronized boolean update()
     {
-        final boolean isNowUsable = client.isStarted() && isReceiving.getAsBoolean();
+        final boolean isNowUsable = client.isStarted() && isReceiving.getAsBoolean() && !isAlone();
         final long count = isNowUsable ? client.counter(CounterDescriptor.LATE_STARTS) : lateStartCount;
         if (count != lateStartCount && hasBeenUsable)
         {

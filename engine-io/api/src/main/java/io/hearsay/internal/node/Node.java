@@ -2,13 +2,16 @@ package io.hearsay.internal.node;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import io.hearsay.ClearCause;
 import io.hearsay.Codec;
 import io.hearsay.Endpoint;
 import io.hearsay.Gap;
@@ -16,95 +19,254 @@ import io.hearsay.Health;
 import io.hearsay.Hearsay;
 import io.hearsay.Member;
 import io.hearsay.MemberHandler;
+import io.hearsay.NodeClosedException;
 import io.hearsay.Subscription;
 import io.hearsay.Table;
 import io.hearsay.Topic;
+import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.client.MemberMap;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.member.MemberSnapshot;
+import io.hearsay.internal.node.callback.CallbackPool;
+import io.hearsay.internal.node.callback.Callbacks;
+import io.hearsay.internal.node.callback.GapListeners;
+import io.hearsay.internal.node.callback.MemberListeners;
+import io.hearsay.internal.node.callback.MessageGap;
+import io.hearsay.internal.node.callback.Registrations;
+import io.hearsay.internal.node.callback.Reporter;
+import io.hearsay.internal.node.callback.StateListeners;
+import io.hearsay.internal.node.lifecycle.Component;
+import io.hearsay.internal.node.lifecycle.Lifecycle;
+import io.hearsay.internal.node.lifecycle.Lifecycle.Phase;
 import io.hearsay.internal.node.message.Interceptor;
+import io.hearsay.internal.node.request.EndpointDirectory;
+import io.hearsay.internal.node.request.Endpoints;
 import io.hearsay.internal.node.request.NodeEndpoint;
+import io.hearsay.internal.node.request.Requester;
+import io.hearsay.internal.node.request.Responders;
+import io.hearsay.internal.node.send.Diagnosis;
+import io.hearsay.internal.node.send.FutureLimit;
+import io.hearsay.internal.node.send.Operations;
+import io.hearsay.internal.node.send.TopicRates;
 import io.hearsay.internal.node.table.NodeTable;
+import io.hearsay.internal.node.table.TableCache;
+import io.hearsay.internal.node.table.Tables;
+import io.hearsay.internal.node.table.Watchers;
+import io.hearsay.internal.node.topic.DurableTopics;
 import io.hearsay.internal.node.topic.NodeTopic;
+import io.hearsay.internal.node.topic.OneWayCalls;
+import io.hearsay.internal.node.topic.Subscriptions;
+import io.hearsay.internal.node.topic.TopicSubscription;
+import io.hearsay.internal.node.topic.Topics;
+import org.agrona.DirectBuffer;
 
-/** Implements {@link Hearsay}. */
+/** Implements {@link Hearsay} by assembling the components that its {@link Conductor} runs. */
 public final class Node implements Hearsay
 {
+    /** The budget of the mailboxes as a multiple of <code>hearsay.deliveryRingLength</code>. */
+    private static final int BUDGET_FACTOR = 8;
+
     private final Host host;
+    private final Lifecycle lifecycle;
+    private final EngineClient client = new EngineClient();
+    private final MemberMap memberMap = new MemberMap(this::onMemberEvent);
+    private final Callbacks callbacks;
+    private final NodeEngine engine;
+    private final MemberListeners members;
+    private final GapListeners gaps;
+    private final StateListeners states;
+    private final Operations operations;
+    private final DurableTopics durableTopics;
+    private final Subscriptions subscriptions;
+    private final Watchers watchers;
+    private final TableCache tableCache;
+    private final EndpointDirectory directory;
+    private final Responders responders;
+    private final Requester requester;
+    private final Invalidations invalidations;
+    private final HealthMonitor monitor;
     private final Conductor conductor;
-    private final EngineClient client;
     private volatile Interceptor interceptor;
+    private boolean hasJoined;
 
     Node(final NodeOptions options)
     {
         host = options.host();
-        conductor = new Conductor(options);
-        client = conductor.client;
+        final Settings settings = options.settings();
+        final boolean isAttached = options.engine() == null;
+        lifecycle = new Lifecycle(host, settings.get(EngineOption.CLOSE_TIMEOUT));
+        callbacks = new Callbacks(
+            host, lifecycle, options.errorHandler(), BUDGET_FACTOR * settings.get(EngineOption.DELIVERY_RING_LENGTH),
+            this::isEngineThread, client::wakePoller);
+        final Registrations registrations = callbacks.registrations;
+        final CallbackPool completions = callbacks.completions;
+        final Reporter errors = callbacks.errors;
+        engine = new NodeEngine(options, lifecycle, client, errors);
+        members = new MemberListeners(registrations, memberMap);
+        gaps = new GapListeners(registrations, this::onMessageGap, members::isPresent, errors, host.nanoTime());
+        states = new StateListeners(registrations);
+        monitor =
+            new HealthMonitor(client, engine, callbacks, host.nanoTime(), lifecycle, gaps, states, this::isReady);
+        final TopicRates rates = new TopicRates(host, client);
+        operations = new Operations(
+            host, options.maxBlockNs(), settings.get(EngineOption.DELIVERY_TIMEOUT), client, completions,
+            new FutureLimit(completions, callbacks::isCurrentThread), rates, new Diagnosis(client, memberMap, rates),
+            errors, isAttached);
+        final TopicSubscription.Context topicContext =
+            new TopicSubscription.Context(callbacks.mailboxes, rates, gaps, new OneWayCalls(client), errors);
+        durableTopics = new DurableTopics(host, client, members, gaps, errors);
+        subscriptions = new Subscriptions(registrations, topicContext, durableTopics);
+        watchers = new Watchers(registrations);
+        tableCache = new TableCache(client, settings.get(EngineOption.TABLE_LENGTH), host.nanoTime());
+        directory = new EndpointDirectory(host, client, operations, completions, memberMap);
+        responders = new Responders(host, client, operations, registrations, directory, callbacks.mailboxes);
+        requester = new Requester(host, client, operations, completions, directory, members);
+        invalidations = new Invalidations(host, client, operations, callbacks.listeners::submit, this::isReceiving,
+            requester::pingAll, lifecycle, engine);
+        conductor =
+            new Conductor(host, lifecycle, client, callbacks, monitor::onFailure, components(topicContext, isAttached));
+    }
+
+    /** The callbacks come last, so that each cycle starts the calls that the other components have queued. */
+    private Component[] components(final TopicSubscription.Context topicContext, final boolean isAttached)
+    {
+        final Inbox inbox = new Inbox(lifecycle, client, callbacks.mailboxes, members, gaps, this::onMessage);
+        final Tables tables = new Tables(client, watchers, tableCache, directory::isSynced);
+        final Topics topics =
+            new Topics(lifecycle, subscriptions, durableTopics, topicContext, directory::isSynced, inbox::isCaughtUp);
+        final Endpoints endpoints = new Endpoints(
+            lifecycle, client, directory, responders, requester, () -> state() == State.RUNNING,
+            () -> isAttached ? null : members.present());
+        return new Component[]{inbox, tables, topics, operations, monitor, endpoints, invalidations, engine, callbacks};
+    }
+
+    private boolean isEngineThread()
+    {
+        return engine.owned() != null && engine.owned().isEngineThread();
+    }
+
+    private boolean isReady()
+    {
+        return conductor.isReady();
+    }
+
+    private boolean isReceiving()
+    {
+        return operations.isAccepting() && (lifecycle.phase() == Phase.RUNNING || directory.isSynced()) &&
+            monitor.isReceiving();
+    }
+
+    private void onMessage(final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
+    {
+        invalidations.onMessage(header.topic(), buffer, offset, length);
+        subscriptions.onMessage(buffer, offset, length, header);
+    }
+
+    private void onMessageGap(final MessageGap gap)
+    {
+        invalidations.onMissed(ClearCause.GAP);
+        subscriptions.onGap(gap);
+    }
+
+    private void onMemberEvent(final Member.Event event, final Member member)
+    {
+        invalidations.onMember(event, member);
+        members.onMember(event, member);
+        // The node's own join is worth logging only if it follows the departure of its former engine.
+        final boolean isOwnStart = member.nodeId() == client.nodeId() && !hasJoined;
+        hasJoined |= isOwnStart;
+        if (event != Member.Event.UPDATED && !isOwnStart)
+        {
+            callbacks.errors.onEvent("Member " + member + " " + event.name().toLowerCase(Locale.ROOT) +
+                ". Live members: " + members.present().size() + ".");
+        }
     }
 
     @Override
     public Hearsay start()
     {
-        conductor.start();
+        if (!lifecycle.advanceFrom(Phase.CREATED))
+        {
+            throw lifecycle.closer() != null ? new NodeClosedException("Cannot start the node, because it is closed.") :
+                new IllegalStateException("The node has already been started. A node can start only once.");
+        }
+
+        try
+        {
+            final ClientContext context = new ClientContext().reattach(true).deliverLocal(true)
+                .errorHandler(callbacks.errors).gapHandler(gaps).requestHandler(responders);
+            durableTopics.start(engine.connect(context, memberMap), host.time());
+            responders.requireAuthorized();
+            conductor.start(engine.owned() != null, this::abort);
+        }
+        catch (final RuntimeException | Error ex)
+        {
+            lifecycle.fail(ex, Phase.CLOSED);
+            abandon();
+            throw ex;
+        }
+        engine.awaitStart();
+        lifecycle.advanceFrom(Phase.STARTING);
+        client.wakePoller();
         return this;
     }
 
     @Override
     public State state()
     {
-        return conductor.state();
+        return monitor.publishState();
     }
 
     @Override
     public Subscription onState(final Consumer<? super State> listener)
     {
-        return conductor.states.add(Objects.requireNonNull(listener, "listener"));
+        return states.add(Objects.requireNonNull(listener, "listener"));
     }
 
     @Override
     public Health health()
     {
-        return conductor.health();
+        return monitor.health();
     }
 
     @Override
     public <T> Topic<T> topic(final String name, final Codec<T> codec)
     {
-        return new NodeTopic<>(
-            TopicName.of(name), codec, conductor.operations, conductor.subscriptions, conductor.gaps,
-            () -> interceptor);
+        return new NodeTopic<>(TopicName.of(name), codec, operations, subscriptions, gaps, () -> interceptor);
     }
 
     @Override
     public <V> Table<V> table(final String name, final Codec<V> codec)
     {
-        return new NodeTable<>(
-            name, codec, client, conductor.operations, conductor.watchers, conductor.tableCache);
+        return new NodeTable<>(name, codec, client, operations, watchers, tableCache);
     }
 
     @Override
     public <Q, R> Endpoint<Q, R> endpoint(final String name, final Codec<Q> requestCodec, final Codec<R> responseCodec)
     {
         return new NodeEndpoint<>(
-            TopicName.of(name), requestCodec, responseCodec, conductor.requester, conductor.responders,
-            () -> interceptor);
+            TopicName.of(name), requestCodec, responseCodec, requester, responders, () -> interceptor);
     }
 
     @Override
     public Subscription onGap(final Consumer<? super Gap> listener)
     {
-        return conductor.gaps.add(Objects.requireNonNull(listener, "listener"));
+        return gaps.add(Objects.requireNonNull(listener, "listener"));
     }
 
     @Override
     public Member self()
     {
-        final GossipEngine engine = conductor.engine();
-        final long nodeId = engine == null ? client.nodeId() : engine.nodeId();
-        return Stream.concat(allMembers().stream(), conductor.members.present().stream())
+        final GossipEngine owned = ownedEngine();
+        final long nodeId = owned == null ? client.nodeId() : owned.nodeId();
+        return Stream.concat(allMembers().stream(), members.present().stream())
             .filter(member -> member.nodeId() == nodeId).findFirst()
             .orElseGet(() -> MemberSnapshot.unknown(nodeId, Member.State.ALIVE));
     }
@@ -136,7 +298,7 @@ public final class Node implements Hearsay
     @Override
     public Subscription onMember(final MemberHandler listener)
     {
-        return conductor.members.add(Objects.requireNonNull(listener, "listener"));
+        return members.add(Objects.requireNonNull(listener, "listener"));
     }
 
     @Override
@@ -148,10 +310,10 @@ public final class Node implements Hearsay
     @Override
     public boolean awaitMembers(final int count, final Duration timeout)
     {
-        final GossipEngine engine = conductor.engine();
+        final GossipEngine owned = ownedEngine();
         final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
-        return engine == null ?
-            client.awaitMembers(count, timeoutNs) : engine.awaitMembers(count, timeoutNs);
+        return owned == null ?
+            client.awaitMembers(count, timeoutNs) : owned.awaitMembers(count, timeoutNs);
     }
 
     @Override
@@ -163,19 +325,54 @@ public final class Node implements Hearsay
 
     public GossipEngine engine()
     {
-        final GossipEngine engine = conductor.engine();
-        if (engine == null)
+        final GossipEngine owned = ownedEngine();
+        if (owned == null)
         {
             throw new IllegalStateException(
                 "This node is attached to an engine that it does not own. Use the process that runs the engine.");
         }
-        return engine;
+        return owned;
     }
 
     @Override
     public void close()
     {
-        conductor.close();
+        responders.onCloseCalled();
+        if (lifecycle.close() == Phase.CREATED)
+        {
+            abandon();
+            return;
+        }
+        client.wakePoller();
+        conductor.awaitTermination();
+    }
+
+    /** Releases a node whose duty cycle has never run. */
+    private void abandon()
+    {
+        conductor.terminate();
+        // This comes last, because the dependent stages run on this thread and may call close().
+        callbacks.registrations.close(CompletableFuture::completeExceptionally);
+    }
+
+    /** Closes the node's client abruptly, as if the process had died. No application callbacks run. */
+    private void abort()
+    {
+        operations.stopAccepting();
+        callbacks.abort();
+        client.close();
+    }
+
+    public Phase phase()
+    {
+        return lifecycle.phase();
+    }
+
+    /** Returns the engine that the started node owns, or null if the node is attached to another engine. */
+    private GossipEngine ownedEngine()
+    {
+        client.requireStarted();
+        return engine.owned();
     }
 
     /** Returns the machine on which this node runs. */
@@ -188,7 +385,7 @@ public final class Node implements Hearsay
     public Invalidations invalidations()
     {
         client.requireNotClosed();
-        return conductor.invalidations;
+        return invalidations;
     }
 
     /** Wraps the messages that are sent and processed from now on, on all topics and endpoints. */
@@ -213,9 +410,9 @@ public final class Node implements Hearsay
      */
     private List<Member> allMembers()
     {
-        final GossipEngine engine = conductor.engine();
-        final List<Member> listed = engine == null ? client.members() : engine.members();
+        final GossipEngine owned = ownedEngine();
+        final List<Member> listed = owned == null ? client.members() : owned.members();
         return listed.isEmpty() ?
-            listed : Stream.concat(listed.stream(), conductor.members.present().stream()).distinct().toList();
+            listed : Stream.concat(listed.stream(), members.present().stream()).distinct().toList();
     }
 }

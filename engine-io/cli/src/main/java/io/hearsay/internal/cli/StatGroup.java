@@ -37,11 +37,11 @@ enum StatGroup
         return switch (descriptor)
         {
             case CERTIFICATE_EXPIRY, CERTIFICATE_INVALID, AUTHORIZATION_VERSION, DIRECTORY_LOST, MEMBERS,
-                CLOSING -> NODE;
+                CLOSING, NODE_STATE -> NODE;
             case DELIVERY_PROBLEMS, DELIVERY_GAPS, REQUEST_HANDLERS, MESSAGES_POINT_TO_POINT, MESSAGES_UNDELIVERABLE,
                 REJECTED_SIGNATURE, UNAUTHORIZED, LIMIT_CAUSE, LIMIT_MEMBER, LIMIT_TOPIC, RECEIPT_FAILURE_CAUSE,
                 RECEIPT_FAILURE_MEMBER, LATE_STARTS -> MESSAGES;
-            case DISCOVERY_FAILURES, PEERS_CONTESTED -> PEERS;
+            case DISCOVERY_FAILURES, PEERS_CONTESTED, SILENT_SEEDS, EXCLUSION_CAUSE -> PEERS;
             default -> Arrays.stream(values())
                 .filter(group -> descriptor.id() >= group.from && descriptor.id() <= group.to)
                 .findFirst().orElseThrow();

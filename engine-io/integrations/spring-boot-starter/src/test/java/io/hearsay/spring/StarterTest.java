@@ -274,7 +274,7 @@ class StarterTest
     {
         final List<Member> members = new ArrayList<>();
         others.forEach((id, state) -> members.add(MemberSnapshot.unknown(id, state)));
-        return NodeHealth.of(isSynced ? Hearsay.State.RUNNING : Hearsay.State.SYNCING, members, List.of()).isUp() ?
+        return NodeHealth.of(isSynced ? Hearsay.State.RUNNING : Hearsay.State.SYNCING, members, List::of).isUp() ?
             Status.UP : Status.DOWN;
     }
 

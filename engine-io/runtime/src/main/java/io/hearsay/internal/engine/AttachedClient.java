@@ -196,6 +196,12 @@ final class AttachedClient implements ClientPort
     }
 
     @Override
+    public int undeliveredCount()
+    {
+        return file.undeliveredCount();
+    }
+
+    @Override
     public int readAheadLength()
     {
         return file.readAheadLength();

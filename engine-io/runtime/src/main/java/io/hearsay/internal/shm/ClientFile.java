@@ -352,9 +352,19 @@ public final class ClientFile implements AutoCloseable
         return header.getIntVolatile(ClientFileDescriptor.QUEUED_COUNT_OFFSET);
     }
 
+    public int undeliveredCount()
+    {
+        return header.getIntVolatile(ClientFileDescriptor.UNDELIVERED_COUNT_OFFSET);
+    }
+
     public void queuedCount(final int count)
     {
         header.putIntRelease(ClientFileDescriptor.QUEUED_COUNT_OFFSET, count);
+    }
+
+    public void undeliveredCount(final int count)
+    {
+        header.putIntRelease(ClientFileDescriptor.UNDELIVERED_COUNT_OFFSET, count);
     }
 
     public long pacingMemberId()

@@ -55,6 +55,8 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  +---------------------------------------------------------------+
  *  |         accepted broadcasts that are not in a ring yet        |
  *  +---------------------------------------------------------------+
+ *  |         one-way messages that wait for their listeners        |
+ *  +---------------------------------------------------------------+
  *  |                              ...  to offset 512               |
  *  +---------------------------------------------------------------+
  *  |              bytes read ahead of the application              |
@@ -126,6 +128,7 @@ public final class ClientFileDescriptor
     public static final int HEARTBEAT_OFFSET = 4 * BitUtil.CACHE_LINE_LENGTH;
     public static final int DROPPED_OFFSET = 6 * BitUtil.CACHE_LINE_LENGTH;
     public static final int QUEUED_COUNT_OFFSET = DROPPED_OFFSET + Long.BYTES;
+    public static final int UNDELIVERED_COUNT_OFFSET = QUEUED_COUNT_OFFSET + Integer.BYTES;
     public static final int READ_AHEAD_OFFSET = 8 * BitUtil.CACHE_LINE_LENGTH;
     public static final int PACED_TOPIC_OFFSET = READ_AHEAD_OFFSET + Integer.BYTES;
     public static final int PACING_MEMBER_OFFSET = PACED_TOPIC_OFFSET + Integer.BYTES;

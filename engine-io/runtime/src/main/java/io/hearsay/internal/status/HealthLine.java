@@ -9,6 +9,8 @@ import java.util.stream.Collectors;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.ExclusionCause;
+import io.hearsay.internal.core.counters.NodeState;
 import io.hearsay.internal.core.wire.MemberEntry;
 
 /**
@@ -17,6 +19,7 @@ import io.hearsay.internal.core.wire.MemberEntry;
 public final class HealthLine
 {
     private static final int MAX_LISTED_MEMBERS = 3;
+    private static final int MAX_LISTED_ADDRESSES = 16;
     private static final long UNKNOWN_COUNT = -1;
     private static final Map<CounterDescriptor, String> ENGINE_PROBLEMS = new EnumMap<>(Map.of(
         CounterDescriptor.CERTIFICATE_INVALID, "the node's certificate or its CA has expired or is revoked",
@@ -33,6 +36,12 @@ public final class HealthLine
     public static String of(final EngineStatus status, final long nowMs)
     {
         final List<String> parts = problems(status::get);
+        parts.addAll(notices(status));
+        final NodeState state = NodeState.of(status.get(CounterDescriptor.NODE_STATE));
+        if (state != NodeState.NONE && state != NodeState.RUNNING)
+        {
+            parts.add("the node's state is " + state);
+        }
         final Limit limit = Limit.of(status);
         if (limit != null)
         {
@@ -48,6 +57,19 @@ public final class HealthLine
         return String.join("; ", parts);
     }
 
+    /** Lists the findings that need attention, but do not fail readiness. */
+    public static List<String> notices(final EngineStatus status)
+    {
+        if (status.get(CounterDescriptor.SILENT_SEEDS) == 0)
+        {
+            return List.of();
+        }
+        final String addresses = status.rows(CounterScope.PEER).stream().map(StatusRow::label)
+            .limit(MAX_LISTED_ADDRESSES).collect(Collectors.joining(", "));
+        return List.of("the node is alone and bypasses its caches, because " +
+            (addresses.isEmpty() ? "discovery has returned no address" : "no node has responded at " + addresses));
+    }
+
     /** Lists the current delivery, certificate and storage problems that an engine's counters show. */
     public static List<String> problems(final ToLongFunction<CounterDescriptor> counters)
     {
@@ -59,7 +81,7 @@ public final class HealthLine
         return problems;
     }
 
-    /** Checks an engine's counters for certificate and storage problems, and returns a description of each problem. */
+    /** Checks an engine's counters for certificate, storage and exclusion problems, and describes each problem. */
     public static List<String> engineProblems(final ToLongFunction<CounterDescriptor> counters)
     {
         final List<String> problems = new ArrayList<>();
@@ -70,6 +92,11 @@ public final class HealthLine
                 problems.add(problem);
             }
         });
+        final ExclusionCause cause = ExclusionCause.of(counters.applyAsLong(CounterDescriptor.EXCLUSION_CAUSE));
+        if (cause != ExclusionCause.NONE)
+        {
+            problems.add(cause.description());
+        }
         return problems;
     }
 

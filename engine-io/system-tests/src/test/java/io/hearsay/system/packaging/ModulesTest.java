@@ -84,8 +84,9 @@ class ModulesTest
 
     @ParameterizedTest
     @CsvSource({
-        "topic, send|callback|message", "table, send|callback|message", "request, send|callback|message",
-        "send, callback|message", "callback, callback", "message, message"})
+        "topic, send|callback|message|lifecycle", "table, send|callback|message|lifecycle",
+        "request, send|callback|message|lifecycle", "send, callback|message|lifecycle", "callback, lifecycle",
+        "message, message", "lifecycle, lifecycle"})
     void shouldKeepTheFeaturesOfANodeIndependent(final String feature, final String lower)
     {
         final String node = "io.hearsay.internal.node.";

@@ -102,7 +102,7 @@ public final class Mailbox
     }
 
     /** Releases the resources of a call that will never run. */
-    static void discard(final Runnable callback)
+    public static void discard(final Runnable callback)
     {
         if (callback instanceof AutoCloseable resource)
         {

@@ -3,7 +3,6 @@ package io.hearsay.internal.node.callback;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 import io.hearsay.Hearsay;
 import io.hearsay.Subscription;
@@ -43,14 +42,8 @@ public final class StateListeners
         return listener.registration.onClose(() -> listeners.remove(listener));
     }
 
-    public void update(final Supplier<Hearsay.State> source)
+    public void update(final Hearsay.State state)
     {
-        if (listeners.isEmpty())
-        {
-            return;
-        }
-
-        final Hearsay.State state = source.get();
         for (final Listener listener : listeners)
         {
             if (listener.reported != state && !listener.registration.mailbox().isFull())

@@ -124,8 +124,8 @@ public final class EndpointDirectory
     /** Returns false if a member's latest record asks requesters to prefer other servers. */
     boolean isReady(final Member member)
     {
-        final String state = entryOf(member).get(MemberEntry.STATE);
-        return state.isEmpty() ? isReady : state.equals(MemberEntry.RUNNING);
+        final String ready = entryOf(member).get(MemberEntry.READY);
+        return ready.isEmpty() ? isReady : Boolean.parseBoolean(ready);
     }
 
     private static MemberEntry entryOf(final Member member)

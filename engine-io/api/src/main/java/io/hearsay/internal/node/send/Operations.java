@@ -29,6 +29,10 @@ import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.node.callback.CallbackPool;
+import io.hearsay.internal.node.lifecycle.Component;
+import io.hearsay.internal.node.lifecycle.Lifecycle.Phase;
+import io.hearsay.internal.shm.ClientEvents;
+import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 
@@ -43,7 +47,7 @@ import static io.hearsay.internal.shm.ClientFileDescriptor.TOPIC_RING;
  * Table writes and cache invalidations go straight into the main ring, because a node reads its own writes from there.
  * Topics and point-to-point messages each have a ring behind a {@link FairQueue}.
  */
-public final class Operations
+public final class Operations implements Component
 {
     private static final String NOT_ACCEPTED = "The operation was not accepted: ";
 
@@ -77,6 +81,7 @@ public final class Operations
     private final Receipts topicReceipts;
     private final long maxBlockNs;
     private final long receiptTimeoutNs;
+    private final boolean isAttached;
     private final AtomicLong unreportedCount = new AtomicLong();
     private final AtomicLong droppedCount = new AtomicLong();
     private volatile Throwable lastUnreported;
@@ -139,7 +144,8 @@ public final class Operations
         final FutureLimit futureLimit,
         final TopicRates rates,
         final Diagnosis diagnosis,
-        final ErrorHandler errors)
+        final ErrorHandler errors,
+        final boolean isAttached)
     {
         this.client = client;
         this.completions = completions;
@@ -155,6 +161,7 @@ public final class Operations
         destinations = new FairQueue(host, new ClientRing(client, POINT_TO_POINT_RING), client::wakePoller);
         tableReceipts = newReceipts(MAIN_RING);
         topicReceipts = newReceipts(TOPIC_RING);
+        this.isAttached = isAttached;
     }
 
     private Receipts newReceipts(final int ring)
@@ -510,8 +517,10 @@ public final class Operations
         }
     }
 
-    public void onTimer(final long nowNs)
+    @Override
+    public boolean onTimer(final long nowNs)
     {
+        diagnosis.onTimer(nowNs);
         topics.flush(!isAccepting || client.counter(CounterDescriptor.CLOSING) != 0);
         if (unreportedCount.get() > 0 && (nowNs - reportDeadlineNs >= 0 || !isAccepting))
         {
@@ -522,6 +531,7 @@ public final class Operations
                 Warning.Code.OPERATIONS_FAILED, count + " operations failed. The last failure was: " + last, last));
         }
         reportDropped();
+        return false;
     }
 
     /** Omits the stack trace of a network condition. It makes a copy, because the application may have the original. */
@@ -546,11 +556,6 @@ public final class Operations
         }
     }
 
-    public boolean hasPendingReceipts()
-    {
-        return !tableReceipts.isEmpty() || !topicReceipts.isEmpty();
-    }
-
     /** Returns true if messages are waiting for space in a ring. */
     public boolean hasBacklog()
     {
@@ -558,6 +563,7 @@ public final class Operations
     }
 
     /** Returns the time until an operation may time out, or {@link Long#MAX_VALUE} if none is pending. */
+    @Override
     public long idleNs(final long nowNs)
     {
         return Math.min(
@@ -566,6 +572,7 @@ public final class Operations
     }
 
     /** Feeds the rings, and completes the futures of the receipts that have an outcome. */
+    @Override
     public int doWork(final long nowNs)
     {
         return topics.doWork(nowNs) + destinations.doWork(nowNs) +
@@ -584,15 +591,42 @@ public final class Operations
         return isAccepting;
     }
 
-    /** Moves as many queued messages to the rings as they can hold, now and from now on. */
-    public void flush()
+    @Override
+    public int awaitedEvents()
     {
-        topics.flush(true);
-        destinations.flush(true);
+        return hasBacklog() ? ClientEvents.SPACE : 0;
+    }
+
+    @Override
+    public void onPhase(final Phase phase)
+    {
+        if (phase == Phase.FLUSHING)
+        {
+            stopAccepting();
+            topics.flush(true);
+            destinations.flush(true);
+        }
+        else if (phase == Phase.COMPLETING)
+        {
+            CloseHelper.close(errors, this::close);
+        }
+        else if (phase == Phase.CLOSED)
+        {
+            stopAccepting();
+        }
+    }
+
+    @Override
+    public boolean drain(final Phase phase)
+    {
+        // An engine that closes waits for the receipts itself.
+        return phase != Phase.FLUSHING || (isAttached ?
+            !hasBacklog() && tableReceipts.isEmpty() && topicReceipts.isEmpty() :
+            !hasBacklog() || !client.isConnected());
     }
 
     /** Closes the client and resolves every pending future. */
-    public void close()
+    private void close()
     {
         try
         {

@@ -63,7 +63,8 @@ public final class TopicSubscription
     private long processedWhenStalled = NONE;
 
     /** The components that all subscriptions of a node share. */
-    public record Context(Mailboxes mailboxes, TopicRates rates, GapListeners gaps, ErrorHandler errors)
+    public record Context(
+        Mailboxes mailboxes, TopicRates rates, GapListeners gaps, OneWayCalls oneWayCalls, ErrorHandler errors)
     {
     }
 
@@ -207,6 +208,10 @@ public final class TopicSubscription
                 mailbox.submit(length, durableCall(message, mark, publisherId, sequence, isRepeat));
             }
         }
+        else if (header.isPointToPoint())
+        {
+            context.oneWayCalls.submit(registration, length, () -> handler.accept(message));
+        }
         else
         {
             registration.submit(length, () -> handler.accept(message));
@@ -310,6 +315,7 @@ public final class TopicSubscription
     private void skip()
     {
         final List<Runnable> skipped = mailbox.removeIf(call -> call != replay);
+        skipped.forEach(Mailbox::discard);
         final List<MessageGap> earlier =
             skipped.stream().filter(GapCall.class::isInstance).map(call -> ((GapCall)call).gap).toList();
         onSkipped(skipped.size() - earlier.size(), earlier);

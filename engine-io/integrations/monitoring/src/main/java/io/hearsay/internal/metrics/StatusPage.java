@@ -9,6 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.NodeState;
 import io.hearsay.internal.shm.TableFile;
 import io.hearsay.internal.status.EngineHeadline;
 import io.hearsay.internal.status.EngineStatus;
@@ -55,7 +57,7 @@ public final class StatusPage
      * The status summary and the results of the health probes.
      *
      * @param isLive whether the engine is running.
-     * @param isReady whether the engine has finished its initial sync, and has no delivery or storage problem.
+     * @param isReady whether the engine is live and the node that owns it is running.
      */
     public record Status(String text, boolean isLive, boolean isReady)
     {
@@ -109,7 +111,7 @@ public final class StatusPage
             if (isLive)
             {
                 lines.add(HealthLine.of(status, nowMs));
-                isReady = HealthLine.problems(status::get).isEmpty() && hasSynced();
+                isReady = isReady(status);
             }
             headline.text().lines().forEach(lines::add);
             status.errors().stream().map(ErrorEntry::summary).forEach(lines::add);
@@ -121,6 +123,14 @@ public final class StatusPage
         // The lines contain the names of remote members, and may be printed to a terminal.
         lines.replaceAll(line -> line.replaceAll("[\\p{Cc}\\p{Cf}]", "?"));
         return new Status(String.join("\n", lines) + "\n", isLive, isReady);
+    }
+
+    /** An engine that no node owns is ready once it has synced, unless it has a problem or is closing. */
+    private boolean isReady(final EngineStatus status)
+    {
+        final NodeState state = NodeState.of(status.get(CounterDescriptor.NODE_STATE));
+        return state != NodeState.NONE ? state == NodeState.RUNNING :
+            HealthLine.problems(status::get).isEmpty() && status.get(CounterDescriptor.CLOSING) == 0 && hasSynced();
     }
 
     private boolean hasSynced()

@@ -1,0 +1,214 @@
+package io.hearsay.internal.core.lifecycle;
+
+import java.util.List;
+import java.util.stream.IntStream;
+
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.log.MessageStore;
+import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.membership.MemberSync;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.peer.HandoverState;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.pull.PullRequester;
+import io.hearsay.internal.core.pull.SyncWriter;
+import io.hearsay.internal.core.reliability.OutboundStreams;
+import io.hearsay.internal.core.replication.TableSync;
+import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.internal.core.send.PacketSender;
+import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.core.wire.RangeFlyweight;
+import org.agrona.ErrorHandler;
+
+/**
+ * Keeps a closing node available to the members that depend on it (PROTOCOL.md, "Handover"). The closing node queries
+ * each member that may depend on it, until that member releases it or stops replying.
+ * <p>
+ * The member decides, because it is the only node that sees all of its sources. It releases a closing node in favor of
+ * a source that is not closing. If all sources close concurrently, it therefore keeps the last one that queries it.
+ */
+public final class Handover
+{
+    private static final long MAX_SILENCE_NS = 1_000 * CycleClock.MS_NS;
+    private static final long MIN_QUERY_INTERVAL_NS = 20 * CycleClock.MS_NS;
+
+    private final CycleClock clock;
+    private final ErrorHandler errorHandler;
+    private final MessageStore store;
+    private final PacketSender sender;
+    private final OutboundStreams streams;
+    private final List<Peer> livePeers;
+    private final SyncWriter writer;
+    private final PullRequester requester;
+    private final TableSync tables;
+    private final MemberSync members;
+    private final long peerTimeoutNs;
+    /** The index of the stream with which the statuses in the next query begin. */
+    private int nextOrigin;
+    private long lastUndeliveredId;
+    private boolean isClosing;
+
+    public Handover(
+        final Env env,
+        final MessageStore store,
+        final PacketSender sender,
+        final OutboundStreams streams,
+        final SyncWriter writer,
+        final PullRequester requester,
+        final TableSync tables,
+        final MemberSync members)
+    {
+        clock = env.clock();
+        errorHandler = env.errorHandler();
+        this.store = store;
+        this.sender = sender;
+        this.streams = streams;
+        livePeers = streams.broadcast().members();
+        this.writer = writer;
+        this.requester = requester;
+        this.tables = tables;
+        this.members = members;
+        peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
+    }
+
+    void begin()
+    {
+        isClosing = true;
+        tables.onClosing();
+    }
+
+    /** Sends the queries that are due, and returns a member for which this node must stay, or null. */
+    Peer serve()
+    {
+        Peer awaited = null;
+        for (int i = 0; i < livePeers.size(); i++)
+        {
+            final Peer peer = livePeers.get(i);
+            final HandoverState state = peer.handover();
+            final long intervalNs =
+                Math.max(MIN_QUERY_INTERVAL_NS, Math.min(MAX_SILENCE_NS / 10, peer.path().rtt().timeoutNs()));
+            if (state.role() == HandoverState.Role.UNINVOLVED && mayDepend(peer))
+            {
+                // An idle member can have been silent for a second, so it gets the time to reply to three queries.
+                state.begin(Math.max(peer.lastSeenNs(), clock.nowNs() - MAX_SILENCE_NS + 3 * intervalNs));
+            }
+            if (isDependent(peer))
+            {
+                awaited = clock.nowNs() - clock.receiveDelayNs() - state.replyNs() < MAX_SILENCE_NS ? peer : awaited;
+                if (clock.nowNs() - state.queryNs() >= intervalNs && sender.isReady(clock.nowNs()))
+                {
+                    query(peer);
+                }
+            }
+        }
+        return awaited;
+    }
+
+    /** The members of an idle cluster meet none of these conditions, so closing it takes no further round trip. */
+    private boolean mayDepend(final Peer peer)
+    {
+        return peer.isNew() || isBehind(peer) || tables.isServing(peer) ||
+            clock.nowNs() - Math.max(peer.liveSinceNs(), peer.handover().requestNs()) < peerTimeoutNs;
+    }
+
+    /** Only the publisher retains broadcasts for a member that is behind, so no other source can replace it. */
+    private boolean isDependent(final Peer peer)
+    {
+        return peer.handover().role() == HandoverState.Role.DEPENDENT || isBehind(peer) && !peer.handover().isClosing();
+    }
+
+    private boolean isBehind(final Peer peer)
+    {
+        return peer.broadcastProgress().acked() < streams.broadcast().origin().window.highest();
+    }
+
+    /** A query also advertises everything that this node can supply, so that the reply takes it into account. */
+    private void query(final Peer peer)
+    {
+        writer.begin();
+        writer.addHandover(RangeFlyweight.CLOSING);
+        writer.addDigests();
+        writer.addLocalStreams(peer);
+        final int limit = store.origins().indexLimit();
+        for (int i = 0; i < limit && writer.hasCapacity(); i++)
+        {
+            nextOrigin = (nextOrigin + 1) % limit;
+            final Origin origin = store.origins().at(nextOrigin);
+            if (isOrphaned(origin))
+            {
+                writer.add(origin);
+            }
+        }
+        writer.sendWithAckRequest(peer);
+        peer.handover().onQuery(clock.nowNs());
+    }
+
+    /** Returns true for a broadcast stream that its publisher cannot supply. */
+    private boolean isOrphaned(final Origin origin)
+    {
+        return origin != null && !origin.isPointToPoint() && origin != streams.broadcast().origin() &&
+            !streams.isLive(origin.publisher());
+    }
+
+    /** Applies the flags of a peer's handover record. Returns true if the peer expects a {@link #reply}. */
+    public boolean onRecord(final Peer peer, final long flags)
+    {
+        final boolean isReply = (flags & (RangeFlyweight.DEPEND | RangeFlyweight.RELEASE)) != 0;
+        if (isReply)
+        {
+            peer.handover().onReply((flags & RangeFlyweight.RELEASE) != 0, clock.nowNs());
+        }
+        if ((flags & RangeFlyweight.UNDELIVERED) != 0 && peer.id() != lastUndeliveredId)
+        {
+            reportUndelivered(peer);
+        }
+        if ((flags & RangeFlyweight.CLOSING) == 0)
+        {
+            return false;
+        }
+        peer.handover().onClosing(clock.nowNs());
+        return !isReply;
+    }
+
+    private void reportUndelivered(final Peer peer)
+    {
+        lastUndeliveredId = peer.id();
+        if (peer.pointToPointProgress().acked() > 0 && !store.appendReport(
+            RecordDescriptor.ALL_CLIENTS, peer.id(), 1, 1, DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE))
+        {
+            errorHandler.onError(new Warning(Warning.Code.CLOSED_UNDELIVERED, peer.id(),
+                "One-way messages to " + sender.describe(peer.address()) + " may have been lost, because that member " +
+                "closed before it had delivered them."));
+        }
+    }
+
+    /** Replies to a query, after the digests and statuses in the same packet have been applied. */
+    public void reply(final Peer peer)
+    {
+        if (sender.isReady(clock.nowNs()))
+        {
+            final int verdict = dependsOn(peer) ? RangeFlyweight.DEPEND : RangeFlyweight.RELEASE;
+            writer.begin();
+            writer.addHandover(verdict | (isClosing ? RangeFlyweight.CLOSING : 0));
+            writer.seal();
+            writer.sendTo(peer.address());
+        }
+    }
+
+    private boolean dependsOn(final Peer closing)
+    {
+        // A closing node needs its sources only on behalf of members that stay, so no two nodes wait for each other.
+        if (isClosing && !(sender.isNew() &&
+            livePeers.stream().anyMatch(peer -> !peer.handover().isClosing() && isDependent(peer))))
+        {
+            return false;
+        }
+
+        final boolean needsMembers = sender.isNew() ? members.mayHaveUnreachedMember() : !members.isIntroduced();
+        return needsMembers && !tables.hasStayingSource() || tables.dependsOn(closing) ||
+            IntStream.range(0, store.origins().indexLimit()).mapToObj(store.origins()::at)
+                .anyMatch(origin -> isOrphaned(origin) && requester.isSuppliedBy(origin, closing));
+    }
+}

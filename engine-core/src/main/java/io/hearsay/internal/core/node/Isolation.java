@@ -1,0 +1,147 @@
+package io.hearsay.internal.core.node;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.ExclusionCause;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.Timer;
+import io.hearsay.internal.core.env.TimerId;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.core.table.TableReplica;
+import org.agrona.ErrorHandler;
+
+/**
+ * Decides whether this node is alone or excluded, and publishes both in gauges.
+ * <ul>
+ * <li>A node is <em>alone</em> until it has had contact with a member, unless discovery lists no other node.</li>
+ * <li>A starting node that is alone is <em>excluded</em> while it keeps rejecting the packets from a discovery address
+ * for their key or timestamp.</li>
+ * <li>A running node is excluded if it loses all members after a local fault, which is a step of its clock or a
+ * refused key file. Unauthenticated packets and the faults of other nodes are therefore never sufficient.</li>
+ * </ul>
+ */
+public final class Isolation
+{
+    /** This time is long enough to probe each discovered address several times. */
+    private static final long FIRST_CONTACT_NS = CycleClock.START_NS + 10_000 * CycleClock.MS_NS;
+    /** Rejections for a shorter time are normal, for example until a restarted node has new sessions. */
+    private static final long MIN_REJECTING_NS = 1_500 * CycleClock.MS_NS;
+    private static final long INTERVAL_NS = 100 * CycleClock.MS_NS;
+
+    private final CycleClock clock;
+    private final Timer timer;
+    private final PeerTable peers;
+    private final TableReplica table;
+    private final EngineCounters counters;
+    private final ErrorHandler errorHandler;
+    /** The time without packets after which a series of rejections, or the contact with all members, has ended. */
+    private final long silenceNs;
+    private long warningNs = FIRST_CONTACT_NS;
+    private ExclusionCause rejection = ExclusionCause.NONE;
+    private long firstRejectionNs;
+    private long lastRejectionNs;
+    /** The sender and the time of the last packet that showed that a member accepts this node's packets. */
+    private Peer lastMember;
+    private long lastContactNs;
+    private long clockStepNs = Long.MIN_VALUE;
+    private long keyFileAcceptedNs;
+    private ExclusionCause cause = ExclusionCause.NONE;
+
+    public Isolation(final Env env, final PeerTable peers, final TableReplica table)
+    {
+        clock = env.clock();
+        timer = env.timer(TimerId.ISOLATION).handler(this::onCycle);
+        this.peers = peers;
+        this.table = table;
+        counters = env.counters();
+        errorHandler = env.errorHandler();
+        silenceNs = 2 * env.settings().get(EngineOption.PEER_TIMEOUT);
+    }
+
+    public boolean isExcluded()
+    {
+        return cause != ExclusionCause.NONE;
+    }
+
+    /** Records an authenticated packet other than a probe, which nodes also send to members that they have dropped. */
+    public void onContact(final Peer member)
+    {
+        lastMember = member;
+        lastContactNs = clock.nowNs();
+    }
+
+    public void onClockStep()
+    {
+        clockStepNs = clock.nowNs();
+    }
+
+    /** Records a packet that was rejected for its key or its timestamp. */
+    public void onRejected(final int address, final ExclusionCause reason)
+    {
+        if (table.isComplete() ? reason == ExclusionCause.CLOCK_SKEW : peers.discovery().isConfigured(address))
+        {
+            firstRejectionNs = clock.nowNs() - lastRejectionNs < silenceNs ? firstRejectionNs : clock.nowNs();
+            lastRejectionNs = clock.nowNs();
+            rejection = reason;
+        }
+    }
+
+    private int onCycle()
+    {
+        timer.armDeferrable(INTERVAL_NS);
+        final boolean isAlone = !peers.hasHadContact() && peers.expectsOtherNodes();
+        counters.set(CounterDescriptor.SILENT_SEEDS, isAlone ? Math.max(1, peers.discovery().silentSeedCount()) : 0);
+        if (timer.await(warningNs))
+        {
+            warningNs = CycleClock.NEVER;
+            if (isAlone)
+            {
+                errorHandler.onError(new Warning(Warning.Code.NO_CONTACT,
+                    "No other node responded in the first 10 s. Check that other nodes are running, that " +
+                    "hearsay.discovery lists their addresses, and that UDP is allowed in both directions. Nodes also " +
+                    "ignore each other if their keys or cluster names differ, or if only one uses certificates."));
+            }
+        }
+
+        final ExclusionCause current =
+            table.isComplete() ? localFault() : isAlone && isRejecting() ? rejection : ExclusionCause.NONE;
+        if (current != cause && current != ExclusionCause.NONE)
+        {
+            errorHandler.onError(
+                new Warning(Warning.Code.EXCLUDED, "Excluded from the cluster: " + current.description() + "."));
+        }
+        cause = current;
+        counters.set(CounterDescriptor.EXCLUSION_CAUSE, cause.ordinal());
+        return 0;
+    }
+
+    /** Returns the local fault that has preceded the loss of all members, if any. */
+    private ExclusionCause localFault()
+    {
+        if (counters.get(CounterDescriptor.KEY_FILE_REFUSED) == 0)
+        {
+            keyFileAcceptedNs = clock.nowNs();
+        }
+        if (lastMember == null || lastMember.hasDeparted() ||
+            peers.livePeerCount() > 0 && clock.nowNs() - lastContactNs < silenceNs)
+        {
+            return ExclusionCause.NONE;
+        }
+        if (keyFileAcceptedNs < Math.min(clock.nowNs(), lastContactNs + silenceNs / 2))
+        {
+            return ExclusionCause.KEY_FILE;
+        }
+        // The rejections show that the clock is still wrong. A step can also correct a clock.
+        return clockStepNs > lastContactNs && clockStepNs <= firstRejectionNs && isRejecting() ?
+            ExclusionCause.CLOCK_STEP : ExclusionCause.NONE;
+    }
+
+    private boolean isRejecting()
+    {
+        return lastRejectionNs - firstRejectionNs >= MIN_REJECTING_NS && clock.nowNs() - lastRejectionNs < silenceNs;
+    }
+}

@@ -1,0 +1,85 @@
+package io.hearsay.internal.node;
+
+import io.hearsay.engine.MessageHandler;
+import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.host.Signal;
+import io.hearsay.internal.node.callback.GapListeners;
+import io.hearsay.internal.node.callback.Mailboxes;
+import io.hearsay.internal.node.callback.MemberListeners;
+import io.hearsay.internal.node.lifecycle.Component;
+import io.hearsay.internal.node.lifecycle.Lifecycle;
+import io.hearsay.internal.node.lifecycle.Lifecycle.Phase;
+
+/** Polls a node's client, which passes each message, gap and membership event to its handler. */
+final class Inbox implements Component
+{
+    static final int POLL_LIMIT = 256;
+
+    private final Lifecycle lifecycle;
+    private final EngineClient client;
+    private final Mailboxes mailboxes;
+    private final MemberListeners members;
+    private final GapListeners gaps;
+    private final MessageHandler handler;
+    /** The limit and the result of the latest poll. */
+    private int limit = POLL_LIMIT;
+    private int count = POLL_LIMIT;
+
+    Inbox(
+        final Lifecycle lifecycle,
+        final EngineClient client,
+        final Mailboxes mailboxes,
+        final MemberListeners members,
+        final GapListeners gaps,
+        final MessageHandler handler)
+    {
+        this.lifecycle = lifecycle;
+        this.client = client;
+        this.mailboxes = mailboxes;
+        this.members = members;
+        this.gaps = gaps;
+        this.handler = handler;
+    }
+
+    /** Returns true if the latest poll has read everything that the engine had delivered. */
+    boolean isCaughtUp()
+    {
+        return count < limit;
+    }
+
+    @Override
+    public int doWork(final long nowNs)
+    {
+        // Calls beyond the budget close the receive window. Reading continues for a while, because a listener that
+        // publishes needs space in the log. A poll without messages still detects requests that have timed out.
+        final boolean isFull = mailboxes.excess() >= mailboxes.budget() / 2;
+        limit = isFull || lifecycle.failure() instanceof OutOfMemoryError ? 0 : POLL_LIMIT;
+        count = client.poll(handler, limit);
+        client.readAheadLength((int)Math.max(0, Math.min(Integer.MAX_VALUE, mailboxes.excess())));
+        return count;
+    }
+
+    @Override
+    public boolean onTimer(final long nowNs)
+    {
+        members.submitDeferred();
+        gaps.onTimer(nowNs);
+        return false;
+    }
+
+    @Override
+    public long idleNs(final long nowNs)
+    {
+        return limit == 0 ? Signal.POLL_INTERVAL_NS : Long.MAX_VALUE;
+    }
+
+    @Override
+    public void onPhase(final Phase phase)
+    {
+        if (phase == Phase.CLOSED)
+        {
+            members.clear();
+            gaps.close();
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package io.hearsay.internal.node;
+
+import io.hearsay.engine.ClientContext;
+import io.hearsay.internal.client.Attachment;
+import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.client.MemberMap;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.NodeState;
+import io.hearsay.internal.engine.EngineResources;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.journal.Journal;
+import io.hearsay.internal.launch.EmbeddedEngine;
+import io.hearsay.internal.launch.EngineLauncher;
+import io.hearsay.internal.node.callback.Reporter;
+import io.hearsay.internal.node.lifecycle.Component;
+import io.hearsay.internal.node.lifecycle.Lifecycle;
+import io.hearsay.internal.node.lifecycle.Lifecycle.Phase;
+import io.hearsay.internal.status.Amounts;
+import org.agrona.CloseHelper;
+
+/** Connects a node to its engine, which the node either launches and owns, or shares with another owner. */
+final class NodeEngine implements Component
+{
+    private final NodeOptions options;
+    private final Lifecycle lifecycle;
+    private final EngineClient client;
+    private final Reporter errors;
+    private volatile EmbeddedEngine owned;
+    /** The latest time within the leaving phase at which the engine was still running. */
+    private long runningNs;
+
+    NodeEngine(final NodeOptions options, final Lifecycle lifecycle, final EngineClient client, final Reporter errors)
+    {
+        this.options = options;
+        this.lifecycle = lifecycle;
+        this.client = client;
+        this.errors = errors;
+    }
+
+    /** Returns the engine that the node owns, or null if the node has not started or is attached. Thread-safe. */
+    EmbeddedEngine owned()
+    {
+        return owned;
+    }
+
+    /**
+     * Starts the client. An embedded engine is launched first, and attaches the client before it receives a packet.
+     *
+     * @return the journal of the node's own engine, or null.
+     */
+    Journal connect(final ClientContext context, final MemberMap members)
+    {
+        final Host host = options.host();
+        if (options.engine() == null)
+        {
+            client.start(new Attachment(options.attachedDirectory(), context, members, host, true, true), null);
+            errors.onEvent("Attached to the engine of node " + Amounts.nodeId(client.nodeId()) + ".");
+            return null;
+        }
+
+        final Attachment[] attachment = new Attachment[1];
+        final EngineResources[] launched = new EngineResources[1];
+        try
+        {
+            owned = new EngineLauncher(options.engine(), errors, resources ->
+            {
+                resources.counterReader().set(CounterDescriptor.NODE_STATE, NodeState.SYNCING.ordinal());
+                attachment[0] = new Attachment(
+                    resources.directory().path(), context.connectTimeoutNs(0), members, host, false, true);
+                launched[0] = resources;
+            }).launch();
+        }
+        catch (final RuntimeException | Error ex)
+        {
+            CloseHelper.quietClose(attachment[0]);
+            throw ex;
+        }
+        client.start(attachment[0], launched[0].table().generation());
+        errors.onEvent("Started node " + Amounts.nodeId(owned.nodeId()) + " at " + owned.localAddress() +
+            " with directory " + owned.directory() + ".");
+        return launched[0].journal();
+    }
+
+    /** Waits until the local node appears in its member list. */
+    void awaitStart()
+    {
+        if (owned != null && owned.awaitMembers(1, Lifecycle.ENGINE_GRACE_NS))
+        {
+            client.awaitMembers(1, Lifecycle.ENGINE_GRACE_NS);
+        }
+        if (options.warmUp() != null)
+        {
+            options.warmUp().startOnce(errors::onEvent);
+        }
+    }
+
+    /** Reads an owned engine directly, so that its counters are available while the client is disconnected. */
+    long counter(final CounterDescriptor descriptor)
+    {
+        return owned == null ? client.counter(descriptor) : owned.counterReader().get(descriptor);
+    }
+
+    /** Sets a counter, unless the node is attached. The problems of such a node are not those of its engine. */
+    void counter(final CounterDescriptor descriptor, final long value)
+    {
+        if (owned != null)
+        {
+            owned.counterReader().set(descriptor, value);
+        }
+    }
+
+    /** Begins the node's shutdown if its own engine has stopped. Thread-safe. */
+    void checkStopped()
+    {
+        if (owned == null || !owned.isClosed() || lifecycle.phase().isClosing())
+        {
+            return;
+        }
+        if (owned.isCloseRequested())
+        {
+            lifecycle.close();
+        }
+        else
+        {
+            lifecycle.fail(new IllegalStateException("The engine's thread has ended."), Phase.FLUSHING);
+        }
+    }
+
+    @Override
+    public int doWork(final long nowNs)
+    {
+        checkStopped();
+        return 0;
+    }
+
+    @Override
+    public void onPhase(final Phase phase)
+    {
+        if (phase == Phase.FLUSHING && lifecycle.failure() != null)
+        {
+            errors.onError(new IllegalStateException(
+                "The engine stopped because a thread failed or was interrupted. Start a new node.",
+                lifecycle.failure()));
+        }
+        else if (phase == Phase.LEAVING && owned != null)
+        {
+            owned.requestClose();
+        }
+        else if (phase == Phase.CLOSED)
+        {
+            CloseHelper.closeAll(errors, options.warmUp(), client, owned);
+            if (client.isStarted())
+            {
+                errors.onEvent("Closed node " + Amounts.nodeId(client.nodeId()) + ".");
+            }
+        }
+    }
+
+    @Override
+    public boolean drain(final Phase phase)
+    {
+        if (phase != Phase.LEAVING || owned == null)
+        {
+            return true;
+        }
+        if (!owned.isClosed())
+        {
+            runningNs = lifecycle.elapsedNs();
+            return false;
+        }
+        return client.isDrained() || lifecycle.elapsedNs() - runningNs >= Lifecycle.GRACE_NS;
+    }
+}

@@ -1,0 +1,101 @@
+package io.hearsay.internal.node.topic;
+
+import java.util.function.BooleanSupplier;
+
+import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.node.lifecycle.Component;
+import io.hearsay.internal.node.lifecycle.Lifecycle;
+import io.hearsay.internal.node.lifecycle.Lifecycle.Phase;
+
+/** Runs the background work of a node's subscriptions, and stores the durable positions when the node closes. */
+public final class Topics implements Component
+{
+    private final Lifecycle lifecycle;
+    private final Subscriptions subscriptions;
+    private final DurableTopics durables;
+    private final TopicSubscription.Context context;
+    private final BooleanSupplier isSynced;
+    private final BooleanSupplier isCaughtUp;
+
+    public Topics(
+        final Lifecycle lifecycle,
+        final Subscriptions subscriptions,
+        final DurableTopics durables,
+        final TopicSubscription.Context context,
+        final BooleanSupplier isSynced,
+        final BooleanSupplier isCaughtUp)
+    {
+        this.lifecycle = lifecycle;
+        this.subscriptions = subscriptions;
+        this.durables = durables;
+        this.context = context;
+        this.isSynced = isSynced;
+        this.isCaughtUp = isCaughtUp;
+    }
+
+    @Override
+    public int doWork(final long nowNs)
+    {
+        durables.doWork();
+        context.rates().doWork(nowNs);
+        return 0;
+    }
+
+    @Override
+    public boolean onTimer(final long nowNs)
+    {
+        subscriptions.onTimer(context.mailboxes().excess() >= context.mailboxes().budget() / 4);
+        if (!lifecycle.phase().isClosing())
+        {
+            durables.onTimer(nowNs, isSynced.getAsBoolean() && isCaughtUp.getAsBoolean());
+        }
+        return durables.isResuming() || subscriptions.hasBacklog();
+    }
+
+    @Override
+    public boolean isReady()
+    {
+        return !durables.isResuming();
+    }
+
+    @Override
+    public void onPhase(final Phase phase)
+    {
+        if (phase == Phase.FLUSHING && durables.isStopping())
+        {
+            durables.store();
+        }
+        else if (phase == Phase.CLOSED)
+        {
+            if (durables.isJournalUnused() && !context.mailboxes().isEmpty())
+            {
+                context.errors().onError(new Warning(Warning.Code.CLOSED_UNDELIVERED,
+                    "The node closed before its listeners had received all messages. To receive them from the " +
+                    "journal after a restart, subscribe before calling start()."));
+            }
+            subscriptions.clear();
+        }
+    }
+
+    @Override
+    public boolean drain(final Phase phase)
+    {
+        if (phase != Phase.DRAINING || !durables.hasDurableTopics())
+        {
+            return true;
+        }
+
+        final boolean isExpired = lifecycle.isCloseTimeoutExpired();
+        if (isCaughtUp.getAsBoolean() && context.mailboxes().isIdle() || isExpired ||
+            lifecycle.elapsedNs() >= Lifecycle.GRACE_NS)
+        {
+            durables.beginStop();
+        }
+        if (!durables.isStopping() || !durables.tryStop(lifecycle.closer()) && !isExpired)
+        {
+            return false;
+        }
+        durables.stop();
+        return !durables.isCalling(lifecycle.closer());
+    }
+}
