@@ -1,5 +1,7 @@
 package io.hearsay.internal.launch;
 
+import java.io.IOException;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -12,6 +14,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 class SourcePollerTest implements AddressSource
 {
@@ -30,6 +33,26 @@ class SourcePollerTest implements AddressSource
         assertInstanceOf(Warning.class, errors.get(0));
         assertEquals(1, failureCount.get());
         assertEquals(List.of("127.0.0.1:7400"), List.copyOf(poller.state().addresses()));
+    }
+
+    @Test
+    void shouldReportFailedLookupWithoutStackTrace()
+    {
+        final AddressSource failing = new SourcePollerTest()
+        {
+            @Override
+            public String[] addresses(final ErrorHandler errorHandler)
+            {
+                errorHandler.onError(new IOException("The name was not found.", new UnknownHostException()));
+                return new String[0];
+            }
+        };
+        new SourcePoller(failing, () -> {}, () -> {}, errors::add, host).lookUp();
+
+        final Warning warning = assertInstanceOf(Warning.class, errors.get(0));
+        assertEquals("The name was not found.", warning.getMessage());
+        assertEquals(0, warning.getStackTrace().length);
+        assertNull(warning.getCause());
     }
 
     /** Performs a slow lookup, during which the engine's monitor checks the poller three times. */

@@ -114,6 +114,7 @@ class ListenerBacklogTest
         assertEquals(1, errors.size());
         gaps.close();
         assertEquals(7, assertInstanceOf(GapException.class, errors.get(1)).gap().count());
+        assertEquals(0, errors.get(1).getStackTrace().length);
     }
 
     @Test
