@@ -52,7 +52,7 @@ final class ReceiveWiring
             node.env, node.localNode, node.store.origins(), node.peers, node.sender, onRenewal, probes.security,
             clockOffsetUs, node.isolation);
         final Releaser releaser = new Releaser(
-            node.env, node.store, membership.members.list(), node.authorization,
+            node.env, node.store, membership.members.presumed(), node.authorization,
             new Releaser.Readers(node.entryReceiver, membership.tableSync, membership.memberSync), pull.responder,
             pull.ackSender);
         final Acceptor acceptor = new Acceptor(

@@ -130,6 +130,12 @@ public final class CounterTable
         set(row, descriptor, value ? 1 : 0);
     }
 
+    /** Returns a value. Only the writing thread may call this, because it ignores the seqlock. */
+    public long get(final int row, final CounterDescriptor descriptor)
+    {
+        return buffer.getLong(offset(row) + VALUE_OFFSETS[descriptor.ordinal()]);
+    }
+
     /** Completes a row update and makes it visible to readers. */
     public void end(final int row)
     {

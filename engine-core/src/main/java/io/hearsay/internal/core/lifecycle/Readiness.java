@@ -99,6 +99,12 @@ public final class Readiness
         }
     }
 
+    /** Returns true once the initial sync has ended. */
+    public boolean isReady()
+    {
+        return isReady;
+    }
+
     private void pollTable()
     {
         if (isReady ? isCatchingUp : table.isComplete())
@@ -126,7 +132,6 @@ public final class Readiness
             return 0;
         }
         isReady = true;
-        members.onReady();
         sender.isResumed(false);
         table.announceInitialSync();
         return 1;

@@ -1,16 +1,59 @@
 package io.hearsay.internal.core.membership;
 
 import io.hearsay.internal.core.counters.CounterTable;
+import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.core.wire.MemberRecordFlyweight;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
-/** One member's latest record, and this node's observations of that member. */
+/**
+ * Holds everything that this node knows about one member. The object exists for as long as the member is
+ * <em>registered</em>, which means that {@link MemberRegistry} keeps its description, or <em>listed</em>, which means
+ * that clients know it. Either can come first, because records and messages travel independently.
+ */
 final class KnownMember
 {
+    /** This node's verdict on a member. Only {@link MemberList#transition} changes it. ENGINE.md has the diagram. */
+    enum State
+    {
+        /** The member is known only from other nodes, and this node is trying to make contact. */
+        LEARNED,
+
+        /** Clients regard the member as live because its messages have arrived. Its record or contact is missing. */
+        PRESUMED,
+
+        /** The member is registered, and the failure detector considers it live. */
+        LIVE,
+
+        /** The member is absent, and is not known to have left. */
+        FAILED,
+
+        /** The member is absent, and has announced its departure or has had its certificate revoked. */
+        LEFT;
+
+        /** Returns true if clients regard a member in this state as live. */
+        boolean isPresent()
+        {
+            return this == PRESUMED || this == LIVE;
+        }
+
+        boolean canBecome(final State next)
+        {
+            return switch (next)
+            {
+                case LEARNED -> false;
+                case PRESUMED -> !isPresent();
+                case LIVE, FAILED, LEFT -> next != this;
+            };
+        }
+    }
+
     private final long id;
-    private final long learnedNs;
+    private State state = State.LEARNED;
+
+    /** The time at which the member was registered. */
+    private long learnedNs = CycleClock.NEVER;
     private long version;
     private byte[] description;
     private long digest;
@@ -24,26 +67,84 @@ final class KnownMember
 
     /** The time of the last packet that this node received from the member, or 0. */
     private long lastSeenNs;
-    private boolean isPresent;
-    private boolean wasPresent;
-    private boolean wasNeighbor;
-    private boolean hasUnreportedChange;
-    private boolean hasLeft;
-    private long markedLeftNs;
+
+    /** The time at which a departure was reported. The report may be false, so it does not overrule contact. */
+    private long markedLeftNs = CycleClock.NEVER;
+    private boolean wasLive;
     private boolean isCurrent;
     private boolean isRecent;
     private int row = CounterTable.NO_ROW;
 
-    KnownMember(final long id, final long nowNs, final long aliveNs)
+    /** The latest event for clients, or null if the member is not listed. */
+    private MemberChange lastEvent;
+
+    /** The time until which clients wait for the entry that the member's join event is missing. */
+    private long entryDeadlineNs;
+
+    /** The log position after that provisional join event. */
+    private long joinEnd;
+
+    KnownMember(final long id)
     {
         this.id = id;
-        this.aliveNs = aliveNs;
-        learnedNs = nowNs;
     }
 
     long id()
     {
         return id;
+    }
+
+    State state()
+    {
+        return state;
+    }
+
+    void state(final State next)
+    {
+        assert state.canBecome(next) : "Member " + Long.toHexString(id) + " cannot go from " + state + " to " + next;
+        assert next != State.LIVE || isRegistered();
+        state = next;
+        wasLive |= isLive();
+    }
+
+    boolean isLive()
+    {
+        return state == State.LIVE;
+    }
+
+    /** Returns true if the member has been live at any time since it was registered. */
+    boolean wasLive()
+    {
+        return wasLive;
+    }
+
+    boolean isRegistered()
+    {
+        return learnedNs != CycleClock.NEVER;
+    }
+
+    void register(final long nowNs, final long lastAliveNs)
+    {
+        learnedNs = nowNs;
+        aliveNs = lastAliveNs;
+    }
+
+    /** Discards the record and the observations. The state and the information for clients remain. */
+    void unregister()
+    {
+        assert !isLive() && !isCurrent && row == CounterTable.NO_ROW;
+        learnedNs = CycleClock.NEVER;
+        version = 0;
+        description = null;
+        digest = 0;
+        entry = MemberEntry.UNKNOWN;
+        address = "";
+        serial = null;
+        unreachableCount = 0;
+        lastSeenNs = 0;
+        markedLeftNs = CycleClock.NEVER;
+        wasLive = false;
+        isRecent = false;
     }
 
     long learnedNs()
@@ -84,7 +185,6 @@ final class KnownMember
     void update(final long newVersion, final byte[] newDescription, final long newDigest)
     {
         final MemberEntry newEntry = MemberEntry.read(new UnsafeBuffer(newDescription), 0, newDescription.length);
-        hasUnreportedChange |= newEntry.isUpdateOf(entry);
         version = newVersion;
         description = newDescription;
         digest = newDigest;
@@ -119,8 +219,8 @@ final class KnownMember
     /** Writes the record for a peer, and returns its length. */
     int encode(final MutableDirectBuffer buffer, final int flags, final long nowNs)
     {
-        return MemberRecordFlyweight.put(
-            buffer, id, version, absenceNs(nowNs), hasLeft ? flags | MemberRecordFlyweight.LEFT : flags, description);
+        final int allFlags = isMarkedLeft() ? flags | MemberRecordFlyweight.LEFT : flags;
+        return MemberRecordFlyweight.put(buffer, id, version, absenceNs(nowNs), allFlags, description);
     }
 
     long aliveNs()
@@ -130,7 +230,7 @@ final class KnownMember
 
     long absenceNs(final long nowNs)
     {
-        return isPresent ? 0 : nowNs - aliveNs;
+        return isLive() ? 0 : nowNs - aliveNs;
     }
 
     void onAlive(final long timeNs)
@@ -148,56 +248,56 @@ final class KnownMember
         lastSeenNs = timeNs;
     }
 
-    /** Returns true if the last event for clients reported the member as live. */
-    boolean isPresent()
+    boolean isListed()
     {
-        return isPresent;
+        return lastEvent != null;
     }
 
-    boolean wasPresent()
+    MemberChange lastEvent()
     {
-        return wasPresent;
+        return lastEvent;
     }
 
-    /** Returns true if this node was monitoring the member when the member last failed. */
-    boolean wasNeighbor()
+    void lastEvent(final MemberChange value)
     {
-        return wasNeighbor;
+        lastEvent = value;
     }
 
-    void wasNeighbor(final boolean value)
+    long entryDeadlineNs()
     {
-        wasNeighbor = value;
+        return entryDeadlineNs;
     }
 
-    boolean hasUnreportedChange()
+    void entryDeadlineNs(final long value)
     {
-        return hasUnreportedChange;
+        entryDeadlineNs = value;
     }
 
-    void onReported(final boolean isLive)
+    long joinEnd()
     {
-        isPresent = isLive;
-        wasPresent |= isLive;
-        hasUnreportedChange = false;
+        return joinEnd;
     }
 
-    boolean hasLeft()
+    void joinEnd(final long value)
     {
-        return hasLeft;
+        joinEnd = value;
+    }
+
+    boolean isMarkedLeft()
+    {
+        return markedLeftNs != CycleClock.NEVER;
     }
 
     void markLeft(final long nowNs)
     {
-        hasLeft = true;
         markedLeftNs = nowNs;
     }
 
     /** Withdraws a reported departure if the member was still live long afterwards, and returns true if it did. */
     boolean disproveDeparture(final long marginNs)
     {
-        final boolean isDisproved = hasLeft && aliveNs - markedLeftNs > marginNs;
-        hasLeft &= !isDisproved;
+        final boolean isDisproved = isMarkedLeft() && aliveNs - markedLeftNs > marginNs;
+        markedLeftNs = isDisproved ? CycleClock.NEVER : markedLeftNs;
         return isDisproved;
     }
 

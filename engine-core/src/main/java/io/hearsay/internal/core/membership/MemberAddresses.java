@@ -75,7 +75,7 @@ public final class MemberAddresses
     /** Updates whether a member is recent. */
     void check(final KnownMember member, final long nowNs)
     {
-        final boolean isRecent = member.absenceNs(nowNs) < (member.wasPresent() ? Members.LISTED_NS : UNCONFIRMED_NS);
+        final boolean isRecent = member.absenceNs(nowNs) < (member.wasLive() ? Members.LISTED_NS : UNCONFIRMED_NS);
         isChanged |= isRecent != member.isRecent();
         member.isRecent(isRecent);
     }
@@ -110,7 +110,7 @@ public final class MemberAddresses
             {
                 continue;
             }
-            if (member.isPresent() || seeds.contains(member.address()))
+            if (member.isLive() || seeds.contains(member.address()))
             {
                 expected.add(member.address());
             }
@@ -124,7 +124,7 @@ public final class MemberAddresses
         final List<KnownMember> failed = new ArrayList<>();
         for (final KnownMember member : absent)
         {
-            if (member.isCurrent() && !member.wasPresent() && expected.size() < limit)
+            if (member.isCurrent() && !member.wasLive() && expected.size() < limit)
             {
                 expected.add(member.address());
             }

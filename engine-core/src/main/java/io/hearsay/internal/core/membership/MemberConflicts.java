@@ -80,7 +80,7 @@ final class MemberConflicts
         // A node without a name is named after its address or its identity, which replicas may share.
         final boolean isDefault = claim.attribute.equals(MemberEntry.NAME) && configured.equals(member.address());
         final KnownMember rival = configured.isEmpty() || isDefault ? null : claimants.put(claim, member);
-        if (rival != null && !member.wasPresent())
+        if (rival != null && !member.wasLive())
         {
             conflicts.put(member, new Conflict(claim, rival, clock.nowNs()));
         }

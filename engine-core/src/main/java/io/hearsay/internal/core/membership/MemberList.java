@@ -2,13 +2,14 @@ package io.hearsay.internal.core.membership;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.function.ObjLongConsumer;
+import java.util.Set;
 import java.util.stream.Stream;
 
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
@@ -17,30 +18,27 @@ import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.membership.KnownMember.State;
 import io.hearsay.internal.core.node.LocalNode;
-import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.internal.core.security.SecurityPolicy;
+import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.wire.MemberEntry;
-import org.agrona.collections.ArrayListUtil;
-
-import static io.hearsay.internal.core.options.ProtocolParameters.ACK_TIMEOUT_NS;
 
 /**
  * The member list that applications see. Each change is appended to the log as an event, so that all clients see the
  * same events in the same order, and a publisher's join precedes its first message.
  * <p>
- * {@link Members} reports the nodes that have both a record and contact with this node. A publisher whose messages
- * arrive first is <em>presumed</em> live until it makes contact or <code>peerTimeout</code> has passed. A member that
- * has gone stays listed as absent for as long as further messages from it can be delivered.
+ * {@link Members} and {@link PresumedMembers} decide a member's state, and {@link #transition} applies the decision. A
+ * member that has gone stays listed as absent for as long as further messages from it can be delivered.
  */
 public final class MemberList implements MemberSource
 {
     /** The number of events that may wait for space in the log. Beyond it, a snapshot replaces them. */
     static final int MAX_BACKLOG = 4_096;
 
-    private static final long CHECK_INTERVAL_NS = 10 * CycleClock.MS_NS;
     private static final int MAX_ENTRY_LENGTH =
         MessageLog.MAX_RECORD_LENGTH - RecordDescriptor.BODY_OFFSET - DeliveryDescriptor.MEMBER_ENTRY_OFFSET;
 
@@ -49,15 +47,19 @@ public final class MemberList implements MemberSource
     private final LocalNode localNode;
     private final MessageStore store;
     private final PeerTable peers;
-    private final Members members;
-    private final long peerTimeoutNs;
-    private final Map<Long, Listed> listedById = new LinkedHashMap<>();
-    private final ArrayList<Listed> presumed = new ArrayList<>();
-    private final ArrayDeque<Listed> absent = new ArrayDeque<>();
+    private final SecurityPolicy security;
+    private final EngineCounters counters;
+    private final MemberRegistry registry;
+    private final MemberRows rows;
+    private final MemberAnnouncer announcer;
+
+    /** The listed members in the order of their first events, which a snapshot preserves. */
+    private final Set<KnownMember> listed = new LinkedHashSet<>();
+
+    /** The listed members whose last event is a failure or a departure. */
+    private final ArrayDeque<KnownMember> absent = new ArrayDeque<>();
     private final ArrayDeque<MemberChange> backlog = new ArrayDeque<>();
-    private ObjLongConsumer<Peer> recordRequester = (peer, id) -> {};
-    private long checkNs;
-    private boolean isReady;
+    private int liveCount;
     private boolean isLeaving;
 
     MemberList(
@@ -65,27 +67,21 @@ public final class MemberList implements MemberSource
         final LocalNode localNode,
         final MessageStore store,
         final PeerTable peers,
-        final Members members)
+        final SecurityPolicy security,
+        final MemberRegistry registry,
+        final MemberRows rows,
+        final MemberAnnouncer announcer)
     {
         clock = env.clock();
-        timer = env.timer(TimerId.MEMBER_EVENTS).handler(this::onCycle);
+        timer = env.timer(TimerId.MEMBER_EVENTS);
         this.localNode = localNode;
         this.store = store;
         this.peers = peers;
-        this.members = members;
-        peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
-    }
-
-    /** Sets the function that requests a node's record from a peer. */
-    void recordRequester(final ObjLongConsumer<Peer> requester)
-    {
-        recordRequester = requester;
-    }
-
-    /** Records the end of this node's initial sync. */
-    public void onReady()
-    {
-        isReady = true;
+        this.security = security;
+        counters = env.counters();
+        this.registry = registry;
+        this.rows = rows;
+        this.announcer = announcer;
     }
 
     /** A node that shuts down marks each peer that has acknowledged its departure as left, which is not an event. */
@@ -94,46 +90,95 @@ public final class MemberList implements MemberSource
         isLeaving = true;
     }
 
-    /** Applies a change, and queues its event unless the list already shows it. */
-    void update(final long id, final int event)
+    /**
+     * Changes a member's state, queues the event for clients, and writes the member's row. Clients get an event if the
+     * member becomes present or stops being present. Does nothing if the member is already in the state.
+     */
+    void transition(final KnownMember member, final State next)
     {
-        final boolean isPresent = event != DeliveryDescriptor.MEMBER_LEFT && event != DeliveryDescriptor.MEMBER_FAILED;
-        final Listed known = listedById.get(id);
-        final boolean wasPresent = known != null && known.latest.isPresent();
-        final MemberEntry entry = entryOf(id, known);
-        if (isPresent == wasPresent && !(isPresent && entry.isUpdateOf(known.latest.entry())) ||
-            isLeaving && event == DeliveryDescriptor.MEMBER_LEFT)
+        final State previous = member.state();
+        if (next == previous)
         {
             return;
         }
 
-        final Listed member = known == null ? new Listed(id) : known;
-        final int presentEvent = wasPresent ? DeliveryDescriptor.MEMBER_UPDATED : DeliveryDescriptor.MEMBER_JOINED;
-        member.latest = new MemberChange(id, isPresent ? presentEvent : event, entry, lastSeenMs(id));
-        listedById.put(id, member);
-        if (!isPresent && !member.isQueuedAsAbsent)
+        member.state(next);
+        if (next.isPresent())
         {
-            member.isQueuedAsAbsent = true;
-            absent.add(member);
+            reportPresent(member);
         }
-        enqueue(member.latest);
+        else if (previous.isPresent() && !(isLeaving && next == State.LEFT))
+        {
+            absent.add(member);
+            report(member, next == State.LEFT ? DeliveryDescriptor.MEMBER_LEFT : DeliveryDescriptor.MEMBER_FAILED);
+        }
+        rows.write(member);
+
+        // Update the member count last, so that a monitoring tool finds a status row for every counted member.
+        liveCount += (next == State.LIVE ? 1 : 0) - (previous == State.LIVE ? 1 : 0);
+        counters.set(CounterDescriptor.MEMBERS, liveCount);
     }
 
-    /** Reports that a node is no longer considered live. */
-    void onTimeout(final long id)
+    private void reportPresent(final KnownMember member)
     {
-        final boolean hasLeft = members.hasLeft(id) || isHistorical(id);
-        update(id, hasLeft ? DeliveryDescriptor.MEMBER_LEFT : DeliveryDescriptor.MEMBER_FAILED);
+        if (member.isListed() && member.lastEvent().isPresent())
+        {
+            reportUpdate(member);
+        }
+        else
+        {
+            absent.remove(member);
+            listed.add(member);
+            report(member, DeliveryDescriptor.MEMBER_JOINED);
+        }
     }
 
-    /**
-     * Returns true if a node is known only from messages that are older than this process. If such a node is gone, it
-     * is reported as left, because this process cannot have seen it fail.
-     */
-    private boolean isHistorical(final long id)
+    /** Queues an update if a present member's entry differs from the entry that clients have. */
+    void reportUpdate(final KnownMember member)
     {
-        final Origin origin = store.origins().find(id);
-        return peers.find(id) == null && origin != null && origin.latestNs() < CycleClock.START_NS;
+        assert member.state().isPresent();
+        final MemberEntry entry = bestEntryOf(member);
+        if (entry != member.lastEvent().entry() && entry.isUpdateOf(member.lastEvent().entry()))
+        {
+            report(member, DeliveryDescriptor.MEMBER_UPDATED);
+        }
+    }
+
+    /** Reports the entry of a member that may have joined without it. Appending the update ends the clients' wait. */
+    void onEntryArrived(final KnownMember member)
+    {
+        reportUpdate(member);
+        if (backlog.isEmpty())
+        {
+            // There is no update if the record adds nothing to the entry that the journal has remembered.
+            member.entryDeadlineNs(0);
+        }
+    }
+
+    private void report(final KnownMember member, final int event)
+    {
+        member.lastEvent(new MemberChange(member.id(), event, bestEntryOf(member), lastSeenMs(member)));
+        enqueue(member.lastEvent());
+    }
+
+    /** Returns the state that a member has if it is absent. */
+    State absentState(final KnownMember member)
+    {
+        return hasLeft(member.id()) ? State.LEFT : State.FAILED;
+    }
+
+    /** Returns true if a node has notified this node of its departure, or {@link #isReportedLeft} applies. */
+    boolean hasLeft(final long id)
+    {
+        final Peer peer = peers.find(id);
+        final KnownMember member = registry.find(id);
+        return peer != null && peer.hasDeparted() || member != null && isReportedLeft(member);
+    }
+
+    /** Returns true if a member's record shows a departure or its certificate has been revoked. */
+    boolean isReportedLeft(final KnownMember member)
+    {
+        return member.isMarkedLeft() || security.isRevoked(member.id());
     }
 
     /** Keeps the entry of a member whose record is discarded, for the messages that its streams may still deliver. */
@@ -143,58 +188,14 @@ public final class MemberList implements MemberSource
             .filter(Objects::nonNull).forEach(origin -> origin.publisherEntry(entry));
     }
 
-    /**
-     * Lists the publisher of a stream, unless it is listed. Returns true once its join event is in the log.
-     *
-     * @param source the address from which the stream's next message arrived.
-     */
-    public boolean introduce(final Origin origin, final int source)
-    {
-        final long id = origin.publisher();
-        if (!listedById.containsKey(id))
-        {
-            update(id, DeliveryDescriptor.MEMBER_JOINED);
-            presume(listedById.get(id), origin, source);
-        }
-        if (flush())
-        {
-            origin.onPublisherListed();
-        }
-        return origin.isPublisherListed();
-    }
-
-    private void presume(final Listed member, final Origin origin, final int source)
-    {
-        final long firstMessageNs = clock.nowNs() - (origin.retainedCount() == 0 ? 0 : origin.ageNs(clock.nowNs()));
-        final KnownMember known = members.registry().find(member.id);
-        final boolean hasFailed = known != null && !known.isCurrent() &&
-            origin.latestNs() + peerTimeoutNs <= clock.nowNs();
-        if (firstMessageNs + peerTimeoutNs > clock.nowNs() && member.id != localNode.id() && !hasFailed &&
-            peers.find(member.id) == null && !members.hasLeft(member.id))
-        {
-            peers.expected().add(member.id, firstMessageNs + peerTimeoutNs);
-        }
-
-        // A publisher's record is its first message, so it is worth waiting for only if that message was missed,
-        // or if the record decides whether the publisher is still a member.
-        final boolean awaitsEntry =
-            recordOf(member.id) == MemberEntry.UNKNOWN && (!origin.isComplete() || isHistorical(member.id));
-        // The wait delays all deliveries, so only a node that is not ready yet can afford a long one.
-        final long waitNs = isReady || peers.find(member.id) == null ? 0 : peerTimeoutNs / 2;
-        member.entryDeadlineNs = awaitsEntry ? firstMessageNs + Math.max(ACK_TIMEOUT_NS, waitNs) : 0;
-        member.source = source;
-        presumed.add(member);
-        checkNs = 0;
-    }
-
     @Override
     public List<MemberChange> snapshot()
     {
         final List<MemberChange> events = new ArrayList<>();
         events.add(new MemberChange(0, DeliveryDescriptor.MEMBER_SNAPSHOT_BEGIN, MemberEntry.UNKNOWN, 0));
-        for (final Listed member : listedById.values())
+        for (final KnownMember member : listed)
         {
-            events.add(member.latest.isPresent() ? joinOf(member) : member.latest);
+            events.add(member.lastEvent().isPresent() ? joinOf(member) : member.lastEvent());
         }
         events.add(new MemberChange(0, DeliveryDescriptor.MEMBER_SNAPSHOT_END, MemberEntry.UNKNOWN, 0));
         return events;
@@ -203,8 +204,8 @@ public final class MemberList implements MemberSource
     @Override
     public MemberChange completeJoin(final long nodeId)
     {
-        final Listed member = listedById.get(nodeId);
-        if (member == null)
+        final KnownMember member = registry.findAny(nodeId);
+        if (member == null || !member.isListed())
         {
             return new MemberChange(nodeId, DeliveryDescriptor.MEMBER_JOINED, MemberEntry.UNKNOWN, 0);
         }
@@ -214,104 +215,53 @@ public final class MemberList implements MemberSource
     @Override
     public EndpointRegistry endpoints()
     {
-        return members.endpoints();
+        return announcer;
     }
 
-    private MemberChange joinOf(final Listed member)
+    private MemberChange joinOf(final KnownMember member)
     {
         return new MemberChange(
-            member.id, DeliveryDescriptor.MEMBER_JOINED, member.latest.entry(), lastSeenMs(member.id));
-    }
-
-    /** Returns true while any member is listed only because of its messages. Its join may be delaying the clients. */
-    boolean hasPresumedMember()
-    {
-        return !presumed.isEmpty();
+            member.id(), DeliveryDescriptor.MEMBER_JOINED, member.lastEvent().entry(), lastSeenMs(member));
     }
 
     /** Returns true while clients wait for a member's name, unless their waiting makes the log refuse messages. */
-    private boolean awaitsEntry(final Listed member)
+    boolean awaitsEntry(final KnownMember member)
     {
-        return clock.nowNs() < member.entryDeadlineNs && !store.isShort();
+        return clock.nowNs() < member.entryDeadlineNs() && !store.isShort();
     }
 
-    /** Checks the members that {@link Members} does not report on, and appends the queued events. */
-    int onCycle()
+    /** Expires absent members, and appends the queued events. */
+    void onCycle()
     {
-        if (!presumed.isEmpty() && timer.await(checkNs))
-        {
-            checkNs = clock.nowNs() + CHECK_INTERVAL_NS;
-            timer.arm(checkNs);
-            for (int i = presumed.size() - 1; i >= 0; i--)
-            {
-                if (!checkPresumed(presumed.get(i)))
-                {
-                    ArrayListUtil.fastUnorderedRemove(presumed, i);
-                }
-            }
-        }
         expireNext();
         if (!flush())
         {
             timer.retry();
         }
-        return 0;
-    }
-
-    /** Returns true if a member is still only presumed live. */
-    private boolean checkPresumed(final Listed member)
-    {
-        final long id = member.id;
-        if (member.latest.isPresent() && recordOf(id) != MemberEntry.UNKNOWN)
-        {
-            update(id, DeliveryDescriptor.MEMBER_UPDATED);
-            // No event ends the wait if the record adds nothing to the entry that the journal has remembered.
-            member.entryDeadlineNs = backlog.isEmpty() ? 0 : member.entryDeadlineNs;
-        }
-        if (awaitsEntry(member))
-        {
-            final Peer source = peers.at(member.source);
-            if (source != null)
-            {
-                recordRequester.accept(source, id);
-            }
-        }
-        else if (members.hasLeft(id) || isHistorical(id) && !members.wasLiveSinceStart(id))
-        {
-            peers.expected().remove(id);
-            update(id, DeliveryDescriptor.MEMBER_LEFT);
-        }
-        else if (!peers.expected().contains(id) && id != localNode.id() && !members.isPresent(id) &&
-            !peers.isCandidate(peers.addressOf(id)))
-        {
-            onTimeout(id);
-        }
-        return awaitsEntry(member) || member.latest.isPresent() && !members.isPresent(id);
     }
 
     /** Examines one absent member, and removes it if it has no stream left. */
     private void expireNext()
     {
-        final Listed member = absent.poll();
+        final KnownMember member = absent.poll();
         if (member == null)
         {
             return;
         }
 
         timer.armDeferrable(CycleClock.MS_NS);
-        if (member.latest.isPresent())
-        {
-            member.isQueuedAsAbsent = false;
-        }
-        else if (store.origins().find(member.id) != null ||
-            store.origins().findPointToPoint(member.id, localNode.id()) != null)
+        if (store.origins().find(member.id()) != null ||
+            store.origins().findPointToPoint(member.id(), localNode.id()) != null)
         {
             absent.add(member);
         }
         else
         {
-            listedById.remove(member.id);
-            enqueue(new MemberChange(member.id, DeliveryDescriptor.MEMBER_EXPIRED, MemberEntry.UNKNOWN, 0));
+            listed.remove(member);
+            member.lastEvent(null);
+            member.entryDeadlineNs(0);
+            registry.removeIfUnused(member);
+            enqueue(new MemberChange(member.id(), DeliveryDescriptor.MEMBER_EXPIRED, MemberEntry.UNKNOWN, 0));
         }
     }
 
@@ -319,7 +269,7 @@ public final class MemberList implements MemberSource
     {
         timer.wake();
         backlog.add(change);
-        if (backlog.size() > MAX_BACKLOG + listedById.size())
+        if (backlog.size() > MAX_BACKLOG + listed.size())
         {
             backlog.clear();
             backlog.addAll(snapshot());
@@ -327,7 +277,7 @@ public final class MemberList implements MemberSource
     }
 
     /** Appends the queued events. Returns false if the log is full. */
-    private boolean flush()
+    boolean flush()
     {
         while (!backlog.isEmpty() && append(backlog.peek()))
         {
@@ -351,7 +301,7 @@ public final class MemberList implements MemberSource
             return false;
         }
 
-        final Listed member = listedById.get(change.nodeId());
+        final KnownMember member = registry.findAny(change.nodeId());
         final boolean isAwaited = member != null && awaitsEntry(member);
         final boolean isProvisional = isAwaited && change.event() == DeliveryDescriptor.MEMBER_JOINED;
         final boolean isCompletion = isAwaited && change.event() == DeliveryDescriptor.MEMBER_UPDATED;
@@ -361,28 +311,55 @@ public final class MemberList implements MemberSource
         log.buffer().putBytes(body + DeliveryDescriptor.MEMBER_ENTRY_OFFSET, entry, 0, entryLength);
         log.append(
             record, length, RecordDescriptor.MEMBER, isProvisional ? RecordDescriptor.PROVISIONAL : 0, Origin.NONE,
-            Origin.NONE, isCompletion ? member.joinEnd : 0);
+            Origin.NONE, isCompletion ? member.joinEnd() : 0);
         if (isProvisional)
         {
-            member.joinEnd = log.head();
+            member.joinEnd(log.head());
         }
         else if (isAwaited)
         {
-            member.entryDeadlineNs = 0;
+            member.entryDeadlineNs(0);
         }
         return true;
     }
 
-    /** Returns the best description of a node. Without its record, the description has at most its identity. */
-    private MemberEntry entryOf(final long id, final Listed known)
+    /** Returns the description of a registered member or of this node, or {@link MemberEntry#UNKNOWN}. */
+    MemberEntry entryOf(final long id)
     {
-        final MemberEntry entry = recordOf(id);
-        return entry != MemberEntry.UNKNOWN ? entry : known != null ? known.latest.entry() : members.placeholderOf(id);
+        final KnownMember member = registry.find(id);
+        return member != null ? member.entry() : id == localNode.id() ? announcer.entry() : MemberEntry.UNKNOWN;
+    }
+
+    boolean hasEntry(final KnownMember member)
+    {
+        return recordOf(member.id()) != MemberEntry.UNKNOWN;
+    }
+
+    /** Returns the best description of a node. Without its record, the description has at most its identity. */
+    private MemberEntry bestEntryOf(final KnownMember member)
+    {
+        final MemberEntry entry = recordOf(member.id());
+        return entry != MemberEntry.UNKNOWN ? entry :
+            member.isListed() ? member.lastEvent().entry() : placeholderOf(member.id());
+    }
+
+    /** Returns an entry for a node whose record has not arrived: the one from before a restart, or its identity. */
+    MemberEntry placeholderOf(final long id)
+    {
+        final MessageJournal journal = store.journal();
+        final String identity = security.identity(id);
+        final MemberEntry remembered = MemberEntry.read(journal == null ? null : journal.rememberedMember(id));
+        if (remembered != MemberEntry.UNKNOWN)
+        {
+            // The node may be long gone, and listed only as the sender of old messages, so it must get no requests.
+            return remembered.with(MemberEntry.ENDPOINTS, "");
+        }
+        return identity == null ? MemberEntry.UNKNOWN : MemberEntry.UNKNOWN.with(MemberEntry.IDENTITY, identity);
     }
 
     private MemberEntry recordOf(final long id)
     {
-        MemberEntry entry = members.entryOf(id);
+        MemberEntry entry = entryOf(id);
         entry = entry != MemberEntry.UNKNOWN ? entry : publisherEntry(store.origins().find(id));
         return entry != MemberEntry.UNKNOWN ?
             entry : publisherEntry(store.origins().findPointToPoint(id, localNode.id()));
@@ -393,31 +370,11 @@ public final class MemberList implements MemberSource
         return origin == null ? MemberEntry.UNKNOWN : origin.publisherEntry();
     }
 
-    private long lastSeenMs(final long id)
+    private long lastSeenMs(final KnownMember member)
     {
-        final Peer peer = peers.find(id);
-        final KnownMember member = members.registry().find(id);
-        final long lastSeenNs = id == localNode.id() ? clock.nowNs() :
-            peer != null ? peer.lastSeenNs() : member == null ? 0 : member.lastSeenNs();
+        final Peer peer = peers.find(member.id());
+        final long lastSeenNs =
+            member.id() == localNode.id() ? clock.nowNs() : peer != null ? peer.lastSeenNs() : member.lastSeenNs();
         return lastSeenNs == 0 ? 0 : clock.nowMs() - (clock.nowNs() - lastSeenNs) / CycleClock.MS_NS;
-    }
-
-    private static final class Listed
-    {
-        private final long id;
-        private MemberChange latest;
-        private boolean isQueuedAsAbsent;
-
-        /** The time until which clients wait for the entry, and the address from which the entry is requested. */
-        private long entryDeadlineNs;
-        private int source;
-
-        /** The log position after the provisional join event. */
-        private long joinEnd;
-
-        private Listed(final long id)
-        {
-            this.id = id;
-        }
     }
 }

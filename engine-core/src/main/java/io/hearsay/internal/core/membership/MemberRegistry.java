@@ -16,11 +16,11 @@ import org.agrona.collections.Long2ObjectHashMap;
 import static io.hearsay.internal.core.wire.RangeFlyweight.MEMBER_BUCKET_COUNT;
 
 /**
- * Stores the member records, independently of the replicated tables.
+ * Holds the only map of members, and stores their records independently of the replicated tables.
  * <p>
  * A member is <em>current</em> while this node considers it live, and for <code>peerTimeout</code> after any node last
- * did, unless it has left. All other members are <em>former</em> members. The digests cover only current members, so
- * each node can discard former members without tombstones and without agreement.
+ * did, unless it has left. All other registered members are <em>former</em> members. The digests cover only current
+ * members, so each node can discard former members without tombstones and without agreement.
  */
 public final class MemberRegistry
 {
@@ -37,12 +37,32 @@ public final class MemberRegistry
         return (int)(nodeId >>> Long.SIZE - Integer.numberOfTrailingZeros(MEMBER_BUCKET_COUNT));
     }
 
+    /** Returns a registered member, or null. */
     KnownMember find(final long id)
+    {
+        final KnownMember member = findAny(id);
+        return member != null && member.isRegistered() ? member : null;
+    }
+
+    /** Returns a member that is registered or listed, or null. */
+    KnownMember findAny(final long id)
     {
         return memberById.get(SecretHash.mix(id));
     }
 
-    /** Returns all members in the order in which they were added. Callers must not modify the list. */
+    /** Returns the member with an ID. If the member is new, the caller must register it or list it. */
+    KnownMember findOrCreate(final long id)
+    {
+        KnownMember member = findAny(id);
+        if (member == null)
+        {
+            member = new KnownMember(id);
+            memberById.put(SecretHash.mix(id), member);
+        }
+        return member;
+    }
+
+    /** Returns the registered members in the order of registration. Callers must not modify the list. */
     List<KnownMember> all()
     {
         return members;
@@ -80,19 +100,28 @@ public final class MemberRegistry
         return false;
     }
 
-    KnownMember add(final long id, final long nowNs, final long aliveNs)
+    KnownMember register(final long id, final long nowNs, final long aliveNs)
     {
-        final KnownMember member = new KnownMember(id, nowNs, aliveNs);
-        memberById.put(SecretHash.mix(id), member);
+        final KnownMember member = findOrCreate(id);
+        member.register(nowNs, aliveNs);
         members.add(member);
         return member;
     }
 
-    void remove(final KnownMember member)
+    void unregister(final KnownMember member)
     {
         setCurrent(member, false);
-        memberById.remove(SecretHash.mix(member.id()));
         members.remove(member);
+        member.unregister();
+        removeIfUnused(member);
+    }
+
+    void removeIfUnused(final KnownMember member)
+    {
+        if (!member.isRegistered() && !member.isListed())
+        {
+            memberById.remove(SecretHash.mix(member.id()));
+        }
     }
 
     /** Replaces a member's record if the given record is newer, and returns true if it did. */
@@ -141,7 +170,7 @@ public final class MemberRegistry
     KnownMember leastValuable()
     {
         return members.stream().filter(member -> !member.isCurrent())
-            .min(Comparator.comparing((KnownMember member) -> !member.hasLeft()).thenComparing(KnownMember::aliveNs))
+            .min(Comparator.comparing(KnownMember::isMarkedLeft).reversed().thenComparing(KnownMember::aliveNs))
             .orElseThrow();
     }
 }

@@ -11,25 +11,41 @@ import io.hearsay.internal.core.counters.CounterTable;
 import io.hearsay.internal.core.counters.MemberDescriptions;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.membership.KnownMember.State;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.security.SecurityPolicy;
 import io.hearsay.internal.core.wire.MemberEntry;
 
 /**
- * Publishes the member list in shared memory. If there are too few rows, a present member takes over the row of the
+ * Publishes the member list in shared memory. If there are too few rows, a live member takes over the row of the
  * member that has been absent the longest.
  */
 final class MemberRows
 {
     private final CycleClock clock;
     private final MemberRegistry registry;
+    private final PeerTable peers;
+    private final SecurityPolicy security;
+    private final Successors successors;
     private final CounterTable rows;
     private final MemberDescriptions descriptions;
     private final long peerTimeoutNs;
 
-    MemberRows(final Env env, final MemberRegistry registry, final long peerTimeoutNs)
+    MemberRows(
+        final Env env,
+        final MemberRegistry registry,
+        final PeerTable peers,
+        final SecurityPolicy security,
+        final Successors successors)
     {
         clock = env.clock();
         this.registry = registry;
-        this.peerTimeoutNs = peerTimeoutNs;
+        this.peers = peers;
+        this.security = security;
+        this.successors = successors;
+        peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
         rows = env.counters().table(CounterScope.MEMBER);
         descriptions = env.counters().memberDescriptions();
     }
@@ -51,7 +67,7 @@ final class MemberRows
     }
 
     /** Shows the serial number of the certificate with which a member was last admitted, which may be null. */
-    void onSerial(final KnownMember member, final String serial)
+    private void onSerial(final KnownMember member, final String serial)
     {
         if (!Objects.equals(serial, member.serial()))
         {
@@ -60,25 +76,31 @@ final class MemberRows
         }
     }
 
-    /**
-     * Updates a member's row. A member is listed as present only while receipts wait for it, so it is not listed at all
-     * while this node is still trying to make contact.
-     *
-     * @param isExpected true if receipts wait for the member although it has not made contact.
-     * @param isResponsive true unless the member has ignored probes. A member that is not monitored may be silent.
-     */
-    void write(final KnownMember member, final boolean isExpected, final boolean hasLeft, final boolean isResponsive)
+    /** Makes a member's row show its state, or frees the row if the member is no longer of interest. */
+    void write(final KnownMember member)
     {
-        final boolean isAwaited = member.isCurrent() && !member.wasPresent() && !isExpected &&
-            clock.nowNs() - member.learnedNs() < peerTimeoutNs;
-        if (member.row() == CounterTable.NO_ROW && (isAwaited || !allocate(member)))
+        if (!member.isRegistered() || member.absenceNs(clock.nowNs()) >= Members.LISTED_NS ||
+            !member.isCurrent() && successors.isReplaced(member))
+        {
+            free(member);
+            return;
+        }
+
+        onSerial(member, security.serial(member.id()));
+        if (isUndecided(member) || member.row() == CounterTable.NO_ROW && !allocate(member))
         {
             return;
         }
 
+        final int code = switch (member.state())
+        {
+            case PRESUMED, LIVE -> isSuspect(member) ? MemberEntry.STATE_SUSPECT : MemberEntry.STATE_ALIVE;
+            case LEARNED, FAILED -> MemberEntry.STATE_FAILED;
+            case LEFT -> MemberEntry.STATE_LEFT;
+        };
         final int row = member.row();
         rows.begin(row, member.id());
-        rows.set(row, CounterDescriptor.MEMBER_STATE, state(member, isExpected, hasLeft, isResponsive));
+        rows.set(row, CounterDescriptor.MEMBER_STATE, code);
         rows.set(row, CounterDescriptor.MEMBER_LAST_SEEN,
             member.lastSeenNs() == 0 ? 0 : clock.nowMs() - (clock.nowNs() - member.lastSeenNs()) / CycleClock.MS_NS);
         rows.set(row, CounterDescriptor.MEMBER_UNREACHABLE_MEMBERS, member.unreachableCount());
@@ -95,24 +117,24 @@ final class MemberRows
         }
     }
 
-    private int state(
-        final KnownMember member, final boolean isExpected, final boolean hasLeft, final boolean isResponsive)
+    /** Returns true if a member is not absent, but must not be shown as alive because receipts do not wait for it. */
+    private boolean isUndecided(final KnownMember member)
     {
-        if (!member.isPresent() && hasLeft)
-        {
-            return MemberEntry.STATE_LEFT;
-        }
-        if (!member.isPresent() && !isExpected)
-        {
-            return MemberEntry.STATE_FAILED;
-        }
-        return !isResponsive && clock.nowNs() - member.lastSeenNs() >= peerTimeoutNs / 2 + peerTimeoutNs / 10 ?
-            MemberEntry.STATE_SUSPECT : MemberEntry.STATE_ALIVE;
+        return member.state() == State.LEARNED ||
+            member.state() == State.PRESUMED && !peers.expected().contains(member.id());
+    }
+
+    /** Returns true if a member is silent and has ignored probes. A member that is not monitored may be silent. */
+    private boolean isSuspect(final KnownMember member)
+    {
+        final Peer peer = peers.find(member.id());
+        return (peer == null || peer.unackedProbes() >= 2) &&
+            clock.nowNs() - member.lastSeenNs() >= peerTimeoutNs / 2 + peerTimeoutNs / 10;
     }
 
     private boolean allocate(final KnownMember member)
     {
-        if (member.isPresent() && rows.rowCount() > 0 && rows.firstFree() == CounterTable.NO_ROW)
+        if (member.isLive() && rows.rowCount() > 0 && rows.firstFree() == CounterTable.NO_ROW)
         {
             freeLongestAbsent();
         }
@@ -134,7 +156,7 @@ final class MemberRows
         for (int i = 0; i < members.size(); i++)
         {
             final KnownMember member = members.get(i);
-            if (!member.isPresent() && member.row() != CounterTable.NO_ROW &&
+            if (!member.isLive() && member.row() != CounterTable.NO_ROW &&
                 (oldest == null || member.aliveNs() < oldest.aliveNs()))
             {
                 oldest = member;

@@ -103,7 +103,7 @@ public final class MemberSync
         this.publisher = publisher;
         this.security = security;
         registry = members.registry();
-        members.list().recordRequester(this::lookUp);
+        members.presumed().recordRequester(this::lookUp);
         recentlyAbsentNs = 2 * env.settings().get(EngineOption.PEER_TIMEOUT);
         reader = new BatchReader(
             MemberRecordFlyweight.HEADER_LENGTH + MemberRecordFlyweight.MAX_DESCRIPTION_LENGTH,
@@ -131,19 +131,13 @@ public final class MemberSync
     /** Returns true if this node may be missing a member that its peers know, or has had no contact with one. */
     public boolean mayHaveUnreachedMember()
     {
-        return !hasMatched || members.hasUnreachedMember() || members.list().hasPresumedMember();
+        return !hasMatched || members.hasUnreachedMember() || !members.presumed().isEmpty();
     }
 
     /** Returns true once this node has had the same member list as a peer, or knows a second other member. */
     public boolean isIntroduced()
     {
         return hasMatched || registry.currentCount() > 2;
-    }
-
-    /** Records the end of this node's initial sync. */
-    public void onReady()
-    {
-        members.list().onReady();
     }
 
     /** Requests the records that a peer's sync has shown to be missing. */

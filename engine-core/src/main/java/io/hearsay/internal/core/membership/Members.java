@@ -1,35 +1,29 @@
 package io.hearsay.internal.core.membership;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.membership.KnownMember.State;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.options.EngineOption;
-import io.hearsay.internal.core.peer.MemberRing;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.publish.Outbox;
-import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.security.SecurityPolicy;
-import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.MemberEntry;
 
 /**
- * Maintains the list of cluster members from their records and the verdicts of the failure detector.
+ * Decides the states of the cluster members from their records and the verdicts of the failure detector.
  * <p>
  * Each node decides independently which members are alive. If a node wrongly declares a member failed, the mistake does
  * not spread to other nodes, and is corrected when the member responds again.
@@ -48,50 +42,37 @@ public final class Members
 
     /** The number of intervals whose checks one cycle makes up for after a sleep. */
     private static final int MAX_INTERVALS = 16;
-    private static final int MAX_UNREACHABLE = 8;
-    private static final long UNREACHABLE_PERIOD_PER_PEER_NS = 10 * CycleClock.MS_NS;
-    private static final long UNREACHABLE_TURN_NS = 500 * CycleClock.MS_NS;
 
     /** A node that misses a departure can consider the member live for up to four peer timeouts under local pauses. */
     private static final int TIMEOUTS_TO_DISPROVE_DEPARTURE = 5;
-
-    /** Keeps the description within {@link MemberEntry#MAX_LENGTH}, whatever names other members have chosen. */
-    private static final int MAX_UNREACHABLE_LENGTH = 400;
 
     private final CycleClock clock;
     private final Timer announcementTimer;
     private final Timer timer;
     private final LocalNode localNode;
     private final PeerTable peers;
-    private final SecurityPolicy security;
-    private final EngineCounters counters;
     private final SharedOptions sharedOptions;
     private final MemberConflicts conflicts;
     private final PacketTransport transport;
-
-    /** Is null if the node has no journal. */
-    private final MessageJournal journal;
     private final MemberAnnouncer announcer;
     private final MemberList list;
     private final MemberRegistry registry = new MemberRegistry();
     private final MemberAddresses addresses;
     private final MemberRows rows;
+    private final PresumedMembers presumed;
+    private final Successors successors;
+    private final MemberZones zones;
+    private final UnreachableMembers unreachable;
     private final long peerTimeoutNs;
     private final AtomicReference<MemberEntry> described = new AtomicReference<>();
-
-    /** The member that most recently joined at each address, for as long as it is present. */
-    private final Map<String, KnownMember> presentByAddress = new HashMap<>();
 
     /** Members whose liveness is checked in the next duty cycle, without waiting for the periodic scan. */
     private final ArrayDeque<KnownMember> urgent = new ArrayDeque<>();
     private long checkNs;
     private long recordsDueNs = CycleClock.NEVER;
-    private long unreachableUpdatedNs;
     private int next;
-    private int presentCount;
     private long recoveryCount;
     private long firstRecordCount;
-    private boolean isReachabilityChanged;
 
     /** The number of checks until every member has been checked since the latest change. */
     private int uncheckedCount;
@@ -111,18 +92,20 @@ public final class Members
         announcementTimer = env.timer(TimerId.ANNOUNCEMENT).handler(this::announce).poller(this::pollDescription);
         this.localNode = localNode;
         this.peers = peers;
-        this.security = security;
-        counters = env.counters();
         this.sharedOptions = new SharedOptions(env.settings(), env.errorHandler());
         conflicts = new MemberConflicts(env);
         this.transport = transport;
-        journal = store.journal();
-        list = new MemberList(env, localNode, store, peers, this);
         peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
-        rows = new MemberRows(env, registry, peerTimeoutNs);
-        addresses = new MemberAddresses(
-            localNode, peers, transport, registry, this::hasLeft, env.settings().getInt(EngineOption.MAX_PEERS));
         announcer = new MemberAnnouncer(env, localNode, outbox, security, sharedOptions.addTo(self));
+        successors = new Successors(localNode, peers, transport);
+        rows = new MemberRows(env, registry, peers, security, successors);
+        list = new MemberList(env, localNode, store, peers, security, registry, rows, announcer);
+        presumed = new PresumedMembers(env, localNode, store.origins(), peers, registry, list);
+        addresses = new MemberAddresses(
+            localNode, peers, transport, registry, list::isReportedLeft, env.settings().getInt(EngineOption.MAX_PEERS));
+        zones = new MemberZones(localNode, peers);
+        unreachable = new UnreachableMembers(clock, localNode, peers, announcer, this::isMissing);
+        env.timer(TimerId.MEMBER_EVENTS).handler(this::appendEvents);
         peers.failureListener(this::onFailed);
         peers.departureListener(this::onDeparted);
     }
@@ -156,9 +139,9 @@ public final class Members
         return list;
     }
 
-    EndpointRegistry endpoints()
+    public PresumedMembers presumed()
     {
-        return announcer;
+        return presumed;
     }
 
     public boolean hasEndpoints()
@@ -191,21 +174,7 @@ public final class Members
     /** Returns the description of a member, or {@link MemberEntry#UNKNOWN}. */
     public MemberEntry entryOf(final long id)
     {
-        final KnownMember member = registry.find(id);
-        return member != null ? member.entry() : id == localNode.id() ? announcer.entry() : MemberEntry.UNKNOWN;
-    }
-
-    /** Returns an entry for a node whose record has not arrived: the one from before a restart, or its identity. */
-    MemberEntry placeholderOf(final long id)
-    {
-        final String identity = security.identity(id);
-        final MemberEntry remembered = MemberEntry.read(journal == null ? null : journal.rememberedMember(id));
-        if (remembered != MemberEntry.UNKNOWN)
-        {
-            // The node may be long gone, and listed only as the sender of old messages, so it must get no requests.
-            return remembered.with(MemberEntry.ENDPOINTS, "");
-        }
-        return identity == null ? MemberEntry.UNKNOWN : MemberEntry.UNKNOWN.with(MemberEntry.IDENTITY, identity);
+        return list.entryOf(id);
     }
 
     /** Returns the name and address of a member for the log. */
@@ -232,13 +201,13 @@ public final class Members
         if (entry != null)
         {
             announcer.replace(sharedOptions.addTo(entry));
-            isReachabilityChanged = true; // The new entry does not list the unreachable members yet.
+            unreachable.onChange(); // The new entry does not list the unreachable members yet.
         }
         if (announcer.announce())
         {
             merge(localNode.id(), announcer.version(), announcer.description(), 0, false);
         }
-        if (!localNode.origin().isPublisherListed() && !list.introduce(localNode.origin(), Origin.NONE))
+        if (!localNode.origin().isPublisherListed() && !presumed.introduce(localNode.origin(), Origin.NONE))
         {
             announcementTimer.retry();
             return 0;
@@ -290,7 +259,7 @@ public final class Members
         merge(id, version, description, absenceNs, hasLeft);
         compareVerdicts(peers.find(id), hasLeft || absenceNs >= peerTimeoutNs, absenceNs);
         final KnownMember member = registry.find(id);
-        if (absenceNs == 0 && !hasLeft(member) && !member.wasPresent() && peers.find(id) == null)
+        if (absenceNs == 0 && !list.isReportedLeft(member) && !member.wasLive() && peers.find(id) == null)
         {
             conflicts.onLiveElsewhere(member, announcer.entry().get(MemberEntry.ADDRESS));
         }
@@ -315,10 +284,10 @@ public final class Members
     {
         final long aliveNs = clock.nowNs() - absenceNs;
         final KnownMember known = registry.find(id);
-        final KnownMember member = known == null ? registry.add(id, clock.nowNs(), aliveNs) : known;
+        final KnownMember member = known == null ? registry.register(id, clock.nowNs(), aliveNs) : known;
         final String previousAddress = member.address();
         firstRecordCount += member.version() == 0 ? 1 : 0;
-        final boolean wasListedWithoutRecord = member.wasPresent() && !member.hasRecord();
+        final boolean wasListedWithoutRecord = member.wasLive() && !member.hasRecord();
         if (registry.merge(member, version, description))
         {
             if (wasListedWithoutRecord)
@@ -347,15 +316,12 @@ public final class Members
 
         // Check first whether a previous member at the address is still alive, so that clients see that member leave
         // before its successor joins.
-        final KnownMember predecessor = presentByAddress.get(member.address());
+        final KnownMember predecessor = successors.liveAt(member.address());
         if (predecessor != null)
         {
             urgent.add(predecessor);
         }
-        if (presentByAddress.remove(previousAddress, member))
-        {
-            presentByAddress.put(member.address(), member);
-        }
+        successors.onAddressChanged(member, previousAddress);
     }
 
     /** Lists the live peers whose records are overdue, because they receive every broadcast and count in receipts. */
@@ -373,8 +339,9 @@ public final class Members
             final long dueNs = peer.liveSinceNs() + peerTimeoutNs / 2;
             if (clock.nowNs() >= dueNs)
             {
-                final KnownMember member = registry.add(peer.id(), clock.nowNs(), clock.nowNs());
-                member.describe(placeholderOf(peer.id()).with(MemberEntry.ADDRESS, transport.describe(peer.address())));
+                final KnownMember member = registry.register(peer.id(), clock.nowNs(), clock.nowNs());
+                final String address = transport.describe(peer.address());
+                member.describe(list.placeholderOf(peer.id()).with(MemberEntry.ADDRESS, address));
                 urgent.add(member);
             }
             else
@@ -383,6 +350,13 @@ public final class Members
             }
         }
         timer.arm(recordsDueNs);
+    }
+
+    private int appendEvents()
+    {
+        presumed.onCycle();
+        list.onCycle();
+        return 0;
     }
 
     private int checkMembers()
@@ -401,7 +375,7 @@ public final class Members
         }
         while (registry.formerCount() > MemberRegistry.MAX_FORMER_MEMBERS)
         {
-            remove(registry.leastValuable());
+            unregister(registry.leastValuable());
         }
         if (clock.nowNs() - checkNs >= CHECK_INTERVAL_NS)
         {
@@ -417,12 +391,7 @@ public final class Members
     {
         final long elapsedIntervals = Math.min(MAX_INTERVALS, (clock.nowNs() - checkNs) / CHECK_INTERVAL_NS);
         checkNs = clock.nowNs();
-        if (isReachabilityDue())
-        {
-            isReachabilityChanged = false;
-            unreachableUpdatedNs = clock.nowNs();
-            updateUnreachable();
-        }
+        unreachable.updateIfDue();
         final List<KnownMember> members = registry.all();
         for (long i = Math.min(elapsedIntervals * MEMBERS_PER_CHECK, members.size()); i > 0 && !members.isEmpty(); i--)
         {
@@ -444,43 +413,8 @@ public final class Members
     private long scanIntervalNs()
     {
         final int batches = 1 + registry.all().size() / (MAX_INTERVALS * MEMBERS_PER_CHECK);
-        final long idleIntervalNs = isReachabilityChanged ? UNREACHABLE_TURN_NS / 2 : CycleClock.HOUSEKEEPING_NS;
-        return isReachabilityDue() || uncheckedCount > 0 ? CHECK_INTERVAL_NS * Math.min(MAX_INTERVALS, batches) :
-            Math.max(MIN_IDLE_INTERVAL_NS, idleIntervalNs / batches);
-    }
-
-    /**
-     * Returns true if the list of unreachable members should be updated now. In a large cluster, each node has one turn
-     * per period, so that a mass failure does not make all nodes broadcast their records at the same time.
-     */
-    private boolean isReachabilityDue()
-    {
-        final int count = peers.peerCount();
-        final long periodNs = count * UNREACHABLE_PERIOD_PER_PEER_NS;
-
-        return isReachabilityChanged && (count <= MemberRing.NEIGHBOR_COUNT ||
-            Math.floorMod(clock.nowNs() + (localNode.id() >>> 2), periodNs) < UNREACHABLE_TURN_NS &&
-            clock.nowNs() - unreachableUpdatedNs > UNREACHABLE_TURN_NS);
-    }
-
-    /** Adds the neighbors that this node cannot reach to its description, which helps operators to find partitions. */
-    private void updateUnreachable()
-    {
-        final String unreachable = registry.all().stream()
-            .filter(member -> member.wasNeighbor() && !member.isPresent() && member.isRecent() && !hasLeft(member) &&
-                !isReplaced(member))
-            .map(member -> member.entry().get(MemberEntry.NAME))
-            .sorted().limit(MAX_UNREACHABLE).reduce("", Members::appendName);
-        if (!unreachable.equals(announcer.entry().get(MemberEntry.UNREACHABLE)))
-        {
-            announcer.replace(announcer.entry().with(MemberEntry.UNREACHABLE, unreachable));
-        }
-    }
-
-    private static String appendName(final String names, final String name)
-    {
-        final String joined = names.isEmpty() ? name : names + "," + name;
-        return joined.getBytes(StandardCharsets.UTF_8).length <= MAX_UNREACHABLE_LENGTH ? joined : names;
+        return unreachable.isDue() || uncheckedCount > 0 ? CHECK_INTERVAL_NS * Math.min(MAX_INTERVALS, batches) :
+            Math.max(MIN_IDLE_INTERVAL_NS, unreachable.idleIntervalNs() / batches);
     }
 
     /**
@@ -489,18 +423,16 @@ public final class Members
      */
     private void onFailed(final long id)
     {
-        final KnownMember member = registry.find(id);
-        if (member != null && member.isPresent())
+        final KnownMember member = registry.findAny(id);
+        if (member != null && member.isLive())
         {
-            final Peer peer = peers.find(id);
-            member.wasNeighbor(peer == null || peer.wasNeighbor());
-            report(member, false);
+            unreachable.onFailed(member);
+            onGone(member);
             urgent.add(member);
         }
-        else
+        else if (member != null && member.state() == State.PRESUMED)
         {
-            // The node may be listed because of its messages.
-            list.onTimeout(id);
+            presumed.onGone(member);
         }
     }
 
@@ -516,22 +448,36 @@ public final class Members
 
     private void check(final KnownMember member)
     {
+        final boolean isLive = member.id() == localNode.id() || isLive(member.id());
+        observe(member, isLive);
+        zones.assign(member);
+        updateState(member, isLive);
+        conflicts.check(member);
+        if (peers.expected().contains(member.id()) && successors.hasActiveSuccessor(member))
+        {
+            peers.expected().add(member.id(), clock.nowNs()); // Expires the presumption that the member is live.
+        }
+
+        if (isObsolete(member))
+        {
+            unregister(member);
+        }
+        else
+        {
+            rows.write(member); // The time of the last packet changes without a transition.
+        }
+    }
+
+    /** Copies the observations that must outlast a member's peer. */
+    private void observe(final KnownMember member, final boolean isLive)
+    {
         final Peer peer = peers.find(member.id());
         final boolean isLocal = member.id() == localNode.id();
-        final boolean isPresent = isLocal || isLive(member.id());
         if (isLocal || peer != null)
         {
             member.onSeen(isLocal ? clock.nowNs() : peer.lastSeenNs());
         }
-        if (isLocal)
-        {
-            peers.ring().localZone(member.entry().get(MemberEntry.ZONE));
-        }
-        else if (peer != null)
-        {
-            peers.ring().assignZone(peer, member.entry().get(MemberEntry.ZONE));
-        }
-        if (isPresent)
+        if (isLive)
         {
             member.onAlive(clock.nowNs());
         }
@@ -539,39 +485,51 @@ public final class Members
         {
             markLeft(member);
         }
-        if (isPresent != member.isPresent() || isPresent && member.hasUnreportedChange())
+    }
+
+    /** Applies the failure detector's verdict, and then decides whether an absent member has failed or left. */
+    private void updateState(final KnownMember member, final boolean isLive)
+    {
+        if (isLive && member.isLive())
         {
-            report(member, isPresent);
+            list.reportUpdate(member);
         }
+        else if (isLive)
+        {
+            onJoined(member);
+        }
+        else if (member.isLive())
+        {
+            onGone(member);
+        }
+
         classify(member);
-        conflicts.check(member);
-        if (peers.expected().contains(member.id()) && hasActiveSuccessor(member))
+        final boolean awaitsContact =
+            member.state() == State.LEARNED && member.isCurrent() && clock.nowNs() - member.learnedNs() < peerTimeoutNs;
+        if (!member.state().isPresent() && !awaitsContact)
         {
-            peers.expected().add(member.id(), clock.nowNs()); // Expires the presumption that the member is live.
+            list.transition(member, list.absentState(member));
+        }
+    }
+
+    /** Returns true if a former member's record is no longer needed. */
+    private boolean isObsolete(final KnownMember member)
+    {
+        if (member.isCurrent())
+        {
+            return false;
         }
 
-        final long absenceNs = member.absenceNs(clock.nowNs());
-        final boolean isReplaced = !member.isCurrent() && isReplaced(member);
-        final boolean isListed = absenceNs < LISTED_NS && !isReplaced;
         // A joining node that receives a departed member's last messages would report a failure without the record.
+        final boolean isReplaced = successors.isReplaced(member);
         final long keptNs = isReplaced ? TIMEOUTS_TO_DISPROVE_DEPARTURE * peerTimeoutNs : LISTED_NS;
-        if (!member.isCurrent() && (hasLeft(member) ? absenceNs >= keptNs : isReplaced))
-        {
-            remove(member);
-        }
-        else if (isListed)
-        {
-            final boolean isResponsive = peer != null && peer.unackedProbes() < 2;
-            rows.onSerial(member, security.serial(member.id()));
-            rows.write(member, peers.expected().contains(member.id()), hasLeft(member), isResponsive);
-        }
-        else
-        {
-            rows.free(member);
-        }
+        return list.isReportedLeft(member) ? member.absenceNs(clock.nowNs()) >= keptNs : isReplaced;
+    }
 
-        // Update the member count last, so that a monitoring tool finds a status row for every counted member.
-        counters.set(CounterDescriptor.MEMBERS, presentCount);
+    /** Returns true if a member is not live, although this node still expects a response from it. */
+    private boolean isMissing(final KnownMember member)
+    {
+        return !member.isLive() && member.isRecent() && !list.isReportedLeft(member) && !successors.isReplaced(member);
     }
 
     private void classify(final KnownMember member)
@@ -583,44 +541,32 @@ public final class Members
         final boolean wasCurrent = member.isCurrent();
         final boolean wasRecent = member.isRecent();
         registry.setCurrent(
-            member, member.isPresent() || !hasLeft(member) && member.absenceNs(clock.nowNs()) < peerTimeoutNs);
+            member, member.isLive() || !list.isReportedLeft(member) && member.absenceNs(clock.nowNs()) < peerTimeoutNs);
         addresses.check(member, clock.nowNs());
-        if (wasCurrent != member.isCurrent() && !member.wasPresent())
+        if (wasCurrent != member.isCurrent() && !member.wasLive())
         {
             addresses.onChange();
         }
-        isReachabilityChanged |= wasRecent && !member.isRecent();
+        if (wasRecent && !member.isRecent())
+        {
+            unreachable.onChange();
+        }
     }
 
     private void markLeft(final KnownMember member)
     {
-        if (!member.hasLeft())
+        if (!member.isMarkedLeft())
         {
             member.markLeft(clock.nowNs());
             addresses.onChange();
-            isReachabilityChanged = true;
+            unreachable.onChange();
         }
-    }
-
-    /** Returns true if a member has announced its departure or its certificate has been revoked. */
-    private boolean hasLeft(final KnownMember member)
-    {
-        return member.hasLeft() || security.isRevoked(member.id());
     }
 
     /** Returns true if a node is known to have left gracefully. */
     public boolean hasLeft(final long id)
     {
-        final Peer peer = peers.find(id);
-        final KnownMember member = registry.find(id);
-        return peer != null && peer.hasDeparted() || member != null && hasLeft(member);
-    }
-
-    /** Returns true if a node's record shows that some member has considered it live since this process started. */
-    boolean wasLiveSinceStart(final long id)
-    {
-        final KnownMember member = registry.find(id);
-        return member != null && member.aliveNs() >= CycleClock.START_NS;
+        return list.hasLeft(id);
     }
 
     /** Returns true if other nodes consider a member live that this node has had no contact with. */
@@ -631,18 +577,12 @@ public final class Members
         {
             final KnownMember member = all.get(i);
             if (member.isCurrent() && member.id() != localNode.id() && peers.find(member.id()) == null &&
-                (member.isPresent() || !isReplaced(member)))
+                !successors.isReplaced(member))
             {
                 return true;
             }
         }
         return false;
-    }
-
-    boolean isPresent(final long id)
-    {
-        final KnownMember member = registry.find(id);
-        return member != null && member.isPresent();
     }
 
     private boolean isLive(final long id)
@@ -651,56 +591,11 @@ public final class Members
         return peer != null && peers.isLive(peer);
     }
 
-    /** Returns true if another member is present at the address of an absent member, and does not merely claim it. */
-    private boolean isReplaced(final KnownMember member)
-    {
-        final KnownMember successor = member.address().isEmpty() ? null : presentByAddress.get(member.address());
-        final Peer peer = successor == null ? null : peers.find(successor.id());
-        return successor != null && (peer == null || member.address().equals(transport.describe(peer.address())));
-    }
-
-    /** Returns true if this node has a member's address, or a peer has sent from there since the member was learned. */
-    private boolean hasActiveSuccessor(final KnownMember member)
-    {
-        if (!isReplaced(member))
-        {
-            return false;
-        }
-        final long successorId = presentByAddress.get(member.address()).id();
-        final Peer successor = peers.find(successorId);
-        return successorId == localNode.id() || successor != null && successor.lastSeenNs() > member.learnedNs();
-    }
-
-    private void report(final KnownMember member, final boolean isPresent)
-    {
-        final int event = !isPresent ?
-            (hasLeft(member) ? DeliveryDescriptor.MEMBER_LEFT : DeliveryDescriptor.MEMBER_FAILED) :
-            member.isPresent() ? DeliveryDescriptor.MEMBER_UPDATED : DeliveryDescriptor.MEMBER_JOINED;
-        if (isPresent != member.isPresent())
-        {
-            presentCount += isPresent ? 1 : -1;
-            checkAll(); // The member may have replaced another member.
-            addresses.onChange();
-            isReachabilityChanged = true;
-        }
-        if (event == DeliveryDescriptor.MEMBER_JOINED)
-        {
-            onJoined(member);
-        }
-        else if (!isPresent)
-        {
-            presentByAddress.remove(member.address(), member);
-            conflicts.onGone(member);
-        }
-        member.onReported(isPresent);
-        list.update(member.id(), event);
-    }
-
     private void onJoined(final KnownMember member)
     {
-        presentByAddress.put(member.address(), member);
+        successors.onJoined(member);
         conflicts.onJoined(member);
-        if (member.wasPresent())
+        if (member.wasLive())
         {
             recoveryCount++;
         }
@@ -708,14 +603,31 @@ public final class Members
         {
             sharedOptions.reportDifferences(announcer.entry(), member.entry());
         }
+        list.transition(member, State.LIVE);
+        onLivenessChanged();
     }
 
-    private void remove(final KnownMember member)
+    private void onGone(final KnownMember member)
     {
-        isReachabilityChanged = true;
+        successors.onGone(member);
+        conflicts.onGone(member);
+        list.transition(member, list.absentState(member));
+        onLivenessChanged();
+    }
+
+    private void onLivenessChanged()
+    {
+        checkAll(); // The member may have replaced another member.
+        addresses.onChange();
+        unreachable.onChange();
+    }
+
+    private void unregister(final KnownMember member)
+    {
+        unreachable.onUnregistered(member);
         addresses.onChange();
         rows.free(member);
-        registry.remove(member);
         list.onRecordDiscarded(member.id(), member.entry());
+        registry.unregister(member);
     }
 }

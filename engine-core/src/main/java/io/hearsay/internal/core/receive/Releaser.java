@@ -7,8 +7,8 @@ import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
-import io.hearsay.internal.core.membership.MemberList;
 import io.hearsay.internal.core.membership.MemberSync;
+import io.hearsay.internal.core.membership.PresumedMembers;
 import io.hearsay.internal.core.pull.PullResponder;
 import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.replication.EntryReceiver;
@@ -30,7 +30,7 @@ public final class Releaser
 
     private final Timer timer;
     private final MessageStore store;
-    private final MemberList members;
+    private final PresumedMembers members;
     private final Authorization authorization;
     private final Readers readers;
     private final AckSender ackSender;
@@ -46,7 +46,7 @@ public final class Releaser
     public Releaser(
         final Env env,
         final MessageStore store,
-        final MemberList members,
+        final PresumedMembers members,
         final Authorization authorization,
         final Readers readers,
         final PullResponder responder,

@@ -300,7 +300,8 @@ class FragmentRereaderTest
             new Settings().set(EngineOption.LOG_LENGTH, 64 * 1024).set(EngineOption.MAX_ORIGINS, MAX_ORIGINS);
         agent = new GossipAgent(node.context(settings, journal), TestMembers.LOCAL);
         assertTrue(agent.attach(client));
-        agent.members().list().onReady(); // These peers have no records, for which a starting node would wait longer.
+        // These peers have no records, for which a starting node would wait longer.
+        agent.members().presumed().readiness(() -> true);
         agent.discovered(journal.positions.stream().map(position -> "x:" + position.origin()).toArray(String[]::new));
         run(10);
         journal.startupCount = journal.appendCount();

@@ -1,0 +1,72 @@
+package io.hearsay.internal.core.membership;
+
+import java.util.HashMap;
+import java.util.Map;
+
+import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.spi.PacketTransport;
+
+/** Detects that a member has been replaced by another member at the same address, as happens in a restart. */
+final class Successors
+{
+    private final LocalNode localNode;
+    private final PeerTable peers;
+    private final PacketTransport transport;
+
+    /** The member that most recently became live at each address, for as long as it is live. */
+    private final Map<String, KnownMember> liveByAddress = new HashMap<>();
+
+    Successors(final LocalNode localNode, final PeerTable peers, final PacketTransport transport)
+    {
+        this.localNode = localNode;
+        this.peers = peers;
+        this.transport = transport;
+    }
+
+    /** Returns the live member at an address, or null. */
+    KnownMember liveAt(final String address)
+    {
+        return liveByAddress.get(address);
+    }
+
+    void onJoined(final KnownMember member)
+    {
+        liveByAddress.put(member.address(), member);
+    }
+
+    void onGone(final KnownMember member)
+    {
+        liveByAddress.remove(member.address(), member);
+    }
+
+    void onAddressChanged(final KnownMember member, final String previousAddress)
+    {
+        if (liveByAddress.remove(previousAddress, member))
+        {
+            liveByAddress.put(member.address(), member);
+        }
+    }
+
+    /** Returns true if another member is live at the address of an absent member, and does not merely claim it. */
+    boolean isReplaced(final KnownMember member)
+    {
+        final KnownMember successor = member.address().isEmpty() ? null : liveByAddress.get(member.address());
+        final Peer peer = successor == null ? null : peers.find(successor.id());
+        return !member.isLive() && successor != null &&
+            (peer == null || member.address().equals(transport.describe(peer.address())));
+    }
+
+    /** Returns true if this node has a member's address, or a peer has sent from there since the member was learned. */
+    boolean hasActiveSuccessor(final KnownMember member)
+    {
+        if (!isReplaced(member))
+        {
+            return false;
+        }
+        final long successorId = liveByAddress.get(member.address()).id();
+        final Peer successor = peers.find(successorId);
+        return successorId == localNode.id() || successor != null && successor.lastSeenNs() > member.learnedNs();
+    }
+}
