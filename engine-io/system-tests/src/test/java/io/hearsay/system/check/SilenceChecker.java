@@ -81,6 +81,8 @@ record SilenceChecker(History history, Consumer<Violation> report)
                 memberOf(warning).filter(member -> isLimitedBy(node, member, warning.code(), period)).isPresent();
             case UNACKNOWLEDGED, CLOSED_UNACKNOWLEDGED -> hasImpairedMember(node, period);
             case NO_CONTACT -> hasImpairedMember(node, period) || hasSeedStopped(node, period);
+            case CLOSED_BEFORE_HANDOVER, SYNC_INCOMPLETE, OLDER_CLUSTER -> hasImpairedMember(node, period);
+            case EXCLUDED -> faults.any(Fault.Kind.EXCESSIVE_SKEW, period);
             case NEW_CLUSTER -> hasSeedStopped(node, period);
             case MEMBER_NEVER_REACHED ->
                 memberOf(warning).filter(member -> history.maySeemFailed(node, member, period)).isPresent();

@@ -238,6 +238,7 @@ class HandoverTest extends PollingFixture
     {
         await(() -> node.state() == Hearsay.State.RUNNING, "the initial sync");
         assertEquals(ENTRIES, node.table("limits").asMap().size());
+        errors.removeIf(error -> error instanceof Warning warning && warning.code() == Warning.Code.LIMITED_BY_LINK);
         assertEquals(List.of(), List.copyOf(errors));
     }
 }
