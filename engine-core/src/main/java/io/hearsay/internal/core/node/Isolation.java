@@ -135,8 +135,8 @@ public final class Isolation
         {
             return ExclusionCause.KEY_FILE;
         }
-        // The rejections show that the clock is still wrong. A step can also correct a clock.
-        return clockStepNs > lastContactNs && clockStepNs <= firstRejectionNs && isRejecting() ?
+        // A step can also correct a clock, so it counts only if rejections have followed it.
+        return clockStepNs > lastContactNs && clockStepNs <= firstRejectionNs ?
             ExclusionCause.CLOCK_STEP : ExclusionCause.NONE;
     }
 

@@ -331,6 +331,10 @@ public final class TableSync
     {
         if (!isNew)
         {
+            if (!table.isComplete() && livePeers.stream().allMatch(Peer::hasBeenNew))
+            {
+                warnOfSilentSeeds(); // The peer has founded the cluster, and may not know these seeds.
+            }
             table.onSynced();
         }
         if (hasEverything && !table.isComplete() && !isNew)
@@ -405,15 +409,23 @@ public final class TableSync
                 "them " + (hasUnreachableSource ? "is unreachable" : "has left") + ". Write the missing entries " +
                 "again. Stop a node only after its successor is ready, or increase hearsay.closeTimeout."));
         }
-        else if (!table.hasSynced() && peers.discovery().silentSeedCount() > 0)
+        else
         {
-            errorHandler.onError(new Warning(Warning.Code.NEW_CLUSTER,
-                "Starting a new cluster, because these seeds have not " +
-                "responded for 30 s: " + peers.describeSilentSeeds() + ". If they are running, check the network, " +
-                "the key and the cluster name. Their tables will be merged once they respond."));
+            warnOfSilentSeeds();
         }
         foundedNs = clock.nowNs();
         complete();
+    }
+
+    private void warnOfSilentSeeds()
+    {
+        if (!table.hasSynced() && peers.discovery().silentSeedCount() > 0)
+        {
+            errorHandler.onError(new Warning(Warning.Code.NEW_CLUSTER,
+                "Starting a new cluster, because these seeds have not " +
+                "responded: " + peers.describeSilentSeeds() + ". If they are running, check the network, " +
+                "the key and the cluster name. Their tables will be merged once they respond."));
+        }
     }
 
     /** A peer belongs to an older cluster if it did not join through this one, and was active before its foundation. */
@@ -451,7 +463,7 @@ public final class TableSync
         for (int i = 0; i < peers.candidateCount(); i++)
         {
             final Peer peer = peers.candidatePeer(i);
-            if (peer == null || !peer.isNew() && sources.contains(peer.id()))
+            if (peer == null || sources.contains(peer.id()) && (!peer.isNew() || isFounder(peer)))
             {
                 return true;
             }
@@ -459,6 +471,14 @@ public final class TableSync
 
         return clock.nowNs() < contactDeadlineNs ||
             clock.nowNs() < SEED_DEADLINE_NS && !table.hasSynced() && peers.discovery().silentSeedCount() > 0;
+    }
+
+    /** A node that is not a seed lets its older seed found the cluster, because that seed may be waiting for others. */
+    private boolean isFounder(final Peer peer)
+    {
+        return clock.nowNs() < SEED_DEADLINE_NS && peers.discovery().isConfigured(peer.address()) &&
+            !peers.discovery().isSeed() && sources.entries().apply(peer.id()).startedMs() <
+            sources.entries().apply(sources.localNode().id()).startedMs();
     }
 
     /** Combines a peer's digest with the local digest into a value that is never 0. */

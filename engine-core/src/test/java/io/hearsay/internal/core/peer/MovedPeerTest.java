@@ -71,6 +71,7 @@ class MovedPeerTest
         final long probe = fixture.takeSent(PUSH).stream().filter((packet) -> packet.address() == DISCOVERED)
             .mapToLong((packet) -> PacketFlyweight.packetNumber(new UnsafeBuffer(packet.bytes()), 0)).findFirst()
             .orElseThrow();
+        fixture.receive(KNOWN, fixture.node.from(PEER, PUSH));
         fixture.receive(KNOWN, fixture.node.from(PEER, PUSH).leaving());
 
         fixture.receive(DISCOVERED, fixture.node.from(PEER, ACK).to(NodeFixture.NODE_ID).ack(probe).leaving());

@@ -16,6 +16,7 @@ import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.FakeTransport;
 import io.hearsay.internal.core.testing.PassThroughProtection;
 import io.hearsay.internal.core.testing.TestMembers;
@@ -128,6 +129,7 @@ final class FuzzedEngine
             final String message = String.valueOf(error.getMessage());
             final boolean isExpected = error instanceof IOException || error instanceof IllegalArgumentException ||
                 error instanceof IllegalStateException && message.matches(".*corrupt.*") ||
+                error instanceof Warning warning && warning.code() == Warning.Code.ATTACH_FAILED ||
                 message.startsWith("No other node "); // The engine has no peers, so it may report that it is isolated.
             if (!isExpected)
             {

@@ -1,8 +1,11 @@
 package io.hearsay.internal.scenario.reliability;
 
+import java.util.List;
+
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.ScriptedPeer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.ScriptedPeers;
@@ -196,9 +199,9 @@ class RetransmissionScenarioTest
         assertTrue(traffic.isOffered(), "Publishing should resume after the delivery timeout");
         assertEquals(1_000, publisher.messages(CounterDescriptor.MESSAGES_PUBLISHED));
         assertTrue(publisher.counter(CounterDescriptor.DELIVERY_TIMEOUTS) >= unacked);
-        assertEquals(2, publisher.errors().size(), publisher.errors().toString());
-        assertTrue(publisher.errors().get(0).getMessage().startsWith("No other node responded"));
-        assertTrue(publisher.errors().get(1).getMessage().startsWith("No other node acknowledged"));
+        assertEquals(
+            List.of(Warning.Code.NO_CONTACT, Warning.Code.UNACKNOWLEDGED),
+            publisher.errors().stream().map(error -> ((Warning)error).code()).sorted().toList());
     }
 
     @Test

@@ -107,7 +107,6 @@ public final class Lifecycle
             return false;
         }
 
-        tickNs = phase.isClosing() ? tickNs : clock.nanoTime();
         phaseStartNs = closingNs;
         final long graceNs = Math.min(GRACE_NS, closeTimeoutNs);
         deadlineNs = switch (next)
@@ -126,7 +125,7 @@ public final class Lifecycle
     public synchronized void tick()
     {
         final long nowNs = clock.nanoTime();
-        closingNs += Math.min(MAX_STEP_NS, nowNs - tickNs);
+        closingNs += closingNs == 0 ? 1 : Math.min(MAX_STEP_NS, nowNs - tickNs); // The first call starts the count.
         tickNs = nowNs;
     }
 
