@@ -283,7 +283,7 @@ class DeploymentTest extends SimulatedFixture
         assertFalse(founders.get(0).awaitInitialSync(ofSeconds(25)));
         founders.forEach(node -> assertTrue(node.awaitInitialSync(ofSeconds(10))));
 
-        awaitError("have not responded for 30 s: " + addresses.get(2) + ".");
+        awaitError("have not responded: " + addresses.get(2) + ".");
     }
 
     @Test
