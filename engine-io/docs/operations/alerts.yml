@@ -23,6 +23,15 @@ groups:
           summary: "{{ $labels.instance }} reaches only {{ $value }} of the running nodes, including itself."
           description: "Run 'hearsay members' and check the network, discovery and the cluster key."
 
+      - alert: HearsayNodeAlone
+        expr: hearsay_silent_seeds > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The node on {{ $labels.instance }} has not reached any member."
+          description: "Its status page names the silent addresses. Check that they are running and that UDP is allowed."
+
       - alert: HearsayMemberFailed
         expr: |
           count by (job, member) (hearsay_member_state == 4)

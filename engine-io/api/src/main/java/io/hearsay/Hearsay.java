@@ -268,8 +268,8 @@ public interface Hearsay extends AutoCloseable
 
     /**
      * Leaves the cluster, or detaches from the engine. First waits up to {@link HearsayBuilder#closeTimeout} for other
-     * members to acknowledge this node's messages. When this method returns, all futures from this node are complete.
-     * Repeated calls have no effect.
+     * members to acknowledge this node's messages, and for those that depend on this node to finish their initial sync
+     * or to catch up. When this method returns, all futures from this node are complete. Repeated calls have no effect.
      * <p>
      * The node waits about one second for queued callbacks. It then discards the callbacks that have not started, and
      * interrupts the callbacks that are running on its threads.

@@ -111,6 +111,7 @@ final class MembersCommand implements Callable<Integer>
             "identity", member.entry().get(MemberEntry.IDENTITY),
             "serial", member.entry().get(MemberEntry.SERIAL),
             "expiresMs", member.entry().expiresMs(),
-            "crl", member.entry().get(MemberEntry.CRL));
+            "crl", member.entry().get(MemberEntry.CRL),
+            "nodeState", member.entry().get(MemberEntry.STATE));
     }
 }
