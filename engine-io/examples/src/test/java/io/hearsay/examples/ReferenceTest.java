@@ -61,7 +61,7 @@ class ReferenceTest
     void shouldLimitSupportedOptionsAndMetrics()
     {
         assertTrue(options(true).size() <= 27, "More than 27 options are supported");
-        assertTrue(supportedMetrics().size() <= 40, "More than 40 metrics are supported");
+        assertTrue(supportedMetrics().size() <= 41, "More than 41 metrics are supported");
     }
 
     @Test

@@ -32,6 +32,7 @@ import org.agrona.ErrorHandler;
 public final class Handover
 {
     private static final long MAX_SILENCE_NS = 1_000 * CycleClock.MS_NS;
+    private static final long INTRODUCTION_NS = 1_000 * CycleClock.MS_NS;
     private static final long MIN_QUERY_INTERVAL_NS = 20 * CycleClock.MS_NS;
 
     private final CycleClock clock;
@@ -116,7 +117,8 @@ public final class Handover
     /** Only the publisher retains broadcasts for a member that is behind, so no other source can replace it. */
     private boolean isDependent(final Peer peer)
     {
-        return peer.handover().role() == HandoverState.Role.DEPENDENT || isBehind(peer) && !peer.handover().isClosing();
+        final boolean isQueried = peer.handover().role() == HandoverState.Role.DEPENDENT;
+        return peer.handover().isClosing() ? isQueried && peer.isNew() : isQueried || isBehind(peer);
     }
 
     private boolean isBehind(final Peer peer)
@@ -192,6 +194,7 @@ public final class Handover
             final int verdict = dependsOn(peer) ? RangeFlyweight.DEPEND : RangeFlyweight.RELEASE;
             writer.begin();
             writer.addHandover(verdict | (isClosing ? RangeFlyweight.CLOSING : 0));
+            writer.addDigests();
             writer.seal();
             writer.sendTo(peer.address());
         }
@@ -206,9 +209,19 @@ public final class Handover
             return false;
         }
 
-        final boolean needsMembers = sender.isNew() ? members.mayHaveUnreachedMember() : !members.isIntroduced();
-        return needsMembers && !tables.hasStayingSource() || tables.dependsOn(closing) ||
+        return needsMembers(closing) || tables.dependsOn(closing) ||
             IntStream.range(0, store.origins().indexLimit()).mapToObj(store.origins()::at)
                 .anyMatch(origin -> isOrphaned(origin) && requester.isSuppliedBy(origin, closing));
+    }
+
+    /**
+     * The closing node may be the only link to the members that it knows, so this node first learns and contacts them.
+     * Some may have failed, so that time is limited unless this node has nothing else from which to start.
+     */
+    private boolean needsMembers(final Peer closing)
+    {
+        return (!members.isLatestDigestEqual() || members.mayHaveUnreachedMember()) &&
+            (clock.nowNs() - closing.handover().closingNs() < INTRODUCTION_NS ||
+            sender.isNew() && !tables.hasStayingSource());
     }
 }

@@ -74,6 +74,7 @@ public final class MemberSync
     private long requestIntervalNs;
     private long digestAtRequest;
     private long lookedUpNs;
+    private long latestDigest;
 
     /** The value of {@link Members#recoveryCount()} when this node last received the former members. */
     private long historyRecoveryCount = -1;
@@ -124,7 +125,8 @@ public final class MemberSync
     {
         final boolean hasHistory = RangeFlyweight.last(buffer, offset) == MEMBER_HISTORY;
         isHistoryWanted = hasHistory && historyRecoveryCount != members.recoveryCount();
-        isDigestDifferent = RangeFlyweight.origin(buffer, offset) != registry.digest();
+        latestDigest = RangeFlyweight.origin(buffer, offset);
+        isDigestDifferent = !isLatestDigestEqual();
         hasMatched |= !isDigestDifferent;
     }
 
@@ -134,10 +136,10 @@ public final class MemberSync
         return !hasMatched || members.hasUnreachedMember() || !members.presumed().isEmpty();
     }
 
-    /** Returns true once this node has had the same member list as a peer, or knows a second other member. */
-    public boolean isIntroduced()
+    /** Returns true if the latest member digest from any peer is equal to the local digest. */
+    public boolean isLatestDigestEqual()
     {
-        return hasMatched || registry.currentCount() > 2;
+        return latestDigest == registry.digest();
     }
 
     /** Requests the records that a peer's sync has shown to be missing. */

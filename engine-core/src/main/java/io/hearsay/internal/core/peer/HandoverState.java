@@ -83,6 +83,12 @@ public final class HandoverState
         return closingNs != NEVER;
     }
 
+    /** Returns the time at which this node learned that the peer is closing. */
+    public long closingNs()
+    {
+        return closingNs;
+    }
+
     /** Records that this node has copied the tables that the peer had at the given time. */
     public void onReconciled(final long timeNs)
     {

@@ -357,7 +357,8 @@ final class StreamRepair
 
     boolean isSuppliedBy(final Origin origin, final Peer peer)
     {
-        return availability.hasAdvertiser(origin.window.contiguous() + 1) && availability.advertiser() == peer;
+        final long first = Math.max(origin.window.contiguous() + 1, availability.advertiserFirst());
+        return availability.advertiser() == peer && availability.hasAdvertiser(origin.window.nextMissing(first));
     }
 
     /**
