@@ -54,7 +54,7 @@ public final class Readiness
     private long statusDeadlineNs = CycleClock.NEVER;
     private boolean isCatchingUp;
     private boolean hadPeers;
-    private boolean isReady;
+    private long readyNs = CycleClock.NEVER;
 
     public Readiness(
         final Env env,
@@ -91,7 +91,7 @@ public final class Readiness
     public void onContact(final long publisherId)
     {
         final Origin origin = origins.find(publisherId);
-        if (isReady && origin != null)
+        if (isReady() && origin != null)
         {
             isCatchingUp = true;
             interrupted.set(origin.index());
@@ -102,12 +102,18 @@ public final class Readiness
     /** Returns true once the initial sync has ended. */
     public boolean isReady()
     {
-        return isReady;
+        return readyNs != CycleClock.NEVER;
+    }
+
+    /** Returns the time at which the initial sync ended, or {@link CycleClock#NEVER}. */
+    public long readyNs()
+    {
+        return readyNs;
     }
 
     private void pollTable()
     {
-        if (isReady ? isCatchingUp : table.isComplete())
+        if (isReady() ? isCatchingUp : table.isComplete())
         {
             timer.retry();
         }
@@ -115,23 +121,23 @@ public final class Readiness
 
     private int onCycle()
     {
-        if (!isReady && !table.isComplete())
+        if (!isReady() && !table.isComplete())
         {
             return 0;
         }
 
-        final boolean isJoining = !isReady && awaitsStatus();
+        final boolean isJoining = !isReady() && awaitsStatus();
         isCatchingUp = isCatchingUp && (isJoining || !hasCaughtUp());
         if (!isCatchingUp)
         {
             interrupted.clear();
         }
         counters.set(CounterDescriptor.CATCHING_UP, isCatchingUp ? 1 : 0);
-        if (isReady || checkpoints.isStoringInitialSync() || isJoining || isCatchingUp)
+        if (isReady() || checkpoints.isStoringInitialSync() || isJoining || isCatchingUp)
         {
             return 0;
         }
-        isReady = true;
+        readyNs = clock.nowNs();
         sender.isResumed(false);
         table.announceInitialSync();
         return 1;
@@ -180,7 +186,7 @@ public final class Readiness
         {
             final Origin origin = origins.at(i);
             if (origin != null && !origin.isPointToPoint() && origin.sync.isRepairing() &&
-                (!isReady || interrupted.get(i)))
+                (!isReady() || interrupted.get(i)))
             {
                 targets.put(i, requester.wanted(origin));
             }

@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.pull;
 
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -42,6 +43,7 @@ public final class StartPositions implements OriginHandler
     /** The streams that have no start position yet, by origin index. */
     private final Int2ObjectHashMap<Pending> pendingByIndex = new Int2ObjectHashMap<>();
     private LongPredicate hasLeft = (id) -> false;
+    private LongSupplier readyNs = () -> 0;
     private boolean isRestored;
 
     public StartPositions(final Env env, final MessageStore store, final PeerTable peers, final AckSender ackSender)
@@ -58,6 +60,12 @@ public final class StartPositions implements OriginHandler
     public void hasLeft(final LongPredicate predicate)
     {
         hasLeft = predicate;
+    }
+
+    /** Sets the function that returns the end of this node's initial sync, or {@link CycleClock#NEVER}. */
+    public void readyNs(final LongSupplier supplier)
+    {
+        readyNs = supplier;
     }
 
     /** Records that this node has restored its positions from a journal. */
@@ -165,7 +173,9 @@ public final class StartPositions implements OriginHandler
             return;
         }
         counters.add(CounterDescriptor.GAPS_DECLARED, isGap ? position - predating : 0);
-        counters.add(CounterDescriptor.LATE_STARTS, position > 1 && !isGap ? 1 : 0);
+        // Caches are bypassed during the initial sync, so they cannot have missed an earlier invalidation.
+        final boolean isLate = position > 1 && !isGap && origin.latestNs() >= readyNs.getAsLong();
+        counters.add(CounterDescriptor.LATE_STARTS, isLate ? 1 : 0);
         origin.start(position, clock.nowNs());
         // A provisional position in the journal must be replaced. The journal cannot store 0.
         journal(origin, pendingByIndex.remove(origin.index()) != null ? Math.max(1, position) : position);
