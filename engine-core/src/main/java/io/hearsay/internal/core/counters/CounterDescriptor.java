@@ -203,7 +203,7 @@ public enum CounterDescriptor
         "1 while the node is fetching messages that it missed during a restart or an outage, otherwise 0."),
     LATE_STARTS(
         197, "late-starts", "streams",
-        "Streams that this node receives without the messages from before it joined. Each clears the caches."),
+        "Streams that started without a message from after the initial sync. Each clears the caches."),
     CLOSING(GAUGE, 196, "closing", "boolean", "1 once the engine has begun a graceful shutdown, otherwise 0."),
     NODE_STATE(GAUGE, 251, "node-state", "code",
         "State of the node that owns the engine: 1 syncing, 2 running, 3 degraded, 4 closed, 5 failed, or 0 for none."),

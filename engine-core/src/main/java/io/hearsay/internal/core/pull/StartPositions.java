@@ -173,10 +173,10 @@ public final class StartPositions implements OriginHandler
             return;
         }
         counters.add(CounterDescriptor.GAPS_DECLARED, isGap ? position - predating : 0);
+        origin.start(position, clock.nowNs());
         // Caches are bypassed during the initial sync, so they cannot have missed an earlier invalidation.
         final boolean isLate = position > 1 && !isGap && origin.latestNs() >= readyNs.getAsLong();
         counters.add(CounterDescriptor.LATE_STARTS, isLate ? 1 : 0);
-        origin.start(position, clock.nowNs());
         // A provisional position in the journal must be replaced. The journal cannot store 0.
         journal(origin, pendingByIndex.remove(origin.index()) != null ? Math.max(1, position) : position);
         ackSender.onProgress(origin);
