@@ -56,6 +56,15 @@ final class RestartCluster implements AutoCloseable
         }
     }
 
+    /** Returns the start of a command line, as a mutable list. */
+    static List<String> javaCommand()
+    {
+        return new ArrayList<>(List.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED", "-Xmx256m", "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC"));
+    }
+
     void enableJournals()
     {
         hasJournals = true;
@@ -76,10 +85,7 @@ final class RestartCluster implements AutoCloseable
     void start(final int slot, final String classPath) throws IOException
     {
         names[slot] = "p" + startCount++;
-        final List<String> command = new ArrayList<>(List.of(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED", "-Xmx256m", "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC"));
+        final List<String> command = javaCommand();
         command.addAll(slot == CLIENT ?
             List.of("-D" + RestartWorkload.ATTACH_PROPERTY + "=" + engineOf(0)) : engineOptions(slot));
         command.addAll(List.of(
