@@ -207,6 +207,7 @@ public enum CounterDescriptor
     CLOSING(GAUGE, 196, "closing", "boolean", "1 once the engine has begun a graceful shutdown, otherwise 0."),
     NODE_STATE(GAUGE, 251, "node-state", "code",
         "State of the node that owns the engine: 1 syncing, 2 running, 3 degraded, 4 closed, 5 failed, or 0 for none."),
+    SYNCED(GAUGE, 254, "synced", "boolean", "1 once the engine has finished its initial sync, otherwise 0."),
     SILENT_SEEDS(GAUGE, 252, "silent-seeds", "addresses",
         "Discovery addresses that have not responded, while the node has never had contact with a member. A " +
         "discovery source that has no result counts as one."),

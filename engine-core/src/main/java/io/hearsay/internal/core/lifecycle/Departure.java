@@ -129,6 +129,7 @@ public final class Departure
             case BEGINNING:
                 expiryNs = clock.nowNs() + closeTimeoutNs;
                 counters.set(CounterDescriptor.CLOSING, 1);
+                handover.begin();
                 phase = Phase.WITHDRAWING;
                 return 1 + awaitWithdrawal();
 
@@ -148,11 +149,13 @@ public final class Departure
 
     /**
      * Waits while the clients still need their rings. A client withdraws its endpoints once its accepted requests have
-     * responded, for which it gets half of the timeout.
+     * responded, for which it gets half of the timeout. During most of a handover, it can also decline new requests,
+     * which would otherwise wait for the departure.
      */
     private int awaitWithdrawal()
     {
-        if (members.hasEndpoints() && expiryNs - clock.nowNs() > closeTimeoutNs / 2 ||
+        if (handover.serve(false) != null && expiryNs - clock.nowNs() > closeTimeoutNs / 5 ||
+            members.hasEndpoints() && expiryNs - clock.nowNs() > closeTimeoutNs / 2 ||
             clients.hasQueued() && !isExpired() && !isIsolated())
         {
             return 0;
@@ -160,7 +163,6 @@ public final class Departure
 
         members.onLeaving();
         clients.leave();
-        handover.begin();
         phase = Phase.DRAINING;
         return 1;
     }
@@ -176,7 +178,7 @@ public final class Departure
             // messages.
             streams.broadcast().stopWaiting();
         }
-        final Peer dependent = handover.serve();
+        final Peer dependent = handover.serve(true);
         // Even a lost internal message would be a gap, because its destination cannot know what it contained.
         final boolean isDrained = isPublished && dependent == null &&
             (!streams.hasUnsettled() && !streams.awaitsDestination() || hasNoRecipient);
@@ -196,6 +198,7 @@ public final class Departure
                 "The engine closed while member " + members.describe(dependent.id()) + " was still fetching messages " +
                 "or tables from it. Stop a node only after the others are ready, or increase hearsay.closeTimeout."));
         }
+        handover.reportSilentSuccessor(members::describe);
         hasAbandoned = clients.hasUnpublished() || counters.get(CounterDescriptor.CLOSE_ABANDONED) > 0;
         sender.leave();
         servingTimers.forEach(Timer::stop);

@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.lifecycle;
 
 import java.util.List;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.env.CycleClock;
@@ -12,6 +13,7 @@ import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.peer.HandoverState;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.pull.PullRequester;
 import io.hearsay.internal.core.pull.SyncWriter;
 import io.hearsay.internal.core.reliability.OutboundStreams;
@@ -80,8 +82,12 @@ public final class Handover
         tables.onClosing();
     }
 
-    /** Sends the queries that are due, and returns a member for which this node must stay, or null. */
-    Peer serve()
+    /**
+     * Sends the queries that are due, and returns a member for which this node must stay, or null.
+     *
+     * @param isFinal false while the clients still publish, so that members cannot be expected to have all broadcasts.
+     */
+    Peer serve(final boolean isFinal)
     {
         Peer awaited = null;
         for (int i = 0; i < livePeers.size(); i++)
@@ -90,14 +96,14 @@ public final class Handover
             final HandoverState state = peer.handover();
             final long intervalNs =
                 Math.max(MIN_QUERY_INTERVAL_NS, Math.min(MAX_SILENCE_NS / 10, peer.path().rtt().timeoutNs()));
-            if (state.role() == HandoverState.Role.UNINVOLVED && mayDepend(peer))
+            if (state.role() == HandoverState.Role.UNINVOLVED && mayDepend(peer, isFinal))
             {
                 // An idle member can have been silent for a second, so it gets the time to reply to three queries.
                 state.begin(Math.max(peer.lastSeenNs(), clock.nowNs() - MAX_SILENCE_NS + 3 * intervalNs));
             }
-            if (isDependent(peer))
+            if (isDependent(peer, isFinal))
             {
-                awaited = clock.nowNs() - clock.receiveDelayNs() - state.replyNs() < MAX_SILENCE_NS ? peer : awaited;
+                awaited = isSilent(peer) ? awaited : peer;
                 if (clock.nowNs() - state.queryNs() >= intervalNs && sender.isReady(clock.nowNs()))
                 {
                     query(peer);
@@ -107,23 +113,43 @@ public final class Handover
         return awaited;
     }
 
-    /** The members of an idle cluster meet none of these conditions, so closing it takes no further round trip. */
-    private boolean mayDepend(final Peer peer)
+    /** A member that has released this node is not queried until it falls behind, so its other packets count too. */
+    private boolean isSilent(final Peer peer)
     {
-        return peer.isNew() || isBehind(peer) || tables.isServing(peer) ||
+        final long seenNs = peer.handover().hasReleased() ? peer.lastSeenNs() : peer.handover().replyNs();
+        return clock.nowNs() - clock.receiveDelayNs() - seenNs >= MAX_SILENCE_NS;
+    }
+
+    /** Reports that this node departs with the last copy of the tables, because a new member has stopped replying. */
+    void reportSilentSuccessor(final LongFunction<String> describer)
+    {
+        if (!sender.isNew() && livePeers.stream().allMatch(Peer::isNew))
+        {
+            livePeers.stream().filter(peer -> isDependent(peer, false) && isSilent(peer)).forEach(peer ->
+                errorHandler.onError(new Warning(Warning.Code.CLOSED_BEFORE_HANDOVER, peer.id(),
+                "The engine closed before member " + describer.apply(peer.id()) + " had copied the tables, because " +
+                "that member did not respond for 1 s. Stop a node only after its successor is ready.")));
+        }
+    }
+
+    /** The members of an idle cluster meet none of these conditions, so closing it takes no further round trip. */
+    private boolean mayDepend(final Peer peer, final boolean isFinal)
+    {
+        return peer.isNew() || isBehind(peer, isFinal) || tables.isServing(peer) ||
             clock.nowNs() - Math.max(peer.liveSinceNs(), peer.handover().requestNs()) < peerTimeoutNs;
     }
 
     /** Only the publisher retains broadcasts for a member that is behind, so no other source can replace it. */
-    private boolean isDependent(final Peer peer)
+    private boolean isDependent(final Peer peer, final boolean isFinal)
     {
         final boolean isQueried = peer.handover().role() == HandoverState.Role.DEPENDENT;
-        return peer.handover().isClosing() ? isQueried && peer.isNew() : isQueried || isBehind(peer);
+        return peer.handover().isClosing() ? isQueried && peer.isNew() : isQueried || isBehind(peer, isFinal);
     }
 
-    private boolean isBehind(final Peer peer)
+    private boolean isBehind(final Peer peer, final boolean isFinal)
     {
-        return peer.broadcastProgress().acked() < streams.broadcast().origin().window.highest();
+        final PeerProgress progress = peer.broadcastProgress();
+        return isFinal ? progress.acked() < streams.broadcast().origin().window.highest() : !progress.isInSync();
     }
 
     /** A query also advertises everything that this node can supply, so that the reply takes it into account. */
@@ -204,7 +230,7 @@ public final class Handover
     {
         // A closing node needs its sources only on behalf of members that stay, so no two nodes wait for each other.
         if (isClosing && !(sender.isNew() &&
-            livePeers.stream().anyMatch(peer -> !peer.handover().isClosing() && isDependent(peer))))
+            livePeers.stream().anyMatch(peer -> !peer.handover().isClosing() && isDependent(peer, false))))
         {
             return false;
         }

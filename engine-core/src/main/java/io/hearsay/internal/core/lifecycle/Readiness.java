@@ -139,6 +139,7 @@ public final class Readiness
         }
         readyNs = clock.nowNs();
         sender.isResumed(false);
+        counters.set(CounterDescriptor.SYNCED, 1);
         table.announceInitialSync();
         return 1;
     }

@@ -407,7 +407,7 @@ public final class TableSync
             errorHandler.onError(new Warning(Warning.Code.SYNC_INCOMPLETE,
                 "Starting with incomplete tables (" + table.valueCount() + " entries), because every member that had " +
                 "them " + (hasUnreachableSource ? "is unreachable" : "has left") + ". Write the missing entries " +
-                "again. Stop a node only after its successor is ready, or increase hearsay.closeTimeout."));
+                "again. Stop a node only after its successor is ready."));
         }
         else
         {

@@ -183,6 +183,7 @@ public final class Attachment implements AutoCloseable
         final int length,
         final int topic)
     {
+        requests().onSending();
         if (isPublishOnly)
         {
             throw new IllegalStateException(

@@ -442,7 +442,10 @@ final class ClientConnection implements Publication.Connection
             lastReason = state == ClientFileDescriptor.STATE_CLOSED ? file.reason() : 0;
             final boolean isAttached =
                 state == ClientFileDescriptor.STATE_ATTACHED || state == ClientFileDescriptor.STATE_NEW;
-            if (!isAttached || !isEngineAlive || !link.command(CommandDescriptor.DETACH_TYPE_ID, null))
+            // A closing engine still delivers to the client, and would wait for it to read.
+            final boolean isDetached = (isAttached || lastReason == ClientPort.CLOSED_BY_ENGINE) && isEngineAlive &&
+                link.command(CommandDescriptor.DETACH_TYPE_ID, null);
+            if (!isAttached || !isDetached)
             {
                 file.delete();
             }

@@ -317,7 +317,14 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     {
         if (Requests.isReserved(header) && requests != null)
         {
-            requests.onMessage(payload, offset, length, header);
+            if (!Requests.isUndeliveredNotice(payload, offset, length, header))
+            {
+                requests.onMessage(payload, offset, length, header);
+            }
+            else if (gapHandler != null && requests.hasSent())
+            {
+                gapHandler.onGap(header.origin, 1, 1, GapCause.UNDELIVERABLE);
+            }
             return true;
         }
 
@@ -341,6 +348,10 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         {
             if (cause == GAP_CAUSE_UNDELIVERABLE && requests != null)
             {
+                if (!requests.hasSent())
+                {
+                    return Action.CONTINUE;
+                }
                 requests.onUndeliverable(origin);
             }
             if (gapHandler != null)

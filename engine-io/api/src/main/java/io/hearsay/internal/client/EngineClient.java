@@ -480,6 +480,12 @@ public final class EngineClient implements GossipClient
         return () -> requests.announceClosing(nodeId, lastId);
     }
 
+    /** Notifies a node that this client is discarding its one-way messages. Returns false if the offer fails. */
+    public boolean announceUndelivered(final long nodeId)
+    {
+        return attachment().requests().announceUndelivered(nodeId) > 0;
+    }
+
     /** Returns true if a node has announced that it executes no more requests. */
     public boolean isClosing(final long nodeId)
     {

@@ -55,6 +55,7 @@ final class Requests
     private static final byte STATUS_DECLINED = 2;
     private static final byte STATUS_CLOSING = 3;
     static final byte STATUS_OK_WITH_HEADERS = 4;
+    private static final byte STATUS_UNDELIVERED = 5;
     private static final int MAX_REASON_CHARS = 300;
     private static final int MAX_CLOSING_NODES = 1_024;
     private static final DirectBuffer NOT_EXECUTED =
@@ -94,6 +95,7 @@ final class Requests
      */
     private final AtomicLong lastId;
     private Sender sender;
+    private volatile boolean hasSent;
     private LongSupplier handlerCount;
 
     /** A function that tries to send a message, made of a header and a body, to one node. */
@@ -194,6 +196,36 @@ final class Requests
         return handlerCount() > 1 ? 0 : sender.offerTo(nodeId, header, EMPTY, 0, 0, RESPONSE_TOPIC);
     }
 
+    /** Notifies a node that this client is discarding its one-way messages. Returns the result of the offer. */
+    long announceUndelivered(final long nodeId)
+    {
+        final UnsafeBuffer header = new UnsafeBuffer(new byte[RESPONSE_HEADER_LENGTH]);
+        header.putByte(ID_LENGTH, STATUS_UNDELIVERED);
+        return sender.offerTo(nodeId, header, EMPTY, 0, 0, RESPONSE_TOPIC);
+    }
+
+    static boolean isUndeliveredNotice(
+        final DirectBuffer payload, final int offset, final int length, final DeliveredHeader header)
+    {
+        return header.topic == RESPONSE_TOPIC && length >= RESPONSE_HEADER_LENGTH &&
+            payload.getByte(offset + ID_LENGTH) == STATUS_UNDELIVERED;
+    }
+
+    /** Records that the client is sending a point-to-point message. */
+    void onSending()
+    {
+        if (!hasSent)
+        {
+            hasSent = true;
+        }
+    }
+
+    /** A destination's report of undelivered messages reaches all clients, but concerns only those that have sent. */
+    boolean hasSent()
+    {
+        return hasSent;
+    }
+
     /** Returns the ID to pass to {@link #announceClosing}. Only the polling thread may call this method. */
     long lastReceivedId(final long nodeId)
     {
@@ -247,6 +279,10 @@ final class Requests
             if (status == STATUS_CLOSING)
             {
                 closingNodes.put(header.origin, id);
+                // The node may take seconds to depart, and cannot decline these requests in all of that time.
+                pending.to(header.origin).stream().filter(later -> later.id() > id && pending.remove(later))
+                    .forEach(later -> later.handler().onResponse(
+                    ResponseHandler.Outcome.UNDELIVERABLE, NOT_EXECUTED, 0, NOT_EXECUTED.capacity()));
             }
             else if (request != null)
             {

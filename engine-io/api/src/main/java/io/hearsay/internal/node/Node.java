@@ -139,8 +139,8 @@ public final class Node implements Hearsay
     {
         final Inbox inbox = new Inbox(lifecycle, client, callbacks.mailboxes, members, gaps, this::onMessage);
         final Tables tables = new Tables(client, watchers, tableCache, directory::isSynced);
-        final Topics topics =
-            new Topics(lifecycle, subscriptions, durableTopics, topicContext, directory::isSynced, inbox::isCaughtUp);
+        final Topics topics = new Topics(
+            lifecycle, subscriptions, durableTopics, topicContext, directory::isSynced, inbox::isCaughtUp, isAttached);
         final Endpoints endpoints = new Endpoints(
             lifecycle, client, directory, responders, requester, () -> state() == State.RUNNING,
             () -> isAttached ? null : members.present());

@@ -151,7 +151,8 @@ final class NodeEngine implements Component
             CloseHelper.closeAll(errors, options.warmUp(), client, owned);
             if (client.isStarted())
             {
-                errors.onEvent("Closed node " + Amounts.nodeId(client.nodeId()) + ".");
+                errors.onEvent((owned == null ? "Detached from the engine of node " : "Closed node ") +
+                    Amounts.nodeId(client.nodeId()) + ".");
             }
         }
     }

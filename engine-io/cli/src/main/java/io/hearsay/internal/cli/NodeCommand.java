@@ -157,7 +157,7 @@ final class NodeCommand implements Callable<Integer>
             GossipClient client = attach(engine, printer, printer);
             MetricsServer server = forMetrics(() -> MetricsCommand.start(metricsBind, engine.directory(), err)))
         {
-            console.report("node " + Amounts.nodeId(engine.nodeId()) + " ready at " + engine.localAddress() +
+            console.report("node " + Amounts.nodeId(engine.nodeId()) + " listening at " + engine.localAddress() +
                 ", directory " + engine.directory());
             if (server != null)
             {

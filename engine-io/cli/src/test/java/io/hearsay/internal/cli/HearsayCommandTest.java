@@ -237,7 +237,7 @@ class HearsayCommandTest
                 "node", "--insecure", "--bind", "127.0.0.1:0", "--dir", directory.resolve("node").toString(),
                 "--metrics", "127.0.0.1:" + socket.getLocalPort()));
             assertTrue(err.toString().contains("hearsay: --metrics: Cannot bind to"), err.toString());
-            assertFalse(err.toString().contains(" ready at "), err.toString());
+            assertFalse(err.toString().contains(" listening at "), err.toString());
         }
         assertUsageError("--metrics: Cannot bind to", "node", "--insecure", "--metrics", "9100");
     }

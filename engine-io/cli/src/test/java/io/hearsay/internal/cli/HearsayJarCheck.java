@@ -61,7 +61,7 @@ class HearsayJarCheck
         final String line = processes.fork(command, (builder) -> {}).errorReader(UTF_8).lines()
             .filter((text) -> !text.startsWith("WARNING: ")).findFirst().orElse(null);
         assertFalse(line == null || line.contains("SLF4J"), line);
-        assertTrue(line.startsWith("hearsay: node ") && line.contains(" ready "), line);
+        assertTrue(line.startsWith("hearsay: node ") && line.contains(" listening "), line);
     }
 
     /** Runs the Dockerfile's entry point with the arguments and security restrictions of the Kubernetes manifest. */

@@ -42,7 +42,7 @@ class NodeProcessTest
     {
         final String line = err.readLine();
         assertNotNull(line, "The node exited before it was ready");
-        assertTrue(line.contains(" ready at "), line);
+        assertTrue(line.contains(" listening at "), line);
         return line.replaceAll(".* ready at ([^,]*),.*", "$1");
     }
 

@@ -1,12 +1,5 @@
 package io.hearsay.internal.cli;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -21,6 +14,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Checks that CLI output never contains any part of a key or passphrase.
@@ -76,7 +76,7 @@ class SecretsInOutputTest
         final Process process = processes.start(
             "node", "--bind", "127.0.0.1:0", "--dir", directory.resolve("node").toString(), option, file);
         final String ready = process.errorReader(UTF_8).readLine();
-        assertTrue(ready.contains(" ready at "), "The node did not start");
+        assertTrue(ready.contains(" listening at "), "The node did not start");
         process.destroy();
         assertNothingSecret(
             ready + process.errorReader(UTF_8).lines().toList() + process.inputReader(UTF_8).lines().toList());

@@ -165,7 +165,7 @@ class TableCommandTest
         final String[] node = {"node", "--bind", "127.0.0.1:0", "--insecure", "--dir", directory,
             "--journal", parent.resolve("journal").toString()};
         final Process first = processes.fork(node);
-        assertTrue(first.errorReader(UTF_8).readLine().contains(" ready at "));
+        assertTrue(first.errorReader(UTF_8).readLine().contains(" listening at "));
         for (int i = 0; i < 3; i++)
         {
             assertEquals(0, run("put", "limits", "key " + i, "value " + i, "--dir", directory));
@@ -174,7 +174,7 @@ class TableCommandTest
         first.destroyForcibly().waitFor();
 
         final Process second = processes.start(node);
-        assertTrue(second.errorReader(UTF_8).readLine().contains(" ready at "));
+        assertTrue(second.errorReader(UTF_8).readLine().contains(" listening at "));
         for (int i = 0; i < 3; i++)
         {
             assertEquals(0, run("get", "limits", "key " + i, "--dir", directory));

@@ -149,7 +149,7 @@ class ToolProcessTest
     void shouldExitOnSignalOrEngineShutdown() throws IOException, InterruptedException
     {
         final Process engine = processes.start("node", "--insecure", "--bind", "127.0.0.1:0", "--dir", node());
-        assertTrue(engine.errorReader(UTF_8).readLine().contains(" ready at "));
+        assertTrue(engine.errorReader(UTF_8).readLine().contains(" listening at "));
         engine.getOutputStream().write("hello\n".getBytes(UTF_8));
         engine.getOutputStream().flush();
         final List<Process> tails = new ArrayList<>();
@@ -178,7 +178,7 @@ class ToolProcessTest
         final String journal = directory.resolve("journal").toString();
         final Process engine = processes.start(
             "node", "--insecure", "--bind", "127.0.0.1:0", "--dir", node(), "--journal", journal);
-        assertTrue(engine.errorReader(UTF_8).readLine().contains(" ready at "));
+        assertTrue(engine.errorReader(UTF_8).readLine().contains(" listening at "));
         engine.getOutputStream().write("one\ntwo\n".getBytes(UTF_8));
         engine.getOutputStream().flush();
         // The replay ends where the files ended when it began, so the messages must have reached the files by then.
@@ -217,7 +217,7 @@ class ToolProcessTest
     void shouldInspectRunningAndKilledEngine() throws IOException, InterruptedException
     {
         final Process engine = processes.fork("node", "--insecure", "--bind", "127.0.0.1:0", "--dir", node());
-        assertTrue(engine.errorReader(UTF_8).readLine().contains(" ready at "));
+        assertTrue(engine.errorReader(UTF_8).readLine().contains(" listening at "));
         final String alive = processes.run(0, "stat", "--dir", node(), "clients");
         assertTrue(alive.lines().limit(2).anyMatch(line -> line.contains("pid " + engine.pid() + ", up ")), alive);
         assertTrue(alive.contains("  clients                                      1 clients"), alive);

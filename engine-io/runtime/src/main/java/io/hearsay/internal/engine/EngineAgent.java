@@ -157,7 +157,7 @@ public final class EngineAgent implements Agent
             clients.checkHeartbeats(nowNs);
             clients.collectCounters();
             commands.checkStuck();
-            keys.onHeartbeat();
+            keys.onHeartbeat(counters.get(CounterDescriptor.SILENT_SEEDS) > 0);
             counters.set(CounterDescriptor.KEY_FILE_REFUSED, keys.isRefused() ? 1 : 0);
             updateJournalCounters(nowNs);
         }

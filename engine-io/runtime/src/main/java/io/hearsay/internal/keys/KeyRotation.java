@@ -56,14 +56,22 @@ public final class KeyRotation implements AutoCloseable
         }
     }
 
-    /** Installs the keys that have been read, and updates the {@link KeyTable}. Called on the agent thread. */
-    public void onHeartbeat()
+    /**
+     * Installs the keys that have been read, and updates the {@link KeyTable}. Called on the agent thread.
+     *
+     * @param isAlone true if the node has never reached a member, so that no keys can disconnect it.
+     */
+    public void onHeartbeat(final boolean isAlone)
     {
         final List<ClusterKey> keys = pending.getAndSet(List.of());
         if (!keys.isEmpty())
         {
             try
             {
+                if (isAlone)
+                {
+                    keyring.addKey(keys.get(0));
+                }
                 install(keys);
                 areKeysRefused = false;
             }

@@ -36,12 +36,6 @@ public final class HealthLine
     public static String of(final EngineStatus status, final long nowMs)
     {
         final List<String> parts = problems(status::get);
-        parts.addAll(notices(status));
-        final NodeState state = NodeState.of(status.get(CounterDescriptor.NODE_STATE));
-        if (state != NodeState.NONE && state != NodeState.RUNNING)
-        {
-            parts.add("the node's state is " + state);
-        }
         final Limit limit = Limit.of(status);
         if (limit != null)
         {
@@ -54,24 +48,48 @@ public final class HealthLine
             lostCount == 0 && status.get(CounterDescriptor.DELIVERY_GAPS) > 0 ? UNKNOWN_COUNT : lostCount,
             status.errors().size(),
             nowMs));
+        parts.addAll(notices(status));
+        final NodeState state = state(status);
+        if (state != NodeState.RUNNING)
+        {
+            parts.add("the node's state is " + state);
+        }
         return String.join("; ", parts);
+    }
+
+    /** Returns the state that the engine's owner has published, or derives it if no node owns the engine. */
+    public static NodeState state(final EngineStatus status)
+    {
+        final NodeState published = NodeState.of(status.get(CounterDescriptor.NODE_STATE));
+        return published != NodeState.NONE ? published :
+            status.get(CounterDescriptor.CLOSING) != 0 ? NodeState.CLOSED :
+            !problems(status::get).isEmpty() ? NodeState.DEGRADED :
+            status.get(CounterDescriptor.SYNCED) == 0 ? NodeState.SYNCING : NodeState.RUNNING;
     }
 
     /** Lists the findings that need attention, but do not fail readiness. */
     public static List<String> notices(final EngineStatus status)
     {
-        if (status.get(CounterDescriptor.SILENT_SEEDS) == 0)
+        final boolean isAlone = status.get(CounterDescriptor.SILENT_SEEDS) > 0;
+        if (!isAlone && status.get(CounterDescriptor.SYNCED) != 0)
         {
             return List.of();
         }
-        final String addresses = status.rows(CounterScope.PEER).stream().map(StatusRow::label)
+
+        final String silent = status.rows(CounterScope.PEER).stream()
+            .filter(row -> !row.is(CounterDescriptor.PEER_LIVE)).map(StatusRow::label)
             .limit(MAX_LISTED_ADDRESSES).collect(Collectors.joining(", "));
-        return List.of("the node is alone and bypasses its caches, because " +
-            (addresses.isEmpty() ? "discovery has returned no address" : "no node has responded at " + addresses));
+        if (isAlone)
+        {
+            return List.of("the node is alone and bypasses its caches, because " +
+                (silent.isEmpty() ? "discovery has returned no address" : "no node has responded at " + silent));
+        }
+        return silent.isEmpty() ?
+            List.of() : List.of("the initial sync has not finished, and no node responds at " + silent);
     }
 
     /** Lists the current delivery, certificate and storage problems that an engine's counters show. */
-    public static List<String> problems(final ToLongFunction<CounterDescriptor> counters)
+    private static List<String> problems(final ToLongFunction<CounterDescriptor> counters)
     {
         final List<String> problems = engineProblems(counters);
         if (counters.applyAsLong(CounterDescriptor.DELIVERY_PROBLEMS) > 0)
@@ -132,7 +150,8 @@ public final class HealthLine
 
     private static String describeLastSeen(final StatusRow row, final long nowMs)
     {
-        return row.label() + (row.is(CounterDescriptor.MEMBER_LAST_SEEN) ? " last seen " +
+        final String name = row.label().isEmpty() ? Amounts.nodeId(row.key()) : row.label();
+        return name + (row.is(CounterDescriptor.MEMBER_LAST_SEEN) ? " last seen " +
             Amounts.duration(Math.max(0, nowMs - row.get(CounterDescriptor.MEMBER_LAST_SEEN))) + " ago" :
             " never seen");
     }

@@ -202,7 +202,7 @@ class KeyRotationTest
         {
             nowNs += TimeUnit.SECONDS.toNanos(1);
             rotation.poll(nowNs);
-            rotation.onHeartbeat();
+            rotation.onHeartbeat(false);
         }
         assertEquals(keyring.entries(), new KeyTable(table).entries());
     }

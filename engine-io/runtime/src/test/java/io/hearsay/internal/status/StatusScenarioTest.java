@@ -64,8 +64,8 @@ class StatusScenarioTest
         assertEquals(
             Map.of("node-0", 1L, "node-1", 1L, "node-2", 1L, "node-3", 1L), memberStates(cluster.node(0)));
 
-        cluster.crash(2);
         cluster.stop(3);
+        cluster.crash(2);
         cluster.run(4_000 * MS_NS);
         assertEquals(Map.of("node-0", 1L, "node-1", 1L, "node-2", 2L, "node-3", 3L), memberStates(cluster.node(0)));
         cluster.run(1_100 * MS_NS);

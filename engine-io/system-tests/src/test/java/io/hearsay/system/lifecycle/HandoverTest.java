@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 import io.hearsay.GapCause;
 import io.hearsay.Hearsay;
 import io.hearsay.MemberUnreachableException;
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.simnet.LinkRate;
 import io.hearsay.system.fixture.PollingFixture;
@@ -82,6 +83,7 @@ class HandoverTest extends PollingFixture
         kill(startSlowly("b", 1_000_000, a, 2));
 
         assertEquals(1, time(() -> close(a)).toSeconds());
+        assertTrue(hasWarning(Warning.Code.CLOSED_BEFORE_HANDOVER));
     }
 
     @Test
@@ -108,6 +110,7 @@ class HandoverTest extends PollingFixture
         simulation.run(ofSeconds(60));
 
         assertEquals(Hearsay.State.SYNCING, b.state());
+        assertTrue(b.health().notices().toString().contains(host("a").address()), b.health()::toString);
     }
 
     @ParameterizedTest
@@ -170,10 +173,26 @@ class HandoverTest extends PollingFixture
     }
 
     @Test
-    void shouldNotifyTheSenderOfAOneWayMessageThatWaitsForABlockedListener()
+    void shouldDeclineRequestsDuringTheHandover()
+    {
+        final Hearsay a = withTable("a");
+        a.endpoint("quote").serveSync(request -> "1.09");
+        final Hearsay b = startSlowly("b", 1_500_000, a, 2);
+        closeInBackground("a", a);
+        simulation.run(ofSeconds(1));
+
+        assertFails("closing", request(b, "a", "quote", "EURUSD", ofSeconds(1)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotifyTheSenderOfAOneWayMessageThatWaitsForABlockedListener(final boolean isAttached)
     {
         final Hearsay a = join("a");
-        final Hearsay b = join("b");
+        final Client bystander = attach(a);
+        final Hearsay owner = join("b");
+        final Hearsay b =
+            isAttached ? create("b", builder -> builder.attach(GossipEngine.of(owner).directory())).start() : owner;
         b.topic("commands").subscribe(message -> block());
         a.topic("commands").send(b.self(), "first");
         a.topic("commands").send(b.self(), "second");
@@ -182,6 +201,7 @@ class HandoverTest extends PollingFixture
         close(b);
 
         await(() -> errors.stream().anyMatch(MemberUnreachableException.class::isInstance), "the sender's error");
+        assertEquals(List.of(), bystander.gaps);
     }
 
     @Test

@@ -74,7 +74,7 @@ class IsolationTest extends SimulatedFixture
         assertFalse(isCaching(cache));
         assertState(Hearsay.State.RUNNING, b);
         assertTrue(b.health().notices().get(0).endsWith("at " + addressA), b.health()::toString);
-        assertTrue(status(b).text().startsWith(b.health().notices().get(0)));
+        assertTrue(status(b).text().contains(b.health().notices().get(0)));
         assertEquals(1, GossipEngine.of(b).counter("silent-seeds"));
 
         simulation.network().heal();
@@ -140,6 +140,20 @@ class IsolationTest extends SimulatedFixture
 
         a.close();
         await(() -> b.state() == Hearsay.State.RUNNING, "the node to found a cluster");
+    }
+
+    @Test
+    void shouldJoinOnceTheKeyFileOfAnExcludedNodeIsRestored() throws IOException
+    {
+        final Path correct = simulation.newKeyFile("correct.key");
+        final Path wrong = simulation.newKeyFile("wrong.key");
+        start("a", bothSeeds, Map.of(KEY_FILE, correct.toString()));
+        final Hearsay b = start("b", bothSeeds, Map.of(KEY_FILE, wrong.toString()));
+        awaitProblem(b, "key");
+
+        Files.writeString(wrong, Files.readString(correct) + "\n");
+
+        await(() -> b.state() == Hearsay.State.RUNNING && b.members().size() == 2, "the node to join");
     }
 
     @Test

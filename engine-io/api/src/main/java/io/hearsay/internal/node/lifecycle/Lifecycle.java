@@ -31,7 +31,7 @@ public final class Lifecycle
         DRAINING,
         /** The node accepts no operations, and passes the queued ones to the engine. */
         FLUSHING,
-        /** The node's own engine serves the members that depend on it, and departs. */
+        /** One-way messages are delivered. The node's own engine serves its dependent members, and departs. */
         LEAVING,
         /** All futures complete, and listeners receive their queued calls. */
         COMPLETING,

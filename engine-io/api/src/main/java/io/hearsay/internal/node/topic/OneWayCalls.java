@@ -2,11 +2,14 @@ package io.hearsay.internal.node.topic;
 
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.node.callback.Registrations.Registration;
+import org.agrona.collections.Long2LongCounterMap;
+import org.agrona.collections.LongArrayList;
 
 /** Counts the one-way messages that wait in mailboxes, for which a closing engine waits. Thread-safe. */
 public final class OneWayCalls
 {
     private final EngineClient client;
+    private final Long2LongCounterMap countsBySender = new Long2LongCounterMap(0);
     private int count;
 
     public OneWayCalls(final EngineClient client)
@@ -15,7 +18,8 @@ public final class OneWayCalls
     }
 
     /** A call that the mailbox either runs or closes. */
-    record Call(OneWayCalls owner, Registration registration, Runnable listener) implements Runnable, AutoCloseable
+    record Call(OneWayCalls owner, long senderId, Registration registration, Runnable listener)
+        implements Runnable, AutoCloseable
     {
         @Override
         public void run()
@@ -30,18 +34,33 @@ public final class OneWayCalls
         @Override
         public void close()
         {
-            owner.add(-1);
+            owner.add(senderId, -1);
         }
     }
 
-    void submit(final Registration registration, final int length, final Runnable listener)
+    void submit(final Registration registration, final long senderId, final int length, final Runnable listener)
     {
-        add(1);
-        registration.mailbox().submit(length, new Call(this, registration, listener));
+        add(senderId, 1);
+        registration.mailbox().submit(length, new Call(this, senderId, registration, listener));
     }
 
-    private synchronized void add(final int delta)
+    synchronized boolean isEmpty()
     {
+        return count == 0;
+    }
+
+    /** Notifies the senders of the waiting messages. Returns false if any notification could not be sent. */
+    synchronized boolean notifySenders()
+    {
+        final LongArrayList senderIds = new LongArrayList();
+        countsBySender.forEach((senderId, waiting) -> senderIds.addLong(senderId));
+        senderIds.removeIfLong(client::announceUndelivered);
+        return senderIds.isEmpty();
+    }
+
+    private synchronized void add(final long senderId, final int delta)
+    {
+        countsBySender.addAndGet(senderId, delta);
         count += delta;
         client.undeliveredCount(count);
     }

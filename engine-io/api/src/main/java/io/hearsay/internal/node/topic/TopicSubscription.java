@@ -210,7 +210,7 @@ public final class TopicSubscription
         }
         else if (header.isPointToPoint())
         {
-            context.oneWayCalls.submit(registration, length, () -> handler.accept(message));
+            context.oneWayCalls.submit(registration, publisherId, length, () -> handler.accept(message));
         }
         else
         {

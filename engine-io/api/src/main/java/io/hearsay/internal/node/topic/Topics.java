@@ -16,6 +16,7 @@ public final class Topics implements Component
     private final TopicSubscription.Context context;
     private final BooleanSupplier isSynced;
     private final BooleanSupplier isCaughtUp;
+    private final boolean isAttached;
 
     public Topics(
         final Lifecycle lifecycle,
@@ -23,7 +24,8 @@ public final class Topics implements Component
         final DurableTopics durables,
         final TopicSubscription.Context context,
         final BooleanSupplier isSynced,
-        final BooleanSupplier isCaughtUp)
+        final BooleanSupplier isCaughtUp,
+        final boolean isAttached)
     {
         this.lifecycle = lifecycle;
         this.subscriptions = subscriptions;
@@ -31,6 +33,7 @@ public final class Topics implements Component
         this.context = context;
         this.isSynced = isSynced;
         this.isCaughtUp = isCaughtUp;
+        this.isAttached = isAttached;
     }
 
     @Override
@@ -65,6 +68,12 @@ public final class Topics implements Component
         {
             durables.store();
         }
+        else if (phase == Phase.COMPLETING && isAttached && !context.oneWayCalls().notifySenders())
+        {
+            context.errors().onError(new Warning(Warning.Code.CLOSED_UNDELIVERED,
+                "The node is closing before its listeners have received all one-way messages, and cannot notify the " +
+                "senders. Avoid blocking in those listeners."));
+        }
         else if (phase == Phase.CLOSED)
         {
             if (durables.isJournalUnused() && !context.mailboxes().isEmpty())
@@ -80,6 +89,11 @@ public final class Topics implements Component
     @Override
     public boolean drain(final Phase phase)
     {
+        if (phase == Phase.LEAVING && isAttached) // A departing engine waits and notifies on behalf of its owner.
+        {
+            return isCaughtUp.getAsBoolean() && context.oneWayCalls().isEmpty() ||
+                lifecycle.elapsedNs() >= Lifecycle.GRACE_NS;
+        }
         if (phase != Phase.DRAINING || !durables.hasDurableTopics())
         {
             return true;

@@ -9,9 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.NodeState;
-import io.hearsay.internal.shm.TableFile;
 import io.hearsay.internal.status.EngineHeadline;
 import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.ErrorEntry;
@@ -111,7 +109,7 @@ public final class StatusPage
             if (isLive)
             {
                 lines.add(HealthLine.of(status, nowMs));
-                isReady = isReady(status);
+                isReady = HealthLine.state(status) == NodeState.RUNNING;
             }
             headline.text().lines().forEach(lines::add);
             status.errors().stream().map(ErrorEntry::summary).forEach(lines::add);
@@ -123,25 +121,5 @@ public final class StatusPage
         // The lines contain the names of remote members, and may be printed to a terminal.
         lines.replaceAll(line -> line.replaceAll("[\\p{Cc}\\p{Cf}]", "?"));
         return new Status(String.join("\n", lines) + "\n", isLive, isReady);
-    }
-
-    /** An engine that no node owns is ready once it has synced, unless it has a problem or is closing. */
-    private boolean isReady(final EngineStatus status)
-    {
-        final NodeState state = NodeState.of(status.get(CounterDescriptor.NODE_STATE));
-        return state != NodeState.NONE ? state == NodeState.RUNNING :
-            HealthLine.problems(status::get).isEmpty() && status.get(CounterDescriptor.CLOSING) == 0 && hasSynced();
-    }
-
-    private boolean hasSynced()
-    {
-        try (TableFile file = TableFile.openReadOnly(directory))
-        {
-            return file.newReader().isComplete();
-        }
-        catch (final IOException ignore)
-        {
-            return false; // A starting engine creates this file last.
-        }
     }
 }
