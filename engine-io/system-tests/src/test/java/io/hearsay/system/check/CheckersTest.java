@@ -2,6 +2,7 @@ package io.hearsay.system.check;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -111,6 +112,54 @@ class CheckersTest
         b.cacheClears.add(Interval.at(nowNs + 5 * SECOND_NS));
 
         assertEquals(Set.of(), brokenRules());
+    }
+
+    @Test
+    void shouldAcceptLaterCacheClearsOnlyAtIntervalsThatDouble()
+    {
+        join("c", 3, 0, null).onKilled(nowNs);
+        b.listener().add(new Subscriber.MemberChange(0, Member.Event.JOINED, 3));
+        b.listener().add(new Subscriber.MemberChange(6 * SECOND_NS, Member.Event.FAILED, 3));
+        List.of(6, 11, 21, 41).forEach(second -> b.cacheClears.add(Interval.at(second * SECOND_NS)));
+        assertEquals(Set.of(), brokenRules());
+
+        b.cacheClears.add(Interval.at(50 * SECOND_NS));
+        assertEquals(Set.of(Rule.NEEDLESS_CACHE_CLEAR), brokenRules());
+    }
+
+    @Test
+    void shouldAcceptGapAfterClockStepOnlyForFormerId()
+    {
+        fault(Fault.Kind.CLOCK_STEP, a, 1);
+        gap(1);
+        assertEquals(Set.of(Rule.NEEDLESS_GAP), brokenRules());
+
+        a.formerIds.add(A);
+        assertEquals(Set.of(), brokenRules());
+        assertEquals(1, history.excuseCounts().get("excuse GAP_IN_STREAM_OF_FORMER_ID (only reason)"));
+        assertEquals(0, history.excuseCounts().get("excuse GAP_PUBLISHER_CRASHED"));
+    }
+
+    @Test
+    void shouldRejectFailureOfRequestAnyAtHealthyServer()
+    {
+        join("c", 3, 0, null).onKilled(nowNs);
+        final Operation request = request();
+        request.onAddressed(null);
+        request.onFailedAt(b);
+        request.fail(nowNs + 3 * SECOND_NS, "timed out");
+
+        assertEquals(Set.of(Rule.NEEDLESS_FAILURE), brokenRules());
+    }
+
+    @Test
+    void shouldAllowSchedulingDelayOnlyWhileMachineIsBusy()
+    {
+        final History real = new History(Duration.ofSeconds(5));
+        real.busyPeriods.add(new Interval(0, SECOND_NS));
+
+        assertEquals(5 * SECOND_NS, real.schedulingDelayNs(Interval.at(SECOND_NS)));
+        assertEquals(0, real.schedulingDelayNs(Interval.at(2 * SECOND_NS)));
     }
 
     @Test
@@ -226,6 +275,14 @@ class CheckersTest
             case CORRUPT_MESSAGE -> () -> deliver(b, history.find(publish().payload() + "x"));
             case REORDERED_MESSAGE -> this::reorder;
             case SILENT_LOSS -> this::loseTwoMessages;
+            case ONE_WAY_LOST -> () -> send(b);
+            case ONE_WAY_MISDELIVERED ->
+                () -> b.oneWayArrivals.addAll(Collections.nCopies(2, new OneWayMessage.Arrival(send(b), A)));
+            case TOO_FEW_MEMBERS -> () ->
+            {
+                history.minMembers(3);
+                deliver(b, publish());
+            };
             case NEEDLESS_GAP -> () -> gap(1);
             case AVOIDABLE_LOSS -> this::loseMessageInShortOutage;
             case STARTED_TOO_EARLY -> this::deliverToLaterProcess;
@@ -282,6 +339,13 @@ class CheckersTest
         final Operation put = write(Operation.Type.PUT_EXPIRING);
         put.expireAfter(Duration.ofSeconds(5));
         b.sightings.add(new NodeHistory.Sighting(kind, put, put.startNs() + seconds * SECOND_NS));
+    }
+
+    private OneWayMessage send(final NodeHistory destination)
+    {
+        final OneWayMessage message = new OneWayMessage(history.oneWayMessages.size(), a, destination, nowNs);
+        history.oneWayMessages.add(message);
+        return message;
     }
 
     private void reorder()

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 import io.hearsay.GapCause;
 
@@ -49,12 +50,13 @@ record CompletionChecker(History history, Consumer<Violation> report)
         final NodeHistory node = operation.node();
         final long timeoutNs =
             operation.type() == Operation.Type.REQUEST ? history.requestTimeoutNs() : Timeouts.RECEIPT_NS;
-        final long limitNs = timeoutNs + Timeouts.TOLERANCE_NS + history.schedulingDelayNs();
-        final long dueNs = history.faults.at(node, EnumSet.of(Fault.Kind.SLOW_CPU), operation.period())
-            .mapToLong(fault -> fault.period().endNs() + Timeouts.TOLERANCE_NS)
-            .reduce(node.afterRunning(operation.startNs(), limitNs), Math::max);
-        final long deadlineNs = Math.min(node.closedNs(), dueNs);
-        if (Math.min(operation.endNs(), Math.min(node.killedNs(), history.endNs())) > deadlineNs)
+        final long limitNs = timeoutNs + Timeouts.TOLERANCE_NS + history.schedulingDelayNs(operation.period());
+        final long deadlineNs = Math.min(node.closedNs(), node.afterRunning(operation.startNs(), limitNs));
+        final long endNs = Math.min(operation.endNs(), Math.min(node.killedNs(), history.endNs()));
+        if (endNs > deadlineNs && !history.excuses()
+            .add(Excuse.FUTURE_LATE_WHILE_STARVED,
+                endNs <= node.closedNs() && history.faults.isStarved(node, Interval.at(endNs)))
+            .accept())
         {
             report(Rule.LATE_COMPLETION, operation, "was due at " + History.format(deadlineNs));
         }
@@ -73,27 +75,29 @@ record CompletionChecker(History history, Consumer<Violation> report)
         }
         else if (reason == null || !operation.failure().toLowerCase(Locale.ROOT).contains(reason))
         {
-            final boolean hasReason = isEndedByOwnNode(operation) ||
-                (isRequest ? mayRequestFail(operation) : mayReceiptFail(operation) || failedWithOlder(operation));
-            if (!hasReason)
+            final Excuses excuses = ownNodeExcuses(operation);
+            if (!(isRequest ? mayRequestFail(operation, excuses) : mayReceiptFail(operation, excuses)))
             {
                 report(Rule.NEEDLESS_FAILURE, operation, "failed, which no fault explains");
             }
         }
     }
 
-    private boolean isEndedByOwnNode(final Operation operation)
+    private Excuses ownNodeExcuses(final Operation operation)
     {
         final NodeHistory node = operation.node();
+        final Interval period = operation.period();
         final long closingNs = operation.endNs() - node.stopNs();
-        return history.faults.has(node, Fault.FAILURES, history.before(node, operation.startNs(), 0)
-            .span(operation.period())) ||
-            closingNs >= 0 && (operation.type() == Operation.Type.REQUEST || operation.startNs() >= node.stopNs() ||
-            closingNs >= Timeouts.CLOSE_NS - Timeouts.TOLERANCE_NS ||
-            operation.failure().contains("the node closed") && wasCutOff(node, operation.period()) ||
-            // The call was still blocked by back pressure.
-            operation.failure().contains("NodeClosedException") &&
-            history.load().hasBacklog(operation, operation.period()));
+        return history.excuses()
+            .add(Excuse.FUTURE_NODE_CRASHED, node.killedNs() <= operation.endNs())
+            .add(Excuse.FUTURE_PENDING_AT_CLOCK_STEP, history.faults.has(node, Fault.Kind.CLOCK_STEP, period))
+            .add(Excuse.REQUEST_PENDING_AT_CLOSE, closingNs >= 0 && operation.type() == Operation.Type.REQUEST)
+            .add(Excuse.FUTURE_STARTED_AFTER_CLOSE, operation.startNs() >= node.stopNs())
+            .add(Excuse.FUTURE_CLOSE_TIMED_OUT, closingNs >= Timeouts.CLOSE_NS - Timeouts.TOLERANCE_NS)
+            .add(Excuse.FUTURE_CLOSED_WITHOUT_PEERS,
+                closingNs >= 0 && operation.failure().contains("the node closed") && wasCutOff(node, period))
+            .add(Excuse.FUTURE_BLOCKED_AT_CLOSE, closingNs >= 0 &&
+                operation.failure().contains("NodeClosedException") && history.load().hasBacklog(operation, period));
     }
 
     /** A closing node stops waiting if it has no peer left, but a fault keeps it from knowing that it is alone. */
@@ -106,44 +110,44 @@ record CompletionChecker(History history, Consumer<Violation> report)
             .anyMatch(peer -> peer.killedNs() <= period.endNs() || history.isUnreachable(node, peer, period, 0));
     }
 
-    private boolean mayRequestFail(final Operation request)
+    private boolean mayRequestFail(final Operation request, final Excuses excuses)
     {
-        // The caller of requestAny does not learn which member a failed request was sent to.
-        return request.server() != null ? mayRequestFail(request, request.server()) :
-            request.node().readyNs() > request.startNs() ||
-            history.nodes.stream().anyMatch(server -> mayRequestFail(request, server));
-    }
-
-    private boolean mayRequestFail(final Operation request, final NodeHistory server)
-    {
+        // A request for which no server was chosen can have failed only because of its own node.
         final NodeHistory node = request.node();
+        final NodeHistory server = request.server() == null ? node : request.server();
         final Interval period = request.period();
-        final long delayNs = history.faults.delayNs(fault -> fault.affects(node, server), period);
-        final boolean isNewForLeavingNode =
-            !request.isForAnyServer() && request.executionCount() == 0 && server.stopNs() <= period.endNs();
+        final Predicate<Fault> isOnPath = fault -> fault.affects(node, server);
+        final boolean hasStopped = server.stopNs() <= period.endNs();
         final boolean hasTimedOut = period.lengthNs() >= history.requestTimeoutNs() - Timeouts.TOLERANCE_NS;
-        final boolean isAbandoned = server.stopNs() <= period.endNs() && server.hasExceededCloseTimeout();
-        return isNewForLeavingNode || isAbandoned || history.isUnreachable(node, server, period, Timeouts.SECOND_NS) ||
-            history.faults.at(server, HANDLER_FAULTS, period.extend(Timeouts.SECOND_NS / 1_000, 0)).anyMatch(fault ->
-                fault.target().equals(request.key()) &&
-            (hasTimedOut || fault.kind() == Fault.Kind.THROWING_CALLBACK ||
-                request.failure().contains("handler is overloaded") &&
-                fault.period().lengthNs() >= history.requestTimeoutNs() / 2)) ||
-            history.faults.isStarved(node, period) || history.faults.isStarved(server, period) ||
-            hasTimedOut && (node.hasFullLog(period) || server.hasFullLog(period)) ||
-            hasTimedOut && (delayNs >= Timeouts.SECOND_NS || history.load().hasBacklog(request, period) &&
-            history.faults.limitsThroughput(fault -> fault.affects(node, server), period));
+        final List<Fault> handlerFaults = history.faults
+            .at(server, HANDLER_FAULTS, period.extend(Timeouts.SECOND_NS / 1_000, 0))
+            .filter(fault -> fault.target().equals(request.key())).toList();
+        return excuses
+            .add(Excuse.REQUEST_BEFORE_READY, request.server() == null && node.readyNs() > request.startNs())
+            .add(Excuse.REQUEST_NAMES_LEAVING_NODE,
+                hasStopped && !request.isForAnyServer() && request.executionCount() == 0)
+            .add(Excuse.REQUEST_SERVER_CLOSE_TIMED_OUT, hasStopped && server.hasExceededCloseTimeout())
+            .add(Excuse.REQUEST_SERVER_UNREACHABLE, history.isUnreachable(node, server, period, Timeouts.SECOND_NS))
+            .add(Excuse.REQUEST_SERVER_CHANGED_ID, history.faults.has(server, Fault.Kind.CLOCK_STEP, period))
+            .add(Excuse.REQUEST_HANDLER_SLOW, hasTimedOut && !handlerFaults.isEmpty())
+            .add(Excuse.REQUEST_HANDLER_THREW,
+                handlerFaults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.THROWING_CALLBACK))
+            .add(Excuse.REQUEST_HANDLER_OVERLOADED, request.failure().contains("handler is overloaded") &&
+                handlerFaults.stream().anyMatch(fault -> fault.period().lengthNs() >= history.requestTimeoutNs() / 2))
+            .add(Excuse.REQUEST_NODE_STARVED,
+                history.faults.isStarved(node, period) || history.faults.isStarved(server, period))
+            .add(Excuse.REQUEST_LOG_FULL, hasTimedOut && (node.hasFullLog(period) || server.hasFullLog(period)))
+            .add(Excuse.REQUEST_PATH_SLOW,
+                hasTimedOut && history.faults.delayNs(isOnPath, period) >= Timeouts.SECOND_NS)
+            .add(Excuse.REQUEST_BEHIND_BACKLOG, hasTimedOut && history.load().hasBacklog(request, period) &&
+                history.faults.limitsThroughput(isOnPath, period))
+            .accept();
     }
 
-    private boolean mayReceiptFail(final Operation operation)
+    private boolean mayReceiptFail(final Operation operation, final Excuses excuses)
     {
         final NodeHistory node = operation.node();
         final Interval period = operation.period();
-        if (operation.isWrite() && history.mayRefuseWrite(period) ||
-            node.seed() != null && node.joinedNs() > period.startNs() || wasPendingWithLoss(operation))
-        {
-            return true;
-        }
 
         // An operation is rejected only if its own flow is full, and an accepted operation fails only by a timeout.
         final boolean hasBacklog = history.load().hasBacklog(operation, period);
@@ -151,20 +155,30 @@ record CompletionChecker(History history, Consumer<Violation> report)
         // A pause can also use up the time of a call that waits for its topic's rate.
         final boolean hasWaited = operation.isRejected() ?
             hasBacklog || hasTimedOut && history.faults.has(node, Fault.Kind.PAUSE, period) : hasTimedOut;
-        return hasWaited && (history.faults.hasSlowReaderOf(operation.flow(), period) ||
-            hasBacklog && history.faults.limitsThroughput(fault -> true, period) ||
-            history.faults.delayNs(fault -> true, period) >= Timeouts.PEER_NS ||
-            history.faults.any(Fault.Kind.SLOW_CPU, period) ||
-            history.nodes.stream().anyMatch(member -> history.isUnreachable(node, member, period, Timeouts.SECOND_NS)));
+        return excuses
+            .add(Excuse.RECEIPT_TABLE_FULL, operation.isWrite() && history.mayRefuseWrite(period))
+            .add(Excuse.RECEIPT_BEFORE_JOIN, node.seed() != null && node.joinedNs() > period.startNs())
+            .add(Excuse.RECEIPT_READER_SLOW, hasWaited && history.faults.hasSlowReaderOf(operation.flow(), period))
+            .add(Excuse.RECEIPT_BEHIND_BACKLOG,
+                hasWaited && hasBacklog && history.faults.limitsThroughput(fault -> true, period))
+            .add(Excuse.RECEIPT_NETWORK_SLOW,
+                hasWaited && history.faults.delayNs(fault -> true, period) >= Timeouts.PEER_NS)
+            .add(Excuse.RECEIPT_MEMBER_STARVED, hasWaited && history.faults.any(Fault.Kind.SLOW_CPU, period))
+            .addFallback(Excuse.RECEIPT_BELOW_MIN_MEMBERS, () -> history.hasTooFewMembers(node, period))
+            .addFallback(Excuse.RECEIPT_MEMBER_UNREACHABLE, () -> hasWaited && history.nodes.stream()
+                .anyMatch(member -> history.isUnreachable(node, member, period, Timeouts.SECOND_NS)))
+            .addFallback(Excuse.RECEIPT_PENDING_WITH_LOSS, () -> wasPendingWithLoss(operation))
+            .addFallback(Excuse.RECEIPT_FAILED_WITH_OLDER, () -> failedWithOlder(operation))
+            .accept();
     }
 
-    /** Receipts that are pending together can share an outcome, so a timeout also fails the next few receipts. */
+    /** Pending receipts can share an outcome, so a timeout, which needs its own excuse, fails the next few too. */
     private boolean failedWithOlder(final Operation operation)
     {
         return history.operations.stream().anyMatch(older ->
             older.node() == operation.node() && older.type() != Operation.Type.REQUEST && !older.isConfirmed() &&
             endsWith(older, operation) && older.startNs() < operation.startNs() &&
-            older.period().lengthNs() >= Timeouts.DELIVERY_NS - Timeouts.TOLERANCE_NS && mayReceiptFail(older));
+            older.period().lengthNs() >= Timeouts.DELIVERY_NS - Timeouts.TOLERANCE_NS);
     }
 
     /** A pause can end the future of the older operation while the engine still waits for its receipt. */

@@ -32,17 +32,23 @@ record DurabilityChecker(History history, Consumer<Violation> report)
                 Rule.JOURNAL_REDELIVERY, node, earlier, message, new Interval(earlier.stopNs(), node.startNs()),
                 "was already processed by " + earlier + ", but is not marked as redelivered"))));
         node.listener().messages().forEach(message -> node.lineage().skip(1)
-            .takeWhile(this::hasClosedInTime).filter(earlier -> earlier.listener().hasProcessed(message)).findFirst()
+            .filter(earlier -> earlier.listener().hasProcessed(message)).findFirst()
+            .filter(earlier -> node.lineage().takeWhile(process -> process != earlier)
+            .map(NodeHistory::journalPredecessor).noneMatch(this::mayHaveLostPosition))
             .ifPresent(earlier -> report.accept(new Violation(
                 Rule.JOURNAL_REDELIVERY, node, earlier, message, new Interval(earlier.stopNs(), node.startNs()),
                 "was already processed by " + earlier + ", which closed gracefully"))));
     }
 
-    /** A node cannot store its position on a disk that is full or hangs. */
-    private boolean hasClosedInTime(final NodeHistory node)
+    private boolean mayHaveLostPosition(final NodeHistory node)
     {
-        return node.closedNs() - node.stopNs() < Timeouts.CLOSE_NS && !history.faults.has(
-            node, Fault.DISK_FAULTS, new Interval(node.stopNs(), node.closedNs()).extend(Timeouts.EVENT_DELAY_NS, 0));
+        final Interval closing = new Interval(node.stopNs(), node.endNs());
+        return history.excuses()
+            .add(Excuse.REPEAT_AFTER_CRASH, node.closedNs() == History.NEVER)
+            .add(Excuse.REPEAT_CLOSE_TIMED_OUT, closing.lengthNs() >= Timeouts.CLOSE_NS)
+            .add(Excuse.REPEAT_DISK_FAULT,
+                history.faults.has(node, Fault.DISK_FAULTS, closing.extend(Timeouts.EVENT_DELAY_NS, 0)))
+            .accept();
     }
 
     private void checkLosses(final NodeHistory last)
@@ -52,7 +58,11 @@ record DurabilityChecker(History history, Consumer<Violation> report)
             // A journal fixes the start of a stream, unless a crash comes before that position is on the disk.
             final long startNs = last.lineage()
                 .mapToLong(process -> durableStartNs(process, stream.publisher())).min().orElseThrow();
-            stream.silentLosses(message -> message.startNs() > startNs || stream.hasStartedBefore(message))
+            final long knownNs = last.lineage().map(NodeHistory::listener)
+                .mapToLong(listener -> StartPositionChecker.latestStartNs(listener, stream.publisher()))
+                .min().orElseThrow();
+            stream.silentLosses(message -> stream.hasStartedBefore(message) || message.startNs() > knownNs &&
+                !history.excuses().add(Excuse.START_POSITION_NOT_ON_DISK, message.startNs() <= startNs).accept())
                 .forEach(message -> report.accept(new Violation(
                     Rule.LOST_AT_RESTART, last, message, "was processed by none of " + last.lineage().toList())));
         }

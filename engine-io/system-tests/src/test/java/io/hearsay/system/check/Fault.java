@@ -74,8 +74,6 @@ public record Fault(Kind kind, Set<NodeHistory> nodes, Interval period, long amo
     static final Set<Kind> OUTAGES = EnumSet.range(Kind.PARTITION, Kind.FULL_SENDER_TABLE);
     /** The faults that delay messages by a bounded time. */
     static final Set<Kind> SLOWDOWNS = EnumSet.range(Kind.SLOW_LINK, Kind.LOST_PUSHES);
-    /** The faults that end a node ID without a departure. */
-    static final Set<Kind> FAILURES = EnumSet.of(Kind.CRASH, Kind.CLOCK_STEP);
     /** The faults that delay an application's readers. */
     static final Set<Kind> SLOW_READERS = EnumSet.of(Kind.SLOW_LISTENER, Kind.BLOCKED_READER, Kind.WAITING_CALLBACK);
     static final Set<Kind> DISK_FAULTS = EnumSet.of(Kind.FULL_DISK, Kind.HUNG_DISK);

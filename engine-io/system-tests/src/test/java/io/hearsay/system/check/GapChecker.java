@@ -62,19 +62,21 @@ record GapChecker(History history, Consumer<Violation> report)
         final Subscriber subscriber, final NodeHistory publisher, final Subscriber.GapNotice gap, final Interval recent,
         final Interval period)
     {
+        final NodeHistory node = subscriber.node();
         return switch (gap.cause())
         {
-            // No peer repairs the messages that were addressed to the ID which a clock step has ended.
-            case LOST -> mayBeUnavailable(subscriber.node(), publisher, period) || history.faults
-                .has(subscriber.node(), Fault.Kind.CLOCK_STEP, history.before(subscriber.node(), gap.timeNs(), 0));
-            case INCOMPLETE -> subscriber.gaps().stream().anyMatch(other ->
-                other.cause() != GapCause.INCOMPLETE &&
-                (other.nodeId() == 0 || other.nodeId() == gap.nodeId()) &&
-                recent.extend(0, Timeouts.EVENT_DELAY_NS).covers(other.timeNs(), other.timeNs()));
-            // A client that has chosen to skip has a stall timeout of zero.
-            case SLOW_CONSUMER -> hasStalled(subscriber, gap, recent) ||
-                subscriber.skipsWhenSlow() && history.load().mayEvict(subscriber.node(), history.faults
-                .at(subscriber.node(), Fault.SLOW_READERS, recent).map(Fault::period).reduce(recent, Interval::span));
+            case LOST -> mayBeUnavailable(node, publisher, gap, period);
+            case INCOMPLETE -> history.excuses()
+                .add(Excuse.GAP_FRAGMENT_IN_OTHER_GAP, subscriber.gaps().stream().anyMatch(other ->
+                    other.cause() != GapCause.INCOMPLETE && (other.nodeId() == 0 || other.nodeId() == gap.nodeId()) &&
+                    recent.extend(0, Timeouts.EVENT_DELAY_NS).covers(other.timeNs(), other.timeNs())))
+                .accept();
+            case SLOW_CONSUMER -> history.excuses()
+                .add(Excuse.GAP_READER_STALLED, hasStalled(subscriber, gap, recent))
+                // A client that has chosen to skip has a stall timeout of zero.
+                .add(Excuse.GAP_READER_SKIPS, subscriber.skipsWhenSlow() && history.load().mayEvict(node, history.faults
+                    .at(node, Fault.SLOW_READERS, recent).map(Fault::period).reduce(recent, Interval::span)))
+                .accept();
             default -> false;
         };
     }
@@ -87,20 +89,41 @@ record GapChecker(History history, Consumer<Violation> report)
     }
 
     /** Returns true if a record of a publisher, which need not be a message of the application, may have been lost. */
-    private boolean mayBeUnavailable(final NodeHistory node, final NodeHistory publisher, final Interval period)
+    private boolean mayBeUnavailable(
+        final NodeHistory node, final NodeHistory publisher, final Subscriber.GapNotice gap, final Interval period)
     {
         final List<Interval> outages = outagesAndDowntime(node, publisher, period);
-        final boolean isSlow = history.faults.delayNs(fault -> fault.affects(node, publisher), period) >=
-            Timeouts.CLOSE_NS;
-        return history.faults.has(publisher, Fault.FAILURES, period) ||
-            history.faults.any(Fault.Kind.FULL_ORIGIN_TABLE, period) ||
-            hasLostSeed(node, period) || hasLostSeed(publisher, period) ||
-            history.faults.hasOutage(node, publisher, period, Timeouts.PEER_NS) ||
-            (isSlow || publisher.hasExceededCloseTimeout() || !outages.isEmpty()) &&
-            publisher.stopNs() <= period.endNs() ||
-            outages.stream().anyMatch(outage -> history.load().mayEvict(publisher, outage.span(period))) ||
-            mayEvictBeforeFirstContact(node, publisher, period) ||
-            publisher.stopNs() <= period.endNs() && hasLeftBeforeVerifyingNewId(node, publisher);
+        final boolean hasLeft = publisher.stopNs() <= period.endNs() && publisher.closedNs() != History.NEVER;
+        return history.excuses()
+            .add(Excuse.GAP_PUBLISHER_CRASHED, history.faults.has(publisher, Fault.Kind.CRASH, period))
+            .add(Excuse.GAP_IN_STREAM_OF_FORMER_ID, publisher.formerIds.contains(gap.nodeId()) &&
+                history.faults.has(publisher, Fault.Kind.CLOCK_STEP, period))
+            // No peer repairs the messages that were addressed to the ID which a clock step has ended.
+            .add(Excuse.GAP_IN_STREAM_TO_FORMER_ID,
+                history.faults.has(node, Fault.Kind.CLOCK_STEP, history.before(node, gap.timeNs(), 0)))
+            .add(Excuse.GAP_ORIGIN_TABLE_FULL, history.faults.any(Fault.Kind.FULL_ORIGIN_TABLE, period))
+            .add(Excuse.GAP_NODE_LOST_SEED, hasLostSeed(node, period))
+            .add(Excuse.GAP_PUBLISHER_LOST_SEED, hasLostSeed(publisher, period))
+            .add(Excuse.GAP_LONG_OUTAGE, history.faults.hasOutage(node, publisher, period, Timeouts.PEER_NS))
+            .add(Excuse.GAP_CLOSE_TIMED_OUT, hasLeft && publisher.hasExceededCloseTimeout())
+            .add(Excuse.GAP_PUBLISHER_LEFT_DURING_OUTAGE,
+                hasLeft && !outages.isEmpty() && !history.hadToServe(publisher, node))
+            .add(Excuse.GAP_OTHER_SOURCE_FAILED,
+                hasLeft && !outages.isEmpty() && hasLostOtherSource(node, publisher, gap.timeNs()))
+            .add(Excuse.GAP_EVICTED_DURING_OUTAGE,
+                outages.stream().anyMatch(outage -> history.load().mayEvict(publisher, outage.span(period))))
+            .add(Excuse.GAP_EVICTED_BEFORE_CONTACT, mayEvictBeforeFirstContact(node, publisher, period))
+            .add(Excuse.GAP_PUBLISHER_LEFT_BEFORE_NEW_ID, hasLeft && hasLeftBeforeVerifyingNewId(node, publisher))
+            .accept();
+    }
+
+    /** A closing peer does not wait for a node that has another source, which can then fail. */
+    private boolean hasLostOtherSource(final NodeHistory node, final NodeHistory peer, final long gapNs)
+    {
+        return history.nodes.stream().anyMatch(other -> other != node && other != peer &&
+            other.startNs() < peer.stopNs() && other.stopNs() > peer.stopNs() - Timeouts.SECOND_NS &&
+            (other.killedNs() <= gapNs || history.faults.outages(node, other, new Interval(peer.stopNs(), gapNs))
+            .stream().anyMatch(outage -> outage.endNs() > peer.stopNs())));
     }
 
     /** A publisher serves a node's new ID only after a probe has verified it, which a lossy network delays. */
@@ -182,24 +205,43 @@ record GapChecker(History history, Consumer<Violation> report)
     private boolean couldSupply(
         final NodeHistory peer, final NodeHistory node, final Operation message, final long gapNs)
     {
-        final Interval waiting = history.before(node, gapNs, Timeouts.GAP_NS);
-        final long declaredNs = history.before(node, gapNs, 0).startNs();
-        if (peer.stopNs() <= gapNs || peer.startNs() > waiting.startNs() && peer != message.node() ||
-            history.storedNs(peer, message) > (peer == message.node() ? gapNs : declaredNs) ||
-            history.faults.any(Fault.Kind.FULL_ORIGIN_TABLE, waiting) ||
-            hasLostSeed(node, waiting) && node.presenceOf(peer).stream().noneMatch(waiting::overlaps) ||
-            history.faults.has(peer, Fault.Kind.CLOCK_STEP, waiting) ||
-            history.faults.has(node, Fault.Kind.CLOCK_STEP, waiting) ||
-            history.faults.hasOutage(node, peer, new Interval(declaredNs, gapNs), Timeouts.GAP_NS))
+        final long storedNs = history.storedNs(peer, message);
+        if (storedNs > gapNs || peer.startNs() > gapNs)
         {
             return false;
         }
+        final Interval waiting = history.before(node, gapNs, Timeouts.GAP_NS);
+        final Interval declaring = history.before(node, gapNs, 0);
+        final boolean isPublisher = peer == message.node();
+        final boolean hasStopped = peer.stopNs() <= gapNs;
+        final boolean hasCrashed = hasStopped && peer.closedNs() == History.NEVER;
+        final boolean hasTimedOut = hasStopped && peer.hasExceededCloseTimeout();
+        return !history.excuses()
+            .add(Excuse.LOSS_PEER_CRASHED, hasCrashed)
+            .add(Excuse.LOSS_PEER_CLOSE_TIMED_OUT, hasTimedOut)
+            .add(Excuse.LOSS_PEER_LEFT_WITHOUT_CONTACT,
+                hasStopped && !hasCrashed && !hasTimedOut && !history.hadToServe(peer, node))
+            .add(Excuse.LOSS_OTHER_SOURCE_FAILED, hasStopped && !hasCrashed && hasLostOtherSource(node, peer, gapNs))
+            .add(Excuse.LOSS_PEER_STARTED_LATE, !isPublisher && peer.startNs() > waiting.startNs())
+            .add(Excuse.LOSS_PEER_RECEIVED_LATE, !isPublisher && storedNs > declaring.startNs())
+            .add(Excuse.LOSS_ORIGIN_TABLE_FULL, history.faults.any(Fault.Kind.FULL_ORIGIN_TABLE, waiting))
+            .add(Excuse.LOSS_NODE_LOST_SEED,
+                node.presenceOf(peer).stream().noneMatch(waiting::overlaps) && hasLostSeed(node, waiting))
+            .add(Excuse.LOSS_PEER_CHANGED_ID, history.faults.has(peer, Fault.Kind.CLOCK_STEP, waiting))
+            .add(Excuse.LOSS_NODE_CHANGED_ID, history.faults.has(node, Fault.Kind.CLOCK_STEP, waiting))
+            .add(Excuse.LOSS_LONG_OUTAGE,
+                !hasStopped && history.faults.hasOutage(node, peer, declaring, Timeouts.GAP_NS))
+            .add(Excuse.LOSS_EVICTED, !retains(peer, message, Math.min(gapNs, peer.endNs())))
+            .accept();
+    }
 
+    private boolean retains(final NodeHistory peer, final Operation message, final long untilNs)
+    {
         // Earlier traffic counts if a fault has kept it from the peer until after the message.
         final Interval retention = history.faults
             .at(peer, Fault.OUTAGES, Interval.at(message.startNs()).extend(AFTERMATH_NS, 0)).map(Fault::period)
             .map(outage -> Interval.at(outage.startNs()))
-            .reduce(new Interval(message.startNs(), gapNs), Interval::span);
+            .reduce(new Interval(message.startNs(), untilNs), Interval::span);
         return peer.hasJournal() && !history.faults.has(
             peer, Fault.DISK_FAULTS, retention.extend(Timeouts.TOLERANCE_NS, 0)) ||
             peer.listener().hasReceived(message) && !history.load().mayEvict(peer, retention);

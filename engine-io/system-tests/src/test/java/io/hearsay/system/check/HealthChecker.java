@@ -52,16 +52,18 @@ record HealthChecker(History history, Consumer<Violation> report)
         // A real process can be short of processor time as well, whatever fault is injected.
         final boolean isLink = fault.kind() == Fault.Kind.SLOW_LINK;
         final Predicate<Warning.Code> isCause = code -> code == Warning.Code.LIMITED_BY_LINK && isLink ||
-            code == Warning.Code.LIMITED_BY_CPU && (!isLink || history.schedulingDelayNs() > 0);
+            code == Warning.Code.LIMITED_BY_CPU && (!isLink || history.schedulingDelayNs(fault.period()) > 0);
         history.load().backlogs(fault.period()).filter(backlog -> backlog.node() != member).forEach(backlog ->
         {
             final Interval limited = new Interval(
                 Math.max(fault.period().startNs(), backlog.period().startNs()),
                 Math.min(Math.min(fault.period().endNs(), member.stopNs()), backlog.period().endNs()));
-            if (limited.lengthNs() > DIAGNOSIS_NS + history.schedulingDelayNs() &&
-                history.faults.during(EnumSet.allOf(Fault.Kind.class), limited).count() == 1 &&
+            if (limited.lengthNs() > DIAGNOSIS_NS + history.schedulingDelayNs(limited) &&
                 backlog.node().errors.stream().noneMatch(logged -> logged.error() instanceof Warning warning &&
-                member.hasNodeId(warning.memberId()) && isCause.test(warning.code())))
+                member.hasNodeId(warning.memberId()) && isCause.test(warning.code())) && !history.excuses()
+                .add(Excuse.HEALTH_LIMIT_HAS_SEVERAL_CAUSES,
+                    history.faults.during(EnumSet.allOf(Fault.Kind.class), limited).count() > 1)
+                .accept())
             {
                 report.accept(new Violation(Rule.LIMIT_NOT_REPORTED, backlog.node(), member, null, limited,
                     "did not log that " + member + " limited " + backlog.flow() + " " + limited));
@@ -109,7 +111,11 @@ record HealthChecker(History history, Consumer<Violation> report)
             .filter(other -> !other.snapshot().table().equals(node.snapshot().table())).toList();
         if (!isHealthy(node))
         {
-            if (isDelivering && !isBlocked && differing.isEmpty())
+            if (!history.excuses()
+                .add(Excuse.HEALTH_NOT_DELIVERING, !isDelivering)
+                .add(Excuse.HEALTH_LISTENER_STILL_BLOCKED, isBlocked)
+                .add(Excuse.HEALTH_REPLICAS_DIFFER, !differing.isEmpty())
+                .accept())
             {
                 report(Rule.HEALTH_NOT_RECOVERED, node, node.snapshot().problems().toString());
             }

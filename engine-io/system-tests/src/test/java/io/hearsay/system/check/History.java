@@ -10,6 +10,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
+import io.hearsay.internal.core.spi.Warning;
+
 import static java.time.Duration.ofSeconds;
 
 /**
@@ -31,14 +33,19 @@ public final class History
 
     public final List<NodeHistory> nodes = new ArrayList<>();
     public final List<Operation> operations = new ArrayList<>();
+    public final List<OneWayMessage> oneWayMessages = new ArrayList<>();
     public final Faults faults = new Faults();
+    /** The periods in which the machine that runs real processes had no processor time to spare. */
+    public final List<Interval> busyPeriods = new ArrayList<>();
     /** The performance on a fault-free network, measured once before and once after the faults. */
     public final List<Performance> performance = new ArrayList<>();
 
     private final Map<Subscriber, Map<NodeHistory, StreamView>> streams = new HashMap<>();
     private final Map<Subscriber, Subscriber> lineages = new HashMap<>();
     private final long schedulingDelayNs;
+    private final Excuses.Counts excuseCounts = new Excuses.Counts();
     private Load load;
+    private int minMembers = 1;
     private long endNs;
     private boolean mayHavePurged;
 
@@ -48,7 +55,7 @@ public final class History
         this(Duration.ZERO);
     }
 
-    /** Creates the history of real processes. The checkers extend their time limits by the scheduling delay. */
+    /** Creates the history of real processes. The scheduling delay extends the time limits in busy periods. */
     public History(final Duration schedulingDelay)
     {
         schedulingDelayNs = schedulingDelay.toNanos();
@@ -117,6 +124,8 @@ public final class History
         new DurabilityChecker(this, violations::add).check();
         new IsolationChecker(this, violations::add).check();
         new SilenceChecker(this, violations::add).check();
+        new CacheChecker(this, violations::add).check();
+        new OneWayChecker(this, violations::add).check();
         new ReadinessChecker(this, violations::add).check();
         new ReceiptChecker(this, violations::add).check();
         new CompletionChecker(this, violations::add).check();
@@ -125,6 +134,29 @@ public final class History
         new RecoveryChecker(this, violations::add).check();
         new HealthChecker(this, violations::add).check();
         return violations;
+    }
+
+    /** Returns how often the checkers have applied each {@link Excuse}, including those that never applied. */
+    public Map<String, Long> excuseCounts()
+    {
+        return excuseCounts.byName();
+    }
+
+    /** Starts to judge one bad outcome. */
+    Excuses excuses()
+    {
+        return new Excuses(excuseCounts);
+    }
+
+    /** Records the value of the option <code>minMembers</code>, which all nodes share. */
+    public void minMembers(final int count)
+    {
+        minMembers = count;
+    }
+
+    int minMembers()
+    {
+        return minMembers;
     }
 
     public static String format(final long timeNs)
@@ -219,27 +251,57 @@ public final class History
      */
     boolean isUnreachable(final NodeHistory node, final NodeHistory member, final Interval period, final long minNs)
     {
+        final Interval undetected = withDetectionTime(node, period);
+        return member.startNs() <= period.endNs() && member.endNs() >= undetected.startNs() &&
+            (faults.has(member, Fault.Kind.CRASH, undetected) || faults.hasOutage(node, member, period, minNs) ||
+            mayHaveMissedDeparture(node, member, period.endNs()));
+    }
+
+    /** Returns true if a node may not yet have declared an ID failed that a step of a member's clock has ended. */
+    boolean mayAwaitFormerId(final NodeHistory node, final NodeHistory member, final Interval period)
+    {
+        return !member.formerIds.isEmpty() &&
+            faults.has(member, Fault.Kind.CLOCK_STEP, withDetectionTime(node, period));
+    }
+
+    private Interval withDetectionTime(final NodeHistory node, final Interval period)
+    {
         // Each of up to three pauses of the node adds one suspicion period, as in Lifeguard.
         final long pauseCount = faults
             .at(node, EnumSet.of(Fault.Kind.PAUSE), period.extend(2 * Timeouts.PEER_NS, 0)).limit(3).count();
-        final Interval undetected =
-            before(node, period.startNs(), (2 + pauseCount) * Timeouts.PEER_NS / 2).span(period);
-        return member.startNs() <= period.endNs() && member.endNs() >= undetected.startNs() &&
-            (faults.has(member, Fault.FAILURES, undetected) || faults.hasOutage(node, member, period, minNs) ||
-            mayHaveMissedDeparture(node, member, period.endNs()));
+        return before(node, period.startNs(), (2 + pauseCount) * Timeouts.PEER_NS / 2).span(period);
     }
 
-    /** Returns true if a fault entitles a node to consider a member failed at some time in a period. */
-    boolean maySeemFailed(final NodeHistory node, final NodeHistory member, final Interval period)
+    /**
+     * Returns true if a node has closed within <code>closeTimeout</code> while a member was live and not leaving. That
+     * member must lose nothing through the stop.
+     */
+    boolean hadToServe(final NodeHistory node, final NodeHistory member)
     {
-        final Interval past = new Interval(node.startNs(), period.endNs()).extend(Timeouts.PEER_NS, 0);
-        return member.startNs() <= period.endNs() &&
-            (isUnreachable(node, member, period, Timeouts.PEER_NS) || faults.has(member, Fault.FAILURES, past) ||
-            mayHaveMissedDeparture(node, member, period.endNs()));
+        if (node.closedNs() == NEVER || node.hasExceededCloseTimeout() || member.stopNs() <= node.endNs())
+        {
+            return false;
+        }
+        // A member is live again after an outage as soon as it is listed again.
+        final Interval closing = new Interval(node.stopNs(), node.endNs());
+        return !mayAwaitFormerId(node, member, closing) && node.presenceOf(member).stream()
+            .filter(presence -> presence.covers(node.stopNs(), node.stopNs()))
+            .anyMatch(presence -> faults.outages(node, member, closing).stream()
+            .allMatch(outage -> outage.endNs() <= presence.startNs()));
+    }
+
+    /** Returns true if fewer than <code>minMembers</code> members were available to a node throughout a period. */
+    boolean hasTooFewMembers(final NodeHistory node, final Interval period)
+    {
+        final long untilNs = Math.min(period.endNs(), node.stopNs());
+        return minMembers > 1 && 1 + nodes.stream()
+            .filter(member -> member != node && member.stopNs() > period.endNs())
+            .filter(member -> node.presenceOf(member).stream().anyMatch(p -> p.covers(period.startNs(), untilNs)))
+            .filter(member -> !isUnreachable(node, member, period, Timeouts.PEER_NS)).count() < minMembers;
     }
 
     /** A restarted node misses a departure if its predecessor failed before the journal had stored that. */
-    private boolean mayHaveMissedDeparture(final NodeHistory node, final NodeHistory member, final long timeNs)
+    boolean mayHaveMissedDeparture(final NodeHistory node, final NodeHistory member, final long timeNs)
     {
         if (member.stopNs() > timeNs)
         {
@@ -250,7 +312,7 @@ public final class History
         final boolean hasReachedNoPeer = member.joinedNs() == NEVER && faults
             .during(EnumSet.of(Fault.Kind.POOR_NETWORK), departure).anyMatch(fault -> fault.amountNs() > 0);
         return hasReachedNoPeer || faults.hasOutage(node, member, departure, 0) || node.journalPredecessor() != null &&
-            faults.has(node.journalPredecessor(), Fault.FAILURES, departure.extend(0, 2 * Timeouts.SECOND_NS));
+            faults.has(node.journalPredecessor(), Fault.Kind.CRASH, departure.extend(0, 2 * Timeouts.SECOND_NS));
     }
 
     /** Returns true if a member may have refused a table write in a period, because its table could not grow. */
@@ -262,7 +324,7 @@ public final class History
         return load().mayFillTable(period.endNs()) || nodes.stream().anyMatch(node ->
             faults.has(node, Fault.Kind.FULL_DISK, recent) && node.errors.stream()
             .anyMatch(report -> report.timeNs() <= period.endNs() + Timeouts.TOLERANCE_NS &&
-            report.error().toString().contains("The table cannot grow")));
+            report.is(Warning.Code.DISK_WRITE_FAILED)));
     }
 
     /** Returns the timeout of requests, which does not expire merely because the machine is busy. */
@@ -274,6 +336,12 @@ public final class History
     long schedulingDelayNs()
     {
         return schedulingDelayNs;
+    }
+
+    /** Returns the time by which a lack of processor time may have delayed a real process in a period. */
+    long schedulingDelayNs(final Interval period)
+    {
+        return busyPeriods.stream().anyMatch(period::overlaps) ? schedulingDelayNs : 0;
     }
 
     long endNs()

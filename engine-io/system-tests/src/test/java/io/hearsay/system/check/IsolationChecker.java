@@ -35,9 +35,11 @@ record IsolationChecker(History history, Consumer<Violation> report)
     {
         final Operation message = delivery.message();
         final Interval period = new Interval(message.startNs(), delivery.timeNs());
-        if (isLate(message, period, fault -> true) && areHealthy(message.node(), node, period) &&
-            !history.faults.hasSlowReaderOf(message.key(), period) && !isBehindOutage(message.node(), node, period) &&
-            !sharesSlowLinkWithCatchUp(message.node(), period))
+        final NodeHistory sender = message.node();
+        if (period.lengthNs() > LIMIT_NS && !excuses(message, node, period, fault -> true)
+            .addFallback(Excuse.DELAY_DELIVERY_BEHIND_OUTAGE, () -> isBehindOutage(sender, node, period))
+            .addFallback(Excuse.DELAY_CATCH_UP_ON_SLOW_LINK, () -> sharesSlowLinkWithCatchUp(sender, period))
+            .accept())
         {
             report(Rule.SLOW_DELIVERY, node, message, period);
         }
@@ -47,9 +49,10 @@ record IsolationChecker(History history, Consumer<Violation> report)
     {
         final Interval period = request.period();
         final NodeHistory server = request.server();
-        if (isLate(request, period, fault -> fault.affects(request.node(), server)) &&
-            areHealthy(request.node(), server, period) && !history.faults.hasSlowReaderOf(request.key(), period) &&
-            !mayHaveTriedClosingServer(request))
+        final Predicate<Fault> isOnPath = fault -> fault.affects(request.node(), server);
+        if (period.lengthNs() > LIMIT_NS && !excuses(request, server, period, isOnPath)
+            .addFallback(Excuse.DELAY_DECLINED_BY_CLOSING_SERVER, () -> mayHaveTriedClosingServer(request))
+            .accept())
         {
             report(Rule.SLOW_RESPONSE, server, request, period);
         }
@@ -68,12 +71,20 @@ record IsolationChecker(History history, Consumer<Violation> report)
         final Interval period = operation.period();
         final NodeHistory node = operation.node();
         // A member that has crashed delays receipts until it is declared failed.
-        if (isLate(operation, period, fault -> true) && areHealthy(node, node, period) && !node.hasFullLog(period) &&
-            history.nodes.stream().noneMatch(member ->
-            history.isUnreachable(node, member, period, 0) || history.faults.isStarved(member, period) ||
-            member != node && period.overlaps(member.startNs(), member.endNs()) &&
-            isBehindOutage(node, member, period)) &&
-            !history.faults.hasSlowReaderOf(operation.flow(), period) && !mayProbeFailedMemberAlone(node, period))
+        if (period.lengthNs() > LIMIT_NS && !excuses(operation, node, period, fault -> true)
+            .addFallback(Excuse.DELAY_LOG_FULL, () -> node.hasFullLog(period))
+            .addFallback(Excuse.DELAY_MEMBER_UNREACHABLE, () ->
+                history.nodes.stream().anyMatch(member -> history.isUnreachable(node, member, period, 0)))
+            .addFallback(Excuse.DELAY_RECEIPT_AWAITS_FORMER_ID, () ->
+                history.nodes.stream().anyMatch(member -> history.mayAwaitFormerId(node, member, period)))
+            .addFallback(Excuse.DELAY_MEMBER_STARVED, () ->
+                history.nodes.stream().anyMatch(member -> history.faults.isStarved(member, period)))
+            .addFallback(Excuse.DELAY_RECEIPT_BEHIND_OUTAGE, () -> history.nodes.stream().anyMatch(member ->
+                member != node && period.overlaps(member.startNs(), member.endNs()) &&
+                isBehindOutage(node, member, period)))
+            .addFallback(Excuse.DELAY_PROBING_FAILED_MEMBER, () -> mayProbeFailedMemberAlone(node, period))
+            .addFallback(Excuse.DELAY_BELOW_MIN_MEMBERS, () -> history.hasTooFewMembers(node, period))
+            .accept())
         {
             report(Rule.SLOW_RECEIPT, node, operation, period);
         }
@@ -88,15 +99,28 @@ record IsolationChecker(History history, Consumer<Violation> report)
             member != node && member.startNs() < period.startNs() && member.stopNs() > period.endNs());
     }
 
-    private boolean isLate(final Operation operation, final Interval period, final Predicate<Fault> isOnPath)
+    /** Returns the excuses that deliveries, responses and receipts share. */
+    private Excuses excuses(
+        final Operation operation, final NodeHistory receiver, final Interval period, final Predicate<Fault> isOnPath)
     {
-        final long excessNs = period.lengthNs() - LIMIT_NS - history.schedulingDelayNs();
-        return excessNs > 0 && excessNs > history.faults.delayNs(isOnPath, period) + fanOutNs(operation, period) +
-            missedTurnsNs(period, isOnPath) + competitionNs(operation, period, isOnPath) &&
-            !history.load().hasBacklog(operation, period) &&
+        final NodeHistory sender = operation.node();
+        final Faults faults = history.faults;
+        final long excessNs = period.lengthNs() - LIMIT_NS - history.schedulingDelayNs(period);
+        final String topic = operation.type() == Operation.Type.REQUEST ? operation.key() : operation.flow();
+        return history.excuses()
+            .add(Excuse.DELAY_REAL_MACHINE_BUSY, excessNs <= 0)
+            .add(Excuse.DELAY_OWN_BACKLOG, history.load().hasBacklog(operation, period))
+            .add(Excuse.DELAY_NOT_READY, Math.max(sender.readyNs(), receiver.readyNs()) > period.startNs())
+            .addFallback(Excuse.DELAY_PATH_SLOW, () -> excessNs <= faults.delayNs(isOnPath, period) +
+                fanOutNs(operation, period) + missedTurnsNs(period, isOnPath) +
+                competitionNs(operation, period, isOnPath))
             // The completion of a future is observed by a dependent stage.
-            !(period.equals(operation.period()) &&
-            history.faults.has(operation.node(), Fault.Kind.BLOCKED_STAGE, period));
+            .addFallback(Excuse.DELAY_STAGE_BLOCKED, () ->
+                period.equals(operation.period()) && faults.has(sender, Fault.Kind.BLOCKED_STAGE, period))
+            .addFallback(Excuse.DELAY_READER_SLOW, () -> faults.hasSlowReaderOf(topic, period))
+            .addFallback(Excuse.DELAY_UNREACHABLE_OR_STARVED, () -> !areHealthy(sender, receiver, period))
+            .addFallback(Excuse.DELAY_ID_CHANGED, () -> faults.has(sender, Fault.Kind.CLOCK_STEP, period) ||
+                faults.has(receiver, Fault.Kind.CLOCK_STEP, period));
     }
 
     /**

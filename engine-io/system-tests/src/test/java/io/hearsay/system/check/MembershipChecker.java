@@ -33,7 +33,13 @@ record MembershipChecker(History history, Consumer<Violation> report)
     {
         final Interval period = history.before(node, change.timeNs(), Timeouts.PEER_NS);
         history.nodeOf(change.nodeId())
-            .filter(member -> !history.maySeemFailed(node, member, period))
+            .filter(member -> !history.excuses()
+                .add(Excuse.VERDICT_MEMBER_CRASHED, member.killedNs() <= change.timeNs())
+                .add(Excuse.VERDICT_ON_FORMER_ID, member.formerIds.contains(change.nodeId()))
+                .add(Excuse.VERDICT_DEPARTURE_MISSED, history.mayHaveMissedDeparture(node, member, change.timeNs()))
+                .addFallback(Excuse.VERDICT_LONG_OUTAGE, () ->
+                    history.isUnreachable(node, member, period, Timeouts.PEER_NS))
+                .accept())
             .ifPresent(member -> report.accept(new Violation(Rule.NEEDLESS_VERDICT, node, member, null, period,
                 "declared " + member + " failed at " + History.format(change.timeNs()))));
     }
@@ -67,13 +73,17 @@ record MembershipChecker(History history, Consumer<Violation> report)
     }
 
     /** A member listener runs concurrently with the message listeners, and may be cut off when its node ends. */
-    private static boolean mayJoinLater(final Subscriber subscriber, final Subscriber.Delivery delivery)
+    private boolean mayJoinLater(final Subscriber subscriber, final Subscriber.Delivery delivery)
     {
         // A durable subscription resumes with messages whose senders an earlier process has listed.
         final boolean isResumed = subscriber.node().journalPredecessor() != null && delivery.message() != null &&
             delivery.message().startNs() <= subscriber.node().journalPredecessor().endNs();
-        return !subscriber.isPolling() && (isResumed || !subscriber.node().isRunning() ||
-            subscriber.memberChanges().stream().anyMatch(change -> change.nodeId() == delivery.nodeId()));
+        return !subscriber.isPolling() && history.excuses()
+            .add(Excuse.JOIN_SEEN_BEFORE_RESTART, isResumed)
+            .add(Excuse.JOIN_ON_CONCURRENT_LISTENER,
+                subscriber.memberChanges().stream().anyMatch(change -> change.nodeId() == delivery.nodeId()))
+            .addFallback(Excuse.JOIN_CUT_OFF_BY_STOP, () -> !subscriber.node().isRunning())
+            .accept();
     }
 
     private void checkView(final NodeHistory node, final String source, final Set<Long> view)

@@ -11,6 +11,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
+import io.hearsay.internal.core.spi.Warning;
+
 /** The observations of one process, from its start until it is closed or killed. */
 public final class NodeHistory
 {
@@ -20,6 +22,10 @@ public final class NodeHistory
 
     public record ErrorReport(long timeNs, Throwable error)
     {
+        boolean is(final Warning.Code code)
+        {
+            return error instanceof Warning warning && warning.code() == code;
+        }
     }
 
     /** An observation of a put that has a time to live. */
@@ -74,6 +80,10 @@ public final class NodeHistory
     /** The times at which a listener received a message that the authorization rules forbid. */
     public final List<Long> unauthorizedDeliveries = new ArrayList<>();
     public final List<String> addresses = new ArrayList<>();
+    /** The node IDs that a step of the clock may have ended. */
+    public final Set<Long> formerIds = new HashSet<>();
+    public final List<OneWayMessage.Arrival> oneWayArrivals = new ArrayList<>();
+    public final List<OneWayMessage.LossReport> oneWayLossReports = new ArrayList<>();
     final List<Subscriber> subscribers = new ArrayList<>();
     final List<Operation> publications = new ArrayList<>();
 
@@ -295,7 +305,7 @@ public final class NodeHistory
     boolean hasFullLog(final Interval period)
     {
         return errors.stream().anyMatch(warning ->
-            warning.error().toString().contains("A client has kept the log full") &&
+            warning.is(Warning.Code.CLIENT_STALLED) &&
             Interval.at(warning.timeNs()).extend(Timeouts.STALL_NS, 0).overlaps(period));
     }
 
@@ -305,9 +315,10 @@ public final class NodeHistory
         return name;
     }
 
-    /** Returns true if the node has warned of an unfinished close, for which {@link SilenceChecker} demands a fault. */
+    /** Returns true if the node has used up <code>closeTimeout</code>, and has reported what it abandoned. */
     boolean hasExceededCloseTimeout()
     {
-        return errors.stream().anyMatch(report -> report.error().toString().contains("closed before other nodes ack"));
+        return endNs() - stopNs >= Timeouts.CLOSE_NS - Timeouts.TOLERANCE_NS &&
+            errors.stream().anyMatch(report -> report.is(Warning.Code.CLOSED_UNACKNOWLEDGED));
     }
 }

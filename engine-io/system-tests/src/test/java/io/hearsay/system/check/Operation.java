@@ -72,6 +72,12 @@ public final class Operation
         isForAnyServer = member == null;
     }
 
+    /** Records the member that the failure of this request names. */
+    public void onFailedAt(final NodeHistory member)
+    {
+        server = member;
+    }
+
     /** Records that a member's handler has started to execute this request. */
     public void onExecuted(final NodeHistory member)
     {

@@ -1,5 +1,6 @@
 package io.hearsay.system.check;
 
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -17,7 +18,9 @@ record ReadinessChecker(History history, Consumer<Violation> report)
                 checkTable(node);
                 checkCatchUp(node);
             }
-            else if (node.isRunning() && node.snapshot().problems().isEmpty())
+            else if (node.isRunning() && !history.excuses()
+                .add(Excuse.READY_NEVER_WHILE_UNHEALTHY, !node.snapshot().problems().isEmpty())
+                .accept())
             {
                 report.accept(new Violation(Rule.NEVER_READY, node, null, "is healthy, but was never RUNNING"));
             }
@@ -37,17 +40,46 @@ record ReadinessChecker(History history, Consumer<Violation> report)
         final Interval startup = new Interval(node.startNs(), node.readyNs());
         for (final Operation write : node.writesMissingWhenReady)
         {
-            final Interval period = write.period().span(startup);
             if (write.type() == Operation.Type.PUT && write.isConfirmed() && write.endNs() < node.startNs() &&
-                !history.load().mayFillTable(node.readyNs()) && !mayBeReplaced(write, node.readyNs()) &&
-                history.faults.during(Fault.OUTAGES, period).findAny().isEmpty() &&
-                node.seed().stopNs() > node.readyNs() && !hasJoinedOtherSide(node, startup))
+                !mayBeMissing(node, write, startup))
             {
                 report.accept(new Violation(Rule.READY_WITHOUT_TABLE, node, node.seed(), write, startup,
                     "was missing when the node became RUNNING at " + History.format(node.readyNs())));
                 return;
             }
         }
+    }
+
+    private boolean mayBeMissing(final NodeHistory node, final Operation write, final Interval startup)
+    {
+        final NodeHistory seed = node.seed();
+        final List<NodeHistory> others = history.nodes.stream()
+            .filter(member -> member != node && member != seed && member.readyNs() <= node.readyNs())
+            .filter(member -> node.presenceOf(member).stream().anyMatch(startup::overlaps)).toList();
+        // The node has to continue with another member if its seed fails or leaves.
+        final boolean hasNoOtherSource = others.stream().allMatch(member -> member.readyNs() > node.startNs() ||
+            hasLeftWithoutServing(member, node) || hasFailed(member, node, startup));
+        return history.excuses()
+            .add(Excuse.READY_TABLE_FULL, history.load().mayFillTable(node.readyNs()))
+            .add(Excuse.READY_SOURCES_FAILED, hasNoOtherSource && hasFailed(seed, node, startup))
+            .add(Excuse.READY_SOURCES_LEFT_WITHOUT_CONTACT, hasNoOtherSource && hasLeftWithoutServing(seed, node) &&
+                node.errors.stream().anyMatch(error -> error.timeNs() <= node.readyNs() + Timeouts.EVENT_DELAY_NS))
+            .add(Excuse.READY_SOURCE_MISSED_WRITE, others.stream().anyMatch(member ->
+                member.writesMissingWhenReady.contains(write) || history.faults
+                .outages(member, seed, startup).stream().anyMatch(outage -> outage.startNs() <= write.endNs())))
+            .add(Excuse.READY_ON_OTHER_SIDE, hasJoinedOtherSide(node, startup))
+            .addFallback(Excuse.READY_VALUE_REPLACED, () -> mayBeReplaced(write, node.readyNs()))
+            .accept();
+    }
+
+    private boolean hasFailed(final NodeHistory source, final NodeHistory node, final Interval startup)
+    {
+        return source.killedNs() <= node.readyNs() || history.faults.hasOutage(node, source, startup, Timeouts.PEER_NS);
+    }
+
+    private boolean hasLeftWithoutServing(final NodeHistory source, final NodeHistory node)
+    {
+        return source.stopNs() <= node.readyNs() && !history.hadToServe(source, node);
     }
 
     /**
@@ -73,14 +105,17 @@ record ReadinessChecker(History history, Consumer<Violation> report)
     /** The messages from before the start must not still be arriving from a reachable publisher a second later. */
     private void checkCatchUp(final NodeHistory node)
     {
-        final long dueNs = node.afterRunning(node.readyNs(), Timeouts.SECOND_NS + history.schedulingDelayNs());
+        final long delayNs = history.schedulingDelayNs(Interval.at(node.readyNs()).extend(0, Timeouts.SECOND_NS));
+        final long dueNs = node.afterRunning(node.readyNs(), Timeouts.SECOND_NS + delayNs);
         for (final Subscriber.Delivery delivery : node.listener().events(Subscriber.Delivery.class))
         {
             final Operation message = delivery.message();
             final Interval period = new Interval(node.startNs(), delivery.timeNs());
             if (node.journalPredecessor() != null && delivery.timeNs() > dueNs && message != null &&
-                message.period().endNs() < node.startNs() && !history.isUnreachable(node, message.node(), period, 0) &&
-                !history.faults.has(node, Fault.SLOW_READERS, period))
+                message.period().endNs() < node.startNs() && !history.excuses()
+                .add(Excuse.READY_PUBLISHER_UNREACHABLE, history.isUnreachable(node, message.node(), period, 0))
+                .add(Excuse.READY_READER_SLOW, history.faults.has(node, Fault.SLOW_READERS, period))
+                .accept())
             {
                 report.accept(new Violation(Rule.READY_BEFORE_CATCH_UP, node, message.node(), message, period,
                     "arrived at " + History.format(delivery.timeNs()) + ", but the node was RUNNING at " +

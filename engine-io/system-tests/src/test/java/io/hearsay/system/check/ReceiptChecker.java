@@ -35,6 +35,24 @@ record ReceiptChecker(History history, Consumer<Violation> report)
             .forEach((publisher, confirmed) -> history.nodes.stream()
                 .filter(member -> member != publisher)
                 .forEach(member -> check(publisher, confirmed, member)));
+        if (history.minMembers() > 1)
+        {
+            history.operations.stream()
+                .filter(operation -> operation.isConfirmed() && operation.type() != Operation.Type.REQUEST)
+                .forEach(this::checkMemberCount);
+        }
+    }
+
+    private void checkMemberCount(final Operation operation)
+    {
+        final long count = history.nodes.stream().filter(member -> member == operation.node() ||
+            operation.period().overlaps(member.startNs(), member.endNs()) && !wasUnreachable(member, operation))
+            .count();
+        if (count < history.minMembers())
+        {
+            report.accept(new Violation(
+                Rule.TOO_FEW_MEMBERS, operation.node(), operation, "can have reached only " + count + " members"));
+        }
     }
 
     private void check(final NodeHistory publisher, final List<Operation> confirmed, final NodeHistory member)
@@ -51,9 +69,11 @@ record ReceiptChecker(History history, Consumer<Violation> report)
                 !history.acrossRestarts(member.listener()).hasReceived(operation) &&
                 stream.orElseThrow().gapsOf(operation).stream().allMatch(gap -> gap.cause() == GapCause.LOST);
             if (presence.stream().anyMatch(period -> period.covers(operation.startNs(), operation.endNs())) &&
-                (isMissing || wasUnreachable(member, operation)) &&
-                !mayBeCatchingUp(member, operation, presence, caughtUpNs) && presence.stream()
-                .anyMatch(period -> period.covers(operation.startNs(), latestEventNs(publisher, operation.endNs()))))
+                (isMissing || wasUnreachable(member, operation)) && !history.excuses()
+                .add(Excuse.UNCOVERED_MEMBER_CATCHING_UP, mayBeCatchingUp(member, operation, presence, caughtUpNs))
+                .add(Excuse.UNCOVERED_VERDICT_EVENT_PENDING, presence.stream()
+                    .noneMatch(p -> p.covers(operation.startNs(), latestEventNs(publisher, operation.endNs()))))
+                .accept())
             {
                 report.accept(new Violation(Rule.FALSE_RECEIPT, member, operation,
                     (isMissing ? "never arrived" : "was unreachable") + "; listed as live " + presence));

@@ -9,6 +9,10 @@ public enum Rule
     REORDERED_MESSAGE,
     SILENT_LOSS,
 
+    // Point-to-point delivery
+    ONE_WAY_MISDELIVERED,
+    ONE_WAY_LOST,
+
     // Gaps are rare
     NEEDLESS_GAP,
     AVOIDABLE_LOSS,
@@ -39,6 +43,7 @@ public enum Rule
 
     // Receipt
     FALSE_RECEIPT,
+    TOO_FEW_MEMBERS,
 
     // Completion
     LATE_COMPLETION,

@@ -5,7 +5,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 import io.hearsay.BackPressureException;
 import io.hearsay.GapCause;
@@ -16,8 +15,8 @@ import io.hearsay.internal.core.wire.TopicPrefix;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Checks that operations are silent: every warning and cache clear needs a fault that explains it, and a graceful start
- * or stop is not a fault. {@link GapChecker} and {@link CompletionChecker} do the same for gaps and failed futures.
+ * Checks that operations are silent: every warning needs a fault that explains it, and a graceful start or stop is not
+ * a fault. {@link GapChecker} and {@link CompletionChecker} do the same for gaps and failed futures.
  */
 record SilenceChecker(History history, Consumer<Violation> report)
 {
@@ -40,9 +39,6 @@ record SilenceChecker(History history, Consumer<Violation> report)
                         "at " + History.format(warning.timeNs()) + ": " + error));
                 }
             }
-            node.cacheClears.stream().filter(clear -> !mayHaveMissedInvalidation(node, clear))
-                .forEach(clear -> report.accept(new Violation(
-                    Rule.NEEDLESS_CACHE_CLEAR, node, node, null, clear, "lost its cache entries " + clear)));
         }
     }
 
@@ -50,55 +46,67 @@ record SilenceChecker(History history, Consumer<Violation> report)
     {
         if (error instanceof Warning warning)
         {
-            return isJustified(node, warning, period);
+            return excusesOf(node, warning, period).accept();
         }
         // Gaps and rejected operations repeat an event that another checker judges.
-        if (error instanceof GapException lost)
-        {
-            return hasGap(node.listener(), period, gap -> true) ||
-                history.faults.hasStalledReader(node, period) && lost.gap().cause() == GapCause.SLOW_CONSUMER;
-        }
-        if (error instanceof BackPressureException || error instanceof TableFullException)
-        {
-            return hasFailedOperation(node, period);
-        }
-        return Responder.isInjected(error) &&
-            (history.faults.has(node, Fault.Kind.THROWING_CALLBACK, period) || hasServedFailingRequest(node, period));
+        final boolean isRejection = error instanceof BackPressureException || error instanceof TableFullException;
+        return history.excuses()
+            .add(Excuse.WARNING_GAP, error instanceof GapException && hasGap(node.listener(), period))
+            .add(Excuse.WARNING_GAP_OF_STALLED_READER, error instanceof GapException lost &&
+                lost.gap().cause() == GapCause.SLOW_CONSUMER && history.faults.hasStalledReader(node, period))
+            .add(Excuse.WARNING_OPERATION_REJECTED, isRejection && hasFailedOperation(node, period))
+            .add(Excuse.WARNING_CALLBACK_THREW,
+                Responder.isInjected(error) && history.faults.has(node, Fault.Kind.THROWING_CALLBACK, period))
+            .add(Excuse.WARNING_HANDLER_THREW, Responder.isInjected(error) && hasServedFailingRequest(node, period))
+            .accept();
     }
 
-    /** Evaluates the condition that justifies a warning's code. Codes that are not listed are never justified. */
-    private boolean isJustified(final NodeHistory node, final Warning warning, final Interval period)
+    /** Evaluates the conditions that justify a warning's code. Codes that are not listed are never justified. */
+    private Excuses excusesOf(final NodeHistory node, final Warning warning, final Interval period)
     {
         final Faults faults = history.faults;
+        final Excuses excuses = history.excuses();
         return switch (warning.code())
         {
-            case OPERATIONS_FAILED -> hasFailedOperation(node, period);
-            case CLIENT_STALLED -> faults.hasStalledReader(node, period);
-            case CALLBACK_STALLED, SLOW_LISTENER, ERRORS_DISCARDED ->
-                faults.has(node, Fault.SLOW_READERS, period) || faults.has(node, Fault.Kind.BLOCKED_STAGE, period);
-            case ENGINE_STUCK -> faults.has(node, Fault.Kind.PAUSE, period);
+            case OPERATIONS_FAILED -> excuses.add(Excuse.WARNING_OPERATION_FAILED, hasFailedOperation(node, period));
+            case CLIENT_STALLED -> excuses.add(Excuse.WARNING_CLIENT_STALLED, faults.hasStalledReader(node, period));
+            case CALLBACK_STALLED, SLOW_LISTENER, ERRORS_DISCARDED -> excuses
+                .add(Excuse.WARNING_READER_SLOW, faults.has(node, Fault.SLOW_READERS, period))
+                .add(Excuse.WARNING_STAGE_BLOCKED, faults.has(node, Fault.Kind.BLOCKED_STAGE, period));
+            case ENGINE_STUCK -> excuses.add(Excuse.WARNING_ENGINE_PAUSED, faults.has(node, Fault.Kind.PAUSE, period));
             case LIMITED_BY_LISTENER, LIMITED_BY_READER, LIMITED_BY_LINK, LIMITED_BY_CPU, LIMITED_BY_SILENCE ->
-                memberOf(warning).filter(member -> isLimitedBy(node, member, warning.code(), period)).isPresent();
-            case UNACKNOWLEDGED, CLOSED_UNACKNOWLEDGED -> hasImpairedMember(node, period);
-            case NO_CONTACT -> hasImpairedMember(node, period) || hasSeedStopped(node, period);
-            case CLOSED_BEFORE_HANDOVER, SYNC_INCOMPLETE, OLDER_CLUSTER -> hasImpairedMember(node, period);
-            case EXCLUDED -> faults.any(Fault.Kind.EXCESSIVE_SKEW, period);
-            case NEW_CLUSTER -> hasSeedStopped(node, period);
-            case MEMBER_NEVER_REACHED ->
-                memberOf(warning).filter(member -> history.maySeemFailed(node, member, period)).isPresent();
-            case NODE_ID_CHANGED -> faults.has(node, Fault.Kind.CLOCK_STEP, period);
-            case FUTURE_DATED_ENTRY -> faults.during(EnumSet.of(Fault.Kind.WRONG_CLOCK), Interval.ALWAYS)
-                .anyMatch(fault -> fault.period().extend(0, Math.abs(fault.amountNs())).overlaps(period));
-            case REJECTED_PACKET, REJECTED_HANDSHAKE -> faults.has(node, Fault.Kind.GARBAGE, period) ||
-                faults.any(Fault.Kind.EXCESSIVE_SKEW, period) || faults.any(Fault.Kind.FULL_SENDER_TABLE, period);
-            case UNAUTHORIZED_PUBLISHER -> warning.topic() == RESTRICTED_TOPIC &&
-                faults.any(Fault.Kind.UNAUTHORIZED_PUBLISHER, new Interval(0, period.endNs()));
-            case LOW_PATH_MTU -> faults.any(Fault.Kind.LOW_MTU, period);
-            case OPTIONS_DIFFER -> history.nodes.stream().anyMatch(member -> !member.sizes().equals(node.sizes()));
-            case TABLE_FULL -> history.load().mayFillTable(period.endNs());
-            case DISK_WRITE_FAILED, DISK_NEARLY_FULL -> faults.has(node, Fault.Kind.FULL_DISK, period);
-            case DISK_HUNG -> faults.has(node, Fault.Kind.HUNG_DISK, period);
-            default -> false;
+                memberOf(warning).map(member -> limitExcuses(node, member, warning.code(), period)).orElse(excuses);
+            case UNACKNOWLEDGED, CLOSED_UNACKNOWLEDGED -> excuses
+                .add(Excuse.WARNING_NO_ACK_FROM_IMPAIRED_MEMBER, hasImpairedMember(node, period));
+            case NO_CONTACT -> excuses
+                .add(Excuse.WARNING_NO_CONTACT_WITH_IMPAIRED_MEMBER, hasImpairedMember(node, period))
+                .add(Excuse.WARNING_NO_CONTACT_WITH_STOPPED_SEED, hasSeedStopped(node, period));
+            case NEW_CLUSTER -> excuses.add(Excuse.WARNING_NEW_CLUSTER_WITHOUT_SEED, hasSeedStopped(node, period));
+            case MEMBER_NEVER_REACHED -> excuses
+                .add(Excuse.WARNING_MEMBER_NEVER_REACHED, memberOf(warning).filter(member ->
+                    member.killedNs() <= period.endNs() || member.formerIds.contains(warning.memberId()) ||
+                    history.isUnreachable(node, member, period, Timeouts.PEER_NS)).isPresent());
+            case NODE_ID_CHANGED -> excuses
+                .add(Excuse.WARNING_CLOCK_STEPPED, faults.has(node, Fault.Kind.CLOCK_STEP, period));
+            case FUTURE_DATED_ENTRY -> excuses
+                .add(Excuse.WARNING_CLOCK_WRONG, faults.during(EnumSet.of(Fault.Kind.WRONG_CLOCK), Interval.ALWAYS)
+                    .anyMatch(fault -> fault.period().extend(0, Math.abs(fault.amountNs())).overlaps(period)));
+            case REJECTED_PACKET, REJECTED_HANDSHAKE -> excuses
+                .add(Excuse.WARNING_GARBAGE, faults.has(node, Fault.Kind.GARBAGE, period))
+                .add(Excuse.WARNING_EXCESSIVE_SKEW, faults.any(Fault.Kind.EXCESSIVE_SKEW, period))
+                .add(Excuse.WARNING_SENDER_TABLE_FULL, faults.any(Fault.Kind.FULL_SENDER_TABLE, period));
+            case UNAUTHORIZED_PUBLISHER -> excuses
+                .add(Excuse.WARNING_UNAUTHORIZED_PUBLISHER, warning.topic() == RESTRICTED_TOPIC &&
+                    faults.any(Fault.Kind.UNAUTHORIZED_PUBLISHER, new Interval(0, period.endNs())));
+            case LOW_PATH_MTU -> excuses.add(Excuse.WARNING_LOW_MTU, faults.any(Fault.Kind.LOW_MTU, period));
+            case OPTIONS_DIFFER -> excuses
+                .add(Excuse.WARNING_OPTIONS_DIFFER,
+                    history.nodes.stream().anyMatch(member -> !member.sizes().equals(node.sizes())));
+            case TABLE_FULL -> excuses.add(Excuse.WARNING_TABLE_FULL, history.load().mayFillTable(period.endNs()));
+            case DISK_WRITE_FAILED, DISK_NEARLY_FULL -> excuses
+                .add(Excuse.WARNING_DISK_FULL, faults.has(node, Fault.Kind.FULL_DISK, period));
+            case DISK_HUNG -> excuses.add(Excuse.WARNING_DISK_HUNG, faults.has(node, Fault.Kind.HUNG_DISK, period));
+            default -> excuses;
         };
     }
 
@@ -122,8 +130,7 @@ record SilenceChecker(History history, Consumer<Violation> report)
      * A slow callback can delay the gap listener beyond the warning. The listener is never called if the node ends
      * during that delay, or is killed immediately after the warning.
      */
-    private boolean hasGap(
-        final Subscriber subscriber, final Interval period, final Predicate<Subscriber.GapNotice> isRelevant)
+    private boolean hasGap(final Subscriber subscriber, final Interval period)
     {
         final NodeHistory node = subscriber.node();
         final Interval extended = history.faults.at(node, Fault.SLOW_READERS, period).map(Fault::period)
@@ -132,7 +139,7 @@ record SilenceChecker(History history, Consumer<Violation> report)
         final boolean wasCutOff = node.killedNs() <= node.afterRunning(period.endNs(), history.schedulingDelayNs()) ||
             node.stopNs() <= untilNs && history.faults.has(node, Fault.SLOW_READERS, period);
         return wasCutOff || subscriber.gaps().stream()
-            .anyMatch(gap -> period.startNs() <= gap.timeNs() && gap.timeNs() <= untilNs && isRelevant.test(gap));
+            .anyMatch(gap -> period.startNs() <= gap.timeNs() && gap.timeNs() <= untilNs);
     }
 
     private boolean hasServedFailingRequest(final NodeHistory node, final Interval period)
@@ -149,27 +156,29 @@ record SilenceChecker(History history, Consumer<Violation> report)
         return error instanceof Warning warning ? history.nodeOf(warning.memberId()) : Optional.empty();
     }
 
-    /** Returns true if a member has the fault that a warning names as the cause of a limit. */
-    private boolean isLimitedBy(
+    /** Determines whether a member has the fault that a warning names as the cause of a limit. */
+    private Excuses limitExcuses(
         final NodeHistory node, final NodeHistory member, final Warning.Code code, final Interval period)
     {
-        if (code == Warning.Code.LIMITED_BY_LISTENER || code == Warning.Code.LIMITED_BY_READER)
+        return switch (code)
         {
-            return history.faults.has(member, Fault.SLOW_READERS, period) ||
-                code == Warning.Code.LIMITED_BY_READER && isImpaired(node, member, period);
-        }
-        if (code == Warning.Code.LIMITED_BY_CPU)
-        {
-            // Real processes compete for the processors of one machine, whatever faults are injected.
-            return history.schedulingDelayNs() > 0 || history.faults.any(Fault.Kind.LATE_TIMERS, period) ||
-                history.faults.has(member, EnumSet.of(Fault.Kind.SLOW_CPU, Fault.Kind.PAUSE), period);
-        }
-        if (history.schedulingDelayNs() > 0 && history.load().backlogs(period).findAny().isPresent())
-        {
-            return true; // A real link has a limited rate even without a fault.
-        }
-        return code == Warning.Code.LIMITED_BY_LINK && isLimitedByRoundTrips(node, period) || history.nodes.stream()
-            .anyMatch(other -> other != node && (member == node || other == member) && isImpaired(node, other, period));
+            case LIMITED_BY_LISTENER, LIMITED_BY_READER -> history.excuses()
+                .add(Excuse.WARNING_LIMITED_BY_READER, history.faults.has(member, Fault.SLOW_READERS, period))
+                .add(Excuse.WARNING_LIMITED_BY_IMPAIRED_READER,
+                    code == Warning.Code.LIMITED_BY_READER && isImpaired(node, member, period));
+            case LIMITED_BY_CPU -> history.excuses()
+                .add(Excuse.WARNING_REAL_MACHINE_BUSY, history.schedulingDelayNs(period) > 0)
+                .add(Excuse.WARNING_LIMITED_BY_LATE_TIMERS, history.faults.any(Fault.Kind.LATE_TIMERS, period))
+                .add(Excuse.WARNING_LIMITED_BY_CPU,
+                    history.faults.has(member, EnumSet.of(Fault.Kind.SLOW_CPU, Fault.Kind.PAUSE), period));
+            default -> history.excuses()
+                .add(Excuse.WARNING_REAL_LINK_SATURATED,
+                    history.schedulingDelayNs() > 0 && history.load().backlogs(period).findAny().isPresent())
+                .add(Excuse.WARNING_LIMITED_BY_ROUND_TRIPS,
+                    code == Warning.Code.LIMITED_BY_LINK && isLimitedByRoundTrips(node, period))
+                .add(Excuse.WARNING_LIMITED_BY_IMPAIRED_MEMBER,
+                    member == node ? hasImpairedMember(node, period) : isImpaired(node, member, period));
+        };
     }
 
     /** A backlog that exceeds the log advances by one window per round trip, even if no member is impaired. */
@@ -185,28 +194,5 @@ record SilenceChecker(History history, Consumer<Violation> report)
     {
         return history.isUnreachable(node, member, period, 0) ||
             history.faults.limitsThroughput(fault -> fault.affects(node, member), period);
-    }
-
-    /**
-     * An invalidation may have been missed after a gap, and while a member that seems to have failed may still be
-     * writing. A node also bypasses its caches while it does not read.
-     */
-    private boolean mayHaveMissedInvalidation(final NodeHistory node, final Interval clear)
-    {
-        final Interval period = history.before(node, clear.startNs(), 0).span(clear.extend(0, Timeouts.EVENT_DELAY_NS));
-        return node.listener().gaps().stream().anyMatch(gap -> period.covers(gap.timeNs(), gap.timeNs())) ||
-            history.faults.has(node, Fault.Kind.PAUSE, period) || history.faults.hasStalledReader(node, period) ||
-            history.faults.has(node, Fault.Kind.BLOCKED_READER, clear) &&
-            history.load().mayFillMailboxes(node, clear) ||
-            history.nodes.stream().anyMatch(member -> history.maySeemFailed(node, member, period) ||
-            hasLeftDuringJoin(node, member, clear));
-    }
-
-    /** A member that leaves before its first contact with a new node never sends that node its last invalidations. */
-    private static boolean hasLeftDuringJoin(final NodeHistory node, final NodeHistory member, final Interval clear)
-    {
-        final long joinedNs = node.startNs() + Timeouts.PEER_NS;
-        return member.startNs() < node.startNs() && member.endNs() >= node.startNs() && member.endNs() <= joinedNs &&
-            clear.startNs() <= joinedNs + Timeouts.PEER_NS + Timeouts.EVENT_DELAY_NS;
     }
 }

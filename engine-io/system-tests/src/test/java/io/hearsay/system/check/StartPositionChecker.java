@@ -38,10 +38,14 @@ record StartPositionChecker(History history, Consumer<Violation> report)
         final NodeHistory node = subscriber.node();
         subscriber.messages()
             .filter(message -> node.journalPredecessor() == null && message.isConfirmed() &&
-            message.endNs() < node.startNs() && message.node().startNs() < node.startNs() - MAX_DELAY_NS)
+            message.endNs() < node.startNs())
             // A journal does not record the age of a stream, so the whole stream of another partition may be new.
-            .filter(message -> !(message.node().hasJournal() && message.node().presenceOf(node).isEmpty() &&
-                message.node().stopNs() > node.startNs() + Timeouts.PEER_NS))
+            .filter(message -> !history.excuses()
+                .add(Excuse.START_IN_JOURNAL_OF_OTHER_SIDE, message.node().hasJournal() &&
+                    message.node().presenceOf(node).isEmpty() &&
+                    message.node().stopNs() > node.startNs() + Timeouts.PEER_NS)
+                .add(Excuse.START_TOGETHER_WITH_PUBLISHER, message.node().startNs() >= node.startNs() - MAX_DELAY_NS)
+                .accept())
             .forEach(message -> report.accept(new Violation(Rule.STARTED_TOO_EARLY, node, message,
                 "reached a process that started at " + History.format(node.startNs()))));
     }

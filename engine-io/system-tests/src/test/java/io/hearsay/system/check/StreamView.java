@@ -142,13 +142,15 @@ final class StreamView
      */
     private boolean isDetectable(final Operation message)
     {
-        if (nextIndex(message) != Integer.MAX_VALUE)
-        {
-            return message.isConfirmed() ||
-                history.nodes.stream().anyMatch(node -> node.listener().hasReceived(message));
-        }
-
-        return subscriber.node().isRunning() && (message.isConfirmed() && publisher.isRunning() ||
-            history.nodes.stream().anyMatch(node -> node.isRunning() && history.hasStored(node, message)));
+        final NodeHistory node = subscriber.node();
+        final boolean isLast = nextIndex(message) == Integer.MAX_VALUE;
+        return !history.excuses()
+            .add(Excuse.NO_GAP_SUBSCRIBER_STOPPED, isLast && !node.isRunning())
+            .addFallback(Excuse.NO_GAP_MESSAGE_NEVER_SENT, () -> !message.isConfirmed() &&
+                history.nodes.stream().noneMatch(other -> other.listener().hasReceived(message)))
+            .addFallback(Excuse.NO_GAP_ALL_HOLDERS_STOPPED, () -> isLast &&
+                !(message.isConfirmed() && (publisher.isRunning() || history.hadToServe(publisher, node))) &&
+                history.nodes.stream().noneMatch(other -> other.isRunning() && history.hasStored(other, message)))
+            .accept();
     }
 }

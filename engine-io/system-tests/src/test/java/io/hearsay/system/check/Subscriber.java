@@ -21,10 +21,10 @@ public final class Subscriber
     /** The topic for bulk traffic, which only the listeners of a <code>Hearsay</code> node receive. */
     public static final String BULK = "bulk";
 
-    /** The listeners of a <code>Hearsay</code> node, or one of the modes of a polling client. */
+    /** The listeners of a <code>Hearsay</code> node or of an attached node, or one of the modes of a polling client. */
     public enum Mode
     {
-        LISTENERS, POLLING, SKIPPING
+        LISTENERS, ATTACHED, POLLING, SKIPPING
     }
 
     public sealed interface Event permits Delivery, GapNotice, MemberChange
@@ -60,8 +60,14 @@ public final class Subscriber
         }
     }
 
-    public record MemberChange(long timeNs, Member.Event event, long nodeId) implements Event
+    /** A member event. The address is empty if it is unknown, or if the member is the subscriber's own node. */
+    public record MemberChange(long timeNs, Member.Event event, long nodeId, String address) implements Event
     {
+        public MemberChange(final long timeNs, final Member.Event event, final long nodeId)
+        {
+            this(timeNs, event, nodeId, "");
+        }
+
         boolean isPresent()
         {
             return event == Member.Event.JOINED || event == Member.Event.UPDATED;
@@ -194,7 +200,7 @@ public final class Subscriber
     /** Returns true if different kinds of events arrive through one queue, and are therefore ordered. */
     boolean isPolling()
     {
-        return mode != Mode.LISTENERS;
+        return mode == Mode.POLLING || mode == Mode.SKIPPING;
     }
 
     boolean skipsWhenSlow()

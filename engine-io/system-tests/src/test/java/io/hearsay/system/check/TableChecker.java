@@ -1,5 +1,6 @@
 package io.hearsay.system.check;
 
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -59,7 +60,9 @@ record TableChecker(History history, Consumer<Violation> report)
             history.before(node, sighting.timeNs(), 0).startNs() : sighting.timeNs();
         final long delayNs = EXPIRY_TOLERANCE_NS + history.faults.delayNs(fault -> true, period);
         if (sighting.kind() != NodeHistory.Sighting.Kind.WATCHED_AS_EXPIRED &&
-            seenNs > put.deadlineNs() + clockErrorNs + delayNs)
+            seenNs > put.deadlineNs() + delayNs && !history.excuses()
+            .add(Excuse.TABLE_EXPIRED_LATE_BY_WRONG_CLOCK, seenNs <= put.deadlineNs() + delayNs + clockErrorNs)
+            .accept())
         {
             report.accept(new Violation(Rule.VISIBLE_AFTER_EXPIRY, node, put, "expired at " +
                 History.format(put.deadlineNs()) + ", but was " + sighting.kind() + " at " + History.format(seenNs)));
@@ -68,8 +71,10 @@ record TableChecker(History history, Consumer<Violation> report)
         // A watcher cannot tell which write has expired, or an expiry from a removal in the last second.
         final long earliestNs = writes.stream().filter(write -> write == put || write.endNs() >= put.startNs() ||
             !write.isConfirmed()).mapToLong(Operation::deadlineNs).min().orElseThrow();
-        if (sighting.kind() == NodeHistory.Sighting.Kind.WATCHED_AS_EXPIRED &&
-            seenNs + clockErrorNs + Timeouts.SECOND_NS + EXPIRY_TOLERANCE_NS < earliestNs)
+        final long earlyNs = earliestNs - seenNs - Timeouts.SECOND_NS - EXPIRY_TOLERANCE_NS;
+        if (sighting.kind() == NodeHistory.Sighting.Kind.WATCHED_AS_EXPIRED && earlyNs > 0 && !history.excuses()
+            .add(Excuse.TABLE_EXPIRED_EARLY_BY_WRONG_CLOCK, earlyNs <= clockErrorNs)
+            .accept())
         {
             report.accept(new Violation(Rule.EXPIRED_EARLY, node, put, "expired at " + History.format(seenNs) +
                 " instead of " + History.format(put.deadlineNs())));
@@ -108,20 +113,29 @@ record TableChecker(History history, Consumer<Violation> report)
         // An ephemeral value is written again in the place of another owner's.
         final List<Operation> candidates = value == null ? removals : writes.stream().filter(write -> write == source ||
             isEphemeral(source) && isEphemeral(write) && write.node() != source.node()).toList();
-        if (value == null && writes.stream().allMatch(TableChecker::isEphemeral) && !history.mayHaveEvictedEntries())
+        if (value == null && writes.stream().allMatch(TableChecker::isEphemeral))
         {
-            writes.stream().filter(write -> write.isConfirmed() && !write.isRemoval()).limit(1).forEach(write ->
-                report.accept(new Violation(Rule.WRITE_LOST, node, write, "is absent although its owner is running")));
+            writes.stream().filter(write -> write.isConfirmed() && !write.isRemoval()).limit(1)
+                .filter(write -> !history.excuses()
+                    .add(Excuse.TABLE_EPHEMERAL_ENTRY_EVICTED, history.mayHaveEvictedEntries())
+                    .accept())
+                .forEach(write -> report.accept(
+                    new Violation(Rule.WRITE_LOST, node, write, "is absent although its owner is running")));
         }
         final long uncertaintyNs =
             CLOCK_RESOLUTION_NS + 2 * writes.stream().mapToLong(this::clockErrorNs).max().orElse(0);
         writes.stream()
             .filter(Operation::isConfirmed)
-            .filter(write -> candidates.stream().allMatch(other -> precedes(other, write, uncertaintyNs)))
-            // Once its tombstone is purged, a removal applies only to the values that its writer has seen.
-            .filter(write -> value == null || !history.mayHavePurged() || write.hasReplaced(source) ||
-                removals.stream().allMatch(removal -> precedes(removal, write, uncertaintyNs)))
-            .filter(write -> hasSurvivingReplica(write) || hasSurvivingJournal(write))
+            .filter(write -> candidates.stream().allMatch(other -> precedes(other, write, CLOCK_RESOLUTION_NS)))
+            .filter(write -> !history.excuses()
+                .add(Excuse.TABLE_ORDERED_BY_WRONG_CLOCK,
+                    !candidates.stream().allMatch(other -> precedes(other, write, uncertaintyNs)))
+                // Once its tombstone is purged, a removal applies only to the values that its writer has seen.
+                .add(Excuse.TABLE_TOMBSTONE_PURGED,
+                    value != null && history.mayHavePurged() && !write.hasReplaced(source) &&
+                    !removals.stream().allMatch(removal -> precedes(removal, write, uncertaintyNs)))
+                .add(Excuse.TABLE_ALL_REPLICAS_LOST, !hasSurvivingReplica(write) && !hasSurvivingJournal(write))
+                .accept())
             .forEach(write -> report.accept(new Violation(
                 !hasSurvivingReplica(write) ? Rule.JOURNALED_WRITE_LOST :
                 write.isRemoval() ? Rule.KEY_RESURRECTED : Rule.WRITE_LOST,
@@ -154,7 +168,24 @@ record TableChecker(History history, Consumer<Violation> report)
 
     private boolean hasSurvivingReplica(final Operation write)
     {
-        return history.survivors().stream().anyMatch(node -> hasConfirmed(node, write));
+        final List<NodeHistory> holders =
+            new ArrayList<>(history.nodes.stream().filter(node -> hasConfirmed(node, write)).toList());
+        for (int i = 0; i < holders.size(); i++)
+        {
+            final NodeHistory holder = holders.get(i);
+            holders.addAll(history.nodes.stream()
+                .filter(member -> hasHandedOver(holder, member) && !holders.contains(member)).toList());
+        }
+        return holders.stream().anyMatch(NodeHistory::isRunning);
+    }
+
+    /** A closing node passes its table to each live member, unless it relies on another source that then fails. */
+    private boolean hasHandedOver(final NodeHistory node, final NodeHistory member)
+    {
+        final Interval period = new Interval(node.stopNs(), node.endNs()).extend(0, Timeouts.PEER_NS);
+        return history.hadToServe(node, member) && !history.mayRefuseWrite(period) && history.nodes.stream()
+            .noneMatch(other -> other != node && other != member && other.startNs() < node.stopNs() &&
+            history.isUnreachable(member, other, period, 0));
     }
 
     private boolean hasSurvivingJournal(final Operation write)

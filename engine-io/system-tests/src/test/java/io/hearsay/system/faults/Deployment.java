@@ -36,7 +36,7 @@ final class Deployment implements AutoCloseable
     /** The host whose process is never restarted, so that a leak has time to show. */
     static final int LONG_LIVED = 4;
 
-    /** The time by which a busy machine may delay a thread without violating a time limit. */
+    /** The time by which a thread may be delayed while {@link LoadMonitor} finds the machine busy. */
     static final Duration SCHEDULING_DELAY = ofSeconds(5);
     static final Duration REQUEST_TIMEOUT = History.REQUEST_TIMEOUT.plus(SCHEDULING_DELAY);
     private static final String IDENTITY_PREFIX = "spiffe://faults/host-";

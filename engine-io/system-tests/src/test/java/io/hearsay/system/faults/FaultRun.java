@@ -87,15 +87,19 @@ final class FaultRun
         final long endNs = RealTime.nowNs() + duration.toNanos();
         final Faults faults =
             new Faults(deployment, random, duration.isZero() ? SHORT_MAX_FAULT_SECONDS : MAX_FAULT_SECONDS);
-        deployment.startAll();
-        awaitConvergence();
-        history.performance.add(measurePerformance());
-        do
+        try (LoadMonitor monitor = new LoadMonitor())
         {
-            runRound(faults);
+            deployment.startAll();
+            awaitConvergence();
+            history.performance.add(measurePerformance());
+            do
+            {
+                runRound(faults);
+            }
+            while (RealTime.nowNs() < endNs);
+            history.performance.add(measurePerformance());
+            history.busyPeriods.addAll(monitor.busyPeriods());
         }
-        while (RealTime.nowNs() < endNs);
-        history.performance.add(measurePerformance());
         awaitConvergence();
         callAll("snapshot");
         final long finishedNs = RealTime.nowNs();
@@ -104,6 +108,8 @@ final class FaultRun
         final Map<String, Integer> summary = new Replay(history, deployment.processes()).summary();
         summary.forEach((description, count) -> deployment.log(count + " " + description));
         final Verdict verdict = new Verdict(history.check(finishedNs));
+        history.excuseCounts().entrySet().stream().filter(row -> row.getValue() > 0)
+            .forEach(row -> deployment.log(row.getValue() + " " + row.getKey()));
         assertTrue(verdict.violations().isEmpty(), () -> "The run violates " + verdict);
         checkUsage();
         deployment.log(usage.size() + " rounds with " + history.faults.count() + " faults and " +

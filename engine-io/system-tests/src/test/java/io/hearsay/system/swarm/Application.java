@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
@@ -16,13 +17,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.hearsay.BackPressureException;
 import io.hearsay.Change;
 import io.hearsay.Hearsay;
 import io.hearsay.Member;
+import io.hearsay.MemberUnreachableException;
 import io.hearsay.Message;
 import io.hearsay.SubscriptionOptions;
 import io.hearsay.Table;
@@ -36,6 +40,7 @@ import io.hearsay.system.check.Fault;
 import io.hearsay.system.check.History;
 import io.hearsay.system.check.Interval;
 import io.hearsay.system.check.NodeHistory;
+import io.hearsay.system.check.OneWayMessage;
 import io.hearsay.system.check.Operation;
 import io.hearsay.system.check.Responder;
 import io.hearsay.system.check.Subscriber;
@@ -67,6 +72,7 @@ final class Application
     /** The key of a cache entry that is never invalidated, so that only a clear can remove it. */
     private static final String SENTINEL = "sentinel";
     private static final String RESTRICTED = "restricted";
+    private static final Pattern NODE_ID = Pattern.compile("\\((\\p{XDigit}{16})\\b");
     private static final int TASKS_PER_CYCLE = 256;
     /** The time that a repair can take on the worst simulated link. */
     private static final long MAX_BYPASS_NS = Fault.lossDelayNs(0.2);
@@ -135,7 +141,9 @@ final class Application
     {
         hearsay.onMember((event, member) ->
         {
-            subscriber.add(new Subscriber.MemberChange(nowNs(), event, member.nodeId()));
+            final boolean isSelf = member.name().equals(node.toString());
+            subscriber.add(
+                new Subscriber.MemberChange(nowNs(), event, member.nodeId(), isSelf ? "" : member.address()));
             if (isAddressKnown(member))
             {
                 addressedIds.add(member.nodeId());
@@ -145,6 +153,8 @@ final class Application
             message -> onMessage(message, () -> enter(Callback.LISTENER)), recordingGaps(Subscriber.EVENTS));
         hearsay.topic(Subscriber.BULK)
             .subscribe(message -> onMessage(message, () -> {}), recordingGaps(Subscriber.BULK));
+        hearsay.topic(OneWayMessage.TOPIC).subscribe(message -> node.oneWayArrivals.add(new OneWayMessage.Arrival(
+            history.oneWayMessages.get(Integer.parseInt(message.value().strip())), message.sender().nodeId())));
         table.watch(change ->
         {
             watchedTable.compute(change.key(), (ignore, previous) -> change.newValue());
@@ -353,6 +363,12 @@ final class Application
         return values;
     }
 
+    /** Returns the entries that this node has now, or has reported to its watcher if it is closing. */
+    Map<String, String> latestValues()
+    {
+        return node.isRunning() ? values() : new TreeMap<>(watchedTable);
+    }
+
     boolean isDegraded()
     {
         return GossipEngine.of(hearsay).counter("table-degraded") != 0;
@@ -378,6 +394,56 @@ final class Application
     void request(final Application target, final Responder responder, final int length)
     {
         submit(() -> sendRequest(target, responder, length));
+    }
+
+    /** Sends a one-way message, unless this node does not list the target as a member. */
+    void send(final Application target, final int length)
+    {
+        submit(() -> memberOf(target).ifPresent(member ->
+        {
+            final OneWayMessage message = new OneWayMessage(history.oneWayMessages.size(), node, target.node, nowNs());
+            history.oneWayMessages.add(message);
+            try
+            {
+                hearsay.topic(OneWayMessage.TOPIC).send(member, message.id() + " ".repeat(length));
+            }
+            catch (final BackPressureException ex)
+            {
+                node.oneWayLossReports.add(new OneWayMessage.LossReport(target.node, nowNs()));
+            }
+        }));
+    }
+
+    /** Returns true if the latest event about another process has listed it as a member. */
+    boolean lists(final Application other)
+    {
+        return node.presenceOf(other.node).stream().anyMatch(period -> period.endNs() >= nowNs());
+    }
+
+    private Optional<Member> memberOf(final Application target)
+    {
+        return hearsay.member(HexFormat.of().toHexDigits(GossipEngine.of(target.hearsay).nodeId()));
+    }
+
+    /** Returns the process whose node ID appears in an exception. */
+    private static Optional<NodeHistory> memberNamedIn(final History history, final Throwable error)
+    {
+        return NODE_ID.matcher(error.toString()).results().findFirst()
+            .flatMap(match -> history.nodeOf(HexFormat.fromHexDigitsToLong(match.group(1))));
+    }
+
+    /** Records an error that a node has logged or passed to its error handler. */
+    static void recordError(final History history, final NodeHistory node, final long nowNs, final Throwable error)
+    {
+        if (error instanceof MemberUnreachableException)
+        {
+            node.oneWayLossReports.add(
+                new OneWayMessage.LossReport(memberNamedIn(history, error).orElseThrow(), nowNs));
+        }
+        else
+        {
+            node.errors.add(new NodeHistory.ErrorReport(nowNs, error));
+        }
     }
 
     void requestInBulk(final Application target, final int count, final int length)
@@ -504,7 +570,7 @@ final class Application
     /** Sends a request, unless this node does not list the target as a member. */
     private CompletableFuture<String> sendRequest(final Application target, final Responder responder, final int length)
     {
-        return hearsay.member(HexFormat.of().toHexDigits(GossipEngine.of(target.hearsay).nodeId())).map(member ->
+        return memberOf(target).map(member ->
         {
             final Operation operation = begin(Operation.Type.REQUEST, responder.name(), length);
             operation.onAddressed(target.node);
@@ -524,16 +590,23 @@ final class Application
     {
         future.whenComplete((result, error) ->
         {
-            if (error == null)
-            {
-                operation.succeed(nowNs(), result instanceof String response ? response : null);
-            }
-            else
-            {
-                operation.fail(nowNs(), error.toString());
-            }
+            recordOutcome(operation, result, error);
             enter(Callback.DEPENDENT_STAGE);
         });
+    }
+
+    void recordOutcome(final Operation operation, final Object result, final Throwable error)
+    {
+        if (error == null)
+        {
+            operation.succeed(nowNs(), result instanceof String response ? response : null);
+            return;
+        }
+        operation.fail(nowNs(), error.toString());
+        if (operation.type() == Operation.Type.REQUEST)
+        {
+            memberNamedIn(history, error).ifPresent(operation::onFailedAt);
+        }
     }
 
     private void submit(final Runnable task)
@@ -605,7 +678,7 @@ final class Application
     {
         if (!host.isDead())
         {
-            node.errors.add(new NodeHistory.ErrorReport(nowNs(), error));
+            recordError(history, node, nowNs(), error);
             enter(Callback.ERROR_HANDLER);
         }
     }

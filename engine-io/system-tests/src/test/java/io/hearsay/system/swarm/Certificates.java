@@ -49,7 +49,7 @@ final class Certificates
     {
         slotWithoutRules = slot;
         TestCa.write(directory.resolve("rules"), """
-            ** publish events bulk
+            ** publish events bulk commands
             ** serve *
             ** invalidate cache
             ** write-tables

@@ -76,6 +76,7 @@ final class Cluster implements AutoCloseable
     private final LogCapture logCapture = new LogCapture();
     private Certificates certificates;
     private long faultsEndNs;
+    private int probeDeliveries = PerformanceProbe.DELIVERIES;
     private int zoneCount;
     private int initialSize;
     private int nodeIdCount;
@@ -97,6 +98,19 @@ final class Cluster implements AutoCloseable
     {
         log("option " + name + "=" + value);
         options.put(EngineOption.PREFIX + name, value);
+        return this;
+    }
+
+    Cluster minMembers(final int count)
+    {
+        history.minMembers(count);
+        return option("minMembers", count);
+    }
+
+    /** Reduces the bursts that measure the performance, which would dominate the cost of a short scenario. */
+    Cluster useSmallProbes()
+    {
+        probeDeliveries = PerformanceProbe.DELIVERIES / 30;
         return this;
     }
 
@@ -149,7 +163,7 @@ final class Cluster implements AutoCloseable
         }
         runUntil(() -> slots.stream().allMatch(node -> node.hearsay().awaitMembers(count, Duration.ZERO)));
         run(ofSeconds(1));
-        history.performance.add(PerformanceProbe.measure(this));
+        history.performance.add(PerformanceProbe.measure(this, probeDeliveries));
         return this;
     }
 
@@ -194,7 +208,7 @@ final class Cluster implements AutoCloseable
 
     void kill(final int slot)
     {
-        if (node(slot).node().isRunning())
+        if (!node(slot).hasEnded())
         {
             log(node(slot) + " is killed");
             node(slot).kill();
@@ -225,7 +239,13 @@ final class Cluster implements AutoCloseable
     /** Starts a process in a new slot. */
     Application scaleUp()
     {
-        slots.add(launch(size(), simulation.newAddress(), oldest().orElse(null)));
+        return scaleUp(oldest().orElse(null));
+    }
+
+    /** Starts a process in a new slot with a given seed, which may be starting or closing. */
+    Application scaleUp(final Application seed)
+    {
+        slots.add(launch(size(), simulation.newAddress(), seed));
         return node(size() - 1);
     }
 
@@ -250,6 +270,23 @@ final class Cluster implements AutoCloseable
             run(downtime);
             awaitReady(restart(slot));
         }
+    }
+
+    /** Starts a successor in a new slot, and closes a process as soon as it lists that successor. */
+    void handOver(final int slot)
+    {
+        if (hasJournal(slot))
+        {
+            useJournal(size());
+        }
+        awaitListing(node(slot), scaleUp());
+        scaleDown(slot);
+    }
+
+    /** Advances virtual time until the millisecond in which a process lists a member. */
+    void awaitListing(final Application process, final Application member)
+    {
+        runUntil(() -> process.lists(member), ofMillis(1));
     }
 
     void awaitReady(final Application process)
@@ -294,6 +331,7 @@ final class Cluster implements AutoCloseable
             final Interval renewal =
                 new Interval(nowNs(), process.node().afterRunning(nowNs(), ofSeconds(1).toNanos()));
             history.faults.add(new Fault(Fault.Kind.CLOCK_STEP, Set.of(process.node()), renewal));
+            process.node().formerIds.add(GossipEngine.of(process.hearsay()).nodeId());
             onNewNodeId(process.node());
             recent.removeIf(earlier -> skew.minus(earlier).abs().compareTo(MAX_CLOCK_STEP.multipliedBy(2)) > 0);
         }
@@ -399,10 +437,15 @@ final class Cluster implements AutoCloseable
     /** Advances virtual time until a condition holds. Returns false if {@link #SETTLING_TIME} passes first. */
     boolean runUntil(final BooleanSupplier condition)
     {
+        return runUntil(condition, STEP);
+    }
+
+    boolean runUntil(final BooleanSupplier condition, final Duration step)
+    {
         final long deadlineNs = nowNs() + SETTLING_TIME.toNanos();
         while (!condition.getAsBoolean() && nowNs() < deadlineNs)
         {
-            simulation.run(STEP);
+            simulation.run(step);
         }
         return condition.getAsBoolean();
     }
@@ -436,7 +479,7 @@ final class Cluster implements AutoCloseable
         freeTableSpace();
 
         log("the cluster has had time to recover");
-        history.performance.add(PerformanceProbe.measure(this));
+        history.performance.add(PerformanceProbe.measure(this, probeDeliveries));
         seedByProcess.keySet().forEach(Application::recordFinalState);
         return history.check(nowNs());
     }
@@ -554,13 +597,13 @@ final class Cluster implements AutoCloseable
         }
 
         final String seedAddress = seed == null ? "" : seed.host().transport().address();
-        final Map<String, String> seedValues = seed == null ? Map.of() : seed.values();
+        final Map<String, String> seedValues = seed == null ? Map.of() : seed.latestValues();
         final SimulatedHost host = simulation.newHost(node.toString(), address, seedAddress, properties);
         logCapture.add(host, error ->
         {
             if (!host.isDead())
             {
-                node.errors.add(new NodeHistory.ErrorReport(nowNs(), error));
+                Application.recordError(history, node, nowNs(), error);
             }
         });
         if (hasJournal(slot))

@@ -132,6 +132,23 @@ final class NetworkFaults
         drop(duration, (from, to, length) -> island.contains(from) != island.contains(to));
     }
 
+    /** Separates a node from all others until the returned action runs. */
+    Runnable isolate(final int slot)
+    {
+        final NodeHistory node = cluster.node(slot).node();
+        final long startNs = cluster.nowNs();
+        final DropRule rule = (from, to, length) -> (from == node) != (to == node);
+        cluster.log(node + " is partitioned");
+        dropRules.add(rule);
+        return () ->
+        {
+            cluster.log("the partition of " + node + " heals");
+            dropRules.remove(rule);
+            cluster.history().faults.add(
+                new Fault(Fault.Kind.PARTITION, Set.of(node), new Interval(startNs, cluster.nowNs())));
+        };
+    }
+
     /** Drops the datagrams from some nodes to all other nodes, but not the datagrams in the opposite direction. */
     void partitionOutbound(final Duration duration, final int... slots)
     {

@@ -336,4 +336,37 @@ final class OperationsScripts
         cluster.run(duration);
         traffic.stop();
     }
+
+    static void closeWhileSuccessorCopiesTable(final Cluster cluster)
+    {
+        cluster.start(1);
+        IntStream.range(0, 1_000).forEach(i -> cluster.node(0).put("bulk-" + i, 500));
+        cluster.run(ofSeconds(1));
+        cluster.network().limitBandwidth(0, new LinkRate(20_000_000, 50_000), ofSeconds(5));
+        cluster.handOver(0);
+    }
+
+    static void closeWhileMemberCatchesUp(final Cluster cluster)
+    {
+        cluster.start(2).network().partition(ofSeconds(8), 1);
+        cluster.node(0).publish(1_000, 1_000);
+        cluster.run(ofSeconds(8));
+        cluster.network().limitBandwidth(1, new LinkRate(20_000_000, 50_000), ofSeconds(5));
+        cluster.awaitListing(cluster.node(0), cluster.node(1));
+        cluster.stop(0);
+        cluster.run(ofSeconds(5));
+    }
+
+    static void sendToClosingMember(final Cluster cluster)
+    {
+        cluster.start(2).network().limitBandwidth(1, new LinkRate(20_000_000, 50_000), ofSeconds(5));
+        cluster.node(1).publish(1_000, 1_000);
+        cluster.run(ofMillis(10));
+        cluster.stop(1);
+        for (int i = 0; i < 10; i++)
+        {
+            cluster.run(ofMillis(20));
+            cluster.node(0).send(cluster.node(1), 10);
+        }
+    }
 }

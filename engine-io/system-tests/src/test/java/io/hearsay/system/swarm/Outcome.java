@@ -1,5 +1,6 @@
 package io.hearsay.system.swarm;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -17,6 +18,9 @@ import io.hearsay.system.check.Verdict;
  */
 record Outcome(String name, String steps, Verdict verdict, Totals totals, long traceHash)
 {
+    /** The file to which every scenario adds its totals, or null. */
+    private static final String TOTALS_FILE = System.getProperty("swarm.totals");
+
     /** Runs a random scenario. Two seeds in five are ordinary life, and the others have severe faults. */
     static Outcome ofSeed(final long seed)
     {
@@ -53,6 +57,10 @@ record Outcome(String name, String steps, Verdict verdict, Totals totals, long t
             script.accept(cluster);
             final Verdict verdict = new Verdict(cluster.finish());
             final Totals totals = Totals.of(cluster.history(), cluster.network().count(NetworkEvent.SENT));
+            if (TOTALS_FILE != null)
+            {
+                totals.addTo(Path.of(TOTALS_FILE));
+            }
             return new Outcome(name, cluster.toString(), verdict, totals, cluster.network().traceHash());
         }
         catch (final Throwable ex)

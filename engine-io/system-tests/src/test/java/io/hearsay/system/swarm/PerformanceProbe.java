@@ -15,14 +15,14 @@ final class PerformanceProbe
     private static final Duration IDLE_PERIOD = ofSeconds(3);
     private static final int MAX_PUBLISHERS = 4;
     /** Total deliveries per message burst across all nodes. A fixed total keeps large clusters cheap to simulate. */
-    private static final int DELIVERIES = 1_200;
+    static final int DELIVERIES = 1_200;
     private static final int MESSAGE_LENGTH = 500;
 
     private PerformanceProbe()
     {
     }
 
-    static History.Performance measure(final Cluster cluster)
+    static History.Performance measure(final Cluster cluster, final int deliveries)
     {
         final List<Application> nodes = cluster.running();
         final long bytesBefore = cluster.network().receivedBytes();
@@ -30,18 +30,18 @@ final class PerformanceProbe
         final long idleBytes = cluster.network().receivedBytes() - bytesBefore;
 
         // Measure two bursts, because the first still uses network estimates that were made during the faults.
-        final long firstBurstNs = measureBurst(cluster, nodes);
-        final long burstNs = measureBurst(cluster, nodes);
+        final long firstBurstNs = measureBurst(cluster, nodes, deliveries);
+        final long burstNs = measureBurst(cluster, nodes, deliveries);
         return new History.Performance(firstBurstNs, burstNs, idleBytes / nodes.size() / IDLE_PERIOD.toSeconds());
     }
 
-    private static long measureBurst(final Cluster cluster, final List<Application> nodes)
+    private static long measureBurst(final Cluster cluster, final List<Application> nodes, final int deliveries)
     {
         final List<Operation> operations = cluster.history().operations;
         final int first = operations.size();
         final long startNs = cluster.nowNs();
         final List<Application> publishers = nodes.subList(0, Math.min(MAX_PUBLISHERS, nodes.size()));
-        publishers.forEach(node -> node.publish(DELIVERIES / nodes.size() / publishers.size(), MESSAGE_LENGTH));
+        publishers.forEach(node -> node.publish(deliveries / nodes.size() / publishers.size(), MESSAGE_LENGTH));
         final boolean isComplete = cluster.runUntil(() -> publishers.stream().allMatch(Application::isIdle) &&
             operations.stream().skip(first).allMatch(message -> isEverywhere(message, nodes)));
         final long burstNs = isComplete ? cluster.nowNs() - startNs : History.NEVER;

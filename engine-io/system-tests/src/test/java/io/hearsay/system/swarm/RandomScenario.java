@@ -30,6 +30,8 @@ final class RandomScenario
 
     private final Cluster cluster;
     private final Dice dice;
+    /** Chooses how the cluster is used, without changing the faults that the seed selects. */
+    private final Dice usage;
     private final List<PollingSubscriber> subscribers = new ArrayList<>();
     private final long seed;
     private Certificates certificates;
@@ -40,6 +42,7 @@ final class RandomScenario
         this.cluster = cluster;
         this.seed = seed;
         dice = new Dice(~seed);
+        usage = new Dice(seed * 37);
     }
 
     void run(final int size)
@@ -49,6 +52,10 @@ final class RandomScenario
         for (int i = dice.below(3); i > 0; i--)
         {
             subscribers.add(new PollingSubscriber(cluster, anyNode(), dice.oneOf(CLIENT_MODES)));
+        }
+        if (usage.chance(0.3))
+        {
+            AttachedNode.attach(cluster, usage.oneOf(cluster.running()));
         }
         chooseLink();
         if (seed % 9 == 1)
@@ -75,6 +82,10 @@ final class RandomScenario
 
     private void configure(final int size)
     {
+        if (usage.chance(0.2))
+        {
+            cluster.minMembers(size / 2 + 1);
+        }
         if (seed % 3 == 1)
         {
             cluster.zones(2 + (int)(seed % 2));
@@ -161,6 +172,8 @@ final class RandomScenario
         for (int i = dice.between(1, 8); i > 0 && !cluster.running().isEmpty(); i--)
         {
             final Application node = anyNode();
+            final Application target = cluster.node(usage.below(cluster.size()));
+            IntStream.range(0, usage.below(4)).forEach(ignore -> node.send(target, usage.logUniform(10, 3_000)));
             switch (dice.below(8))
             {
                 case 0, 1, 2 -> node.publish(dice.logUniform(1, 20), dice.logUniform(10, 1_000));

@@ -22,12 +22,15 @@ final class RoutineScenario
 
     private final Cluster cluster;
     private final Dice dice;
+    /** Chooses how the cluster is used, without changing the faults that the seed selects. */
+    private final Dice usage;
     private boolean hasJournals;
 
     RoutineScenario(final Cluster cluster, final long seed)
     {
         this.cluster = cluster;
         dice = new Dice(~seed);
+        usage = new Dice(seed * 37);
     }
 
     void run(final int size)
@@ -37,10 +40,20 @@ final class RoutineScenario
         {
             cluster.useCertificates();
         }
+        cluster.minMembers(usage.chance(0.2) ? 2 : 1);
         cluster.zones(dice.chance(0.2) ? 2 : 0).useJournals(hasJournals ? size : 0).start(size);
         final long delayNs = dice.logUniform(50_000, 5_000_000);
         cluster.network().link(SimulatedLink.LAN.withDelay(delayNs, 2 * delayNs).withLoss(dice.chance(0.3) ? 0.01 : 0));
         Traffic.small(cluster, dice.duration(20, 200));
+        Traffic.oneWay(cluster, usage.duration(20, 200));
+        if (usage.chance(0.3))
+        {
+            AttachedNode.attach(cluster, usage.oneOf(cluster.running()));
+        }
+        if (usage.chance(0.4)) // A new node needs several round trips to copy this table.
+        {
+            IntStream.range(0, usage.logUniform(100, 1_500)).forEach(i -> cluster.node(0).put("bulk-" + i, 500));
+        }
 
         // Each run has only some kinds of events, so that a frequent kind cannot hide the effects of the others.
         final List<IntConsumer> events = new ArrayList<>(allEvents());
@@ -57,13 +70,32 @@ final class RoutineScenario
             cluster.run(dice.duration(100, 6_000));
             bulk.ifPresent(Traffic::stop);
         }
+        if (usage.chance(0.6))
+        {
+            deployAfterBurst(runningSlots());
+        }
+    }
+
+    /** Deploys while the first process still has a backlog, possibly for a member that has just returned. */
+    private void deployAfterBurst(final List<Integer> slots)
+    {
+        final Application publisher = cluster.node(slots.get(0));
+        final Duration absence = usage.chance(0.4) ? usage.duration(6_000, 8_000) : Duration.ZERO;
+        if (!absence.isZero())
+        {
+            cluster.network().partition(absence, slots.get(1));
+        }
+        publisher.publish(usage.logUniform(20, 200), 5_000);
+        cluster.run(absence.plusMillis(1));
+        cluster.awaitListing(publisher, cluster.node(slots.get(1)));
+        deploy(slots);
     }
 
     private List<IntConsumer> allEvents()
     {
         final List<IntConsumer> events = new ArrayList<>(List.of(
-            slot -> runningSlots().forEach(each -> cluster.redeploy(each, downtime())),
-            slot -> cluster.redeploy(slot, downtime()),
+            slot -> deploy(runningSlots()),
+            slot -> deploy(List.of(slot)),
             this::scale,
             slot -> crash(List.of(slot), cluster::kill),
             slot -> cluster.slowListener(
@@ -82,6 +114,33 @@ final class RoutineScenario
                 slot -> crash(dice.chance(0.5) ? List.of(slot) : runningSlots(), cluster::losePower)));
         }
         return events;
+    }
+
+    /** Replaces processes with one of three strategies, of which only the first waits for readiness between stops. */
+    private void deploy(final List<Integer> slots)
+    {
+        final int strategy = usage.below(cluster.size() < MAX_SLOTS ? 3 : 2);
+        for (final int slot : slots)
+        {
+            final Duration downtime = downtime();
+            switch (strategy)
+            {
+                case 0 -> cluster.redeploy(slot, downtime);
+                case 1 -> restartUntilListed(slot, downtime);
+                default -> cluster.handOver(slot);
+            }
+        }
+    }
+
+    private void restartUntilListed(final int slot, final Duration downtime)
+    {
+        cluster.stop(slot);
+        if (cluster.runUntil(cluster.node(slot)::hasEnded))
+        {
+            cluster.run(downtime);
+            final Application successor = cluster.restart(slot);
+            cluster.running().forEach(process -> cluster.awaitListing(process, successor));
+        }
     }
 
     private void scale(final int slot)

@@ -1,5 +1,8 @@
 package io.hearsay.system.swarm;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -25,6 +28,8 @@ final class Totals
         final Totals totals = new Totals();
         totals.add("datagrams", datagrams);
         totals.add("faults injected", history.faults.count());
+        history.excuseCounts().forEach(totals::add);
+        totals.add("one-way messages", history.oneWayMessages.size());
         totals.add("operations", history.operations.size());
         List.of("duplicates", "failed futures", "gaps").forEach(name -> totals.add(name, 0));
         history.operations.stream().map(Operation::failure).filter(Objects::nonNull).forEach(failure ->
@@ -42,6 +47,7 @@ final class Totals
         {
             totals.add("cache clears", node.cacheClears.size());
             totals.add("warnings", node.errors.size());
+            totals.add("one-way messages: loss reports", node.oneWayLossReports.size());
         }
         return totals;
     }
@@ -54,6 +60,17 @@ final class Totals
         Pattern.compile("(?m)^  (\\S.*?) {2,}([\\d,]+)$").matcher(plain).results()
             .forEach(row -> totals.add(row.group(1), Long.parseLong(row.group(2).replace(",", ""))));
         return totals;
+    }
+
+    /** Adds these totals to those in a file, which need not exist. */
+    void addTo(final Path file) throws IOException
+    {
+        synchronized (Totals.class)
+        {
+            final Totals sum = parse(Files.exists(file) ? Files.readString(file) : "");
+            sum.addAll(this);
+            Files.writeString(file, sum.toString());
+        }
     }
 
     void add(final String name, final long count)

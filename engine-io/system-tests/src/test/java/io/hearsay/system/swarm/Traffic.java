@@ -31,6 +31,19 @@ final class Traffic
         return traffic;
     }
 
+    /** Makes every node send one-way messages to the members in turn, including those that are starting or closing. */
+    static Traffic oneWay(final Cluster cluster, final Duration interval)
+    {
+        cluster.log("every node sends a one-way message every " + interval);
+        final Traffic traffic = new Traffic(cluster);
+        traffic.repeat(interval, () ->
+        {
+            final Application target = cluster.node(traffic.count++ % cluster.size());
+            cluster.running().forEach(node -> node.send(target, 100));
+        });
+        return traffic;
+    }
+
     /** Offers bulk messages at a constant rate. A message is skipped while the previous one is blocked. */
     static Traffic bulk(final Cluster cluster, final int slot, final int bytesPerSecond, final int length)
     {

@@ -1,0 +1,83 @@
+package io.hearsay.system.check;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+import io.hearsay.Member;
+
+/** Checks that a cache is cleared or bypassed only if its node may have missed an invalidation. */
+record CacheChecker(History history, Consumer<Violation> report)
+{
+    private static final long FIRST_REPEAT_NS = 5 * Timeouts.SECOND_NS;
+
+    void check()
+    {
+        for (final NodeHistory node : history.nodes)
+        {
+            final Map<Subscriber.MemberChange, Integer> repeatCounts = new HashMap<>();
+            node.cacheClears.stream().filter(clear -> !mayHaveMissedInvalidation(node, clear, repeatCounts))
+                .forEach(clear -> report.accept(new Violation(
+                    Rule.NEEDLESS_CACHE_CLEAR, node, node, null, clear, "lost its cache entries " + clear)));
+        }
+    }
+
+    /** {@link GapChecker} and {@link MembershipChecker} judge the gaps and verdicts that explain a clear. */
+    private boolean mayHaveMissedInvalidation(
+        final NodeHistory node, final Interval clear, final Map<Subscriber.MemberChange, Integer> repeatCounts)
+    {
+        final Interval period = history.before(node, clear.startNs(), 0).span(clear.extend(0, Timeouts.EVENT_DELAY_NS));
+        final List<Subscriber.MemberChange> changes = node.listener().memberChanges().stream()
+            .filter(change -> period.covers(change.timeNs(), change.timeNs())).toList();
+        final List<Subscriber.MemberChange> verdicts = node.listener().memberChanges().stream()
+            .filter(change -> change.event() == Member.Event.FAILED && change.timeNs() <= period.endNs()).toList();
+        return history.excuses()
+            .add(Excuse.CLEAR_AFTER_GAP,
+                node.listener().gaps().stream().anyMatch(gap -> period.covers(gap.timeNs(), gap.timeNs())))
+            .add(Excuse.CLEAR_AFTER_PAUSE, history.faults.has(node, Fault.Kind.PAUSE, period))
+            .add(Excuse.CLEAR_READER_STALLED, history.faults.hasStalledReader(node, period))
+            .add(Excuse.CLEAR_MAILBOXES_FULL, history.faults.has(node, Fault.Kind.BLOCKED_READER, clear) &&
+                history.load().mayFillMailboxes(node, clear))
+            .add(Excuse.CLEAR_AT_VERDICT, changes.stream().anyMatch(change -> change.event() == Member.Event.FAILED))
+            .addFallback(Excuse.CLEAR_FAILED_MEMBER_REPLACED, () ->
+                changes.stream().anyMatch(change -> verdicts.stream().anyMatch(verdict -> ends(verdict, change))))
+            .addFallback(Excuse.CLEAR_MEMBER_UNREACHABLE, () -> history.nodes.stream()
+                .anyMatch(member -> history.isUnreachable(node, member, period, Timeouts.PEER_NS)))
+            .addFallback(Excuse.CLEAR_MEMBER_LEFT_DURING_JOIN, () ->
+                history.nodes.stream().anyMatch(member -> hasLeftDuringJoin(node, member, clear)))
+            .addFallback(Excuse.CLEAR_REPEATED_FOR_FAILED_MEMBER, () -> tryRepeat(node, clear, verdicts, repeatCounts))
+            .accept();
+    }
+
+    /** While a failed member has neither returned nor been replaced, clears repeat at intervals that double. */
+    private boolean tryRepeat(
+        final NodeHistory node, final Interval clear, final List<Subscriber.MemberChange> verdicts,
+        final Map<Subscriber.MemberChange, Integer> repeatCounts)
+    {
+        if (verdicts.stream().allMatch(verdict -> node.listener().memberChanges().stream()
+            .anyMatch(change -> change.timeNs() < clear.startNs() && ends(verdict, change))))
+        {
+            return false;
+        }
+        final Subscriber.MemberChange latest = verdicts.get(verdicts.size() - 1);
+        final int count = repeatCounts.merge(latest, 1, Integer::sum);
+        final long elapsedNs = clear.endNs() - history.before(node, latest.timeNs(), 0).startNs();
+        return elapsedNs >= FIRST_REPEAT_NS * (Math.pow(2, count) - 1);
+    }
+
+    /** Returns true if an event shows that a failed member has returned, or that another member has its address. */
+    private static boolean ends(final Subscriber.MemberChange verdict, final Subscriber.MemberChange change)
+    {
+        return change.isPresent() && change.timeNs() > verdict.timeNs() && (change.nodeId() == verdict.nodeId() ||
+            !change.address().isEmpty() && change.address().equals(verdict.address()));
+    }
+
+    /** A member that leaves before its first contact with a new node never sends that node its last invalidations. */
+    private static boolean hasLeftDuringJoin(final NodeHistory node, final NodeHistory member, final Interval clear)
+    {
+        final long joinedNs = node.startNs() + Timeouts.PEER_NS;
+        return member.startNs() < node.startNs() && member.endNs() >= node.startNs() && member.endNs() <= joinedNs &&
+            clear.startNs() <= joinedNs + Timeouts.PEER_NS + Timeouts.EVENT_DELAY_NS;
+    }
+}
