@@ -37,11 +37,19 @@ record MembershipChecker(History history, Consumer<Violation> report)
                 .add(Excuse.VERDICT_MEMBER_CRASHED, member.killedNs() <= change.timeNs())
                 .add(Excuse.VERDICT_ON_FORMER_ID, member.formerIds.contains(change.nodeId()))
                 .add(Excuse.VERDICT_DEPARTURE_MISSED, history.mayHaveMissedDeparture(node, member, change.timeNs()))
+                .add(Excuse.VERDICT_DEPARTURE_UNWITNESSED, hasLeftUnwitnessed(node, member))
                 .addFallback(Excuse.VERDICT_LONG_OUTAGE, () ->
                     history.isUnreachable(node, member, period, Timeouts.PEER_NS))
                 .accept())
             .ifPresent(member -> report.accept(new Violation(Rule.NEEDLESS_VERDICT, node, member, null, period,
                 "declared " + member + " failed at " + History.format(change.timeNs()))));
+    }
+
+    /** A node that knows a member from a journal cannot tell a departure that no other node has seen from a crash. */
+    private boolean hasLeftUnwitnessed(final NodeHistory node, final NodeHistory member)
+    {
+        return node.hasJournal() && member.closedNs() < node.joinedNs() && history.nodes.stream().noneMatch(other ->
+            other.joinedNs() < member.stopNs() && other.stopNs() > member.endNs());
     }
 
     private Set<Long> replayEvents(final Subscriber subscriber)

@@ -319,6 +319,7 @@ public final class NodeHistory
     boolean hasExceededCloseTimeout()
     {
         return endNs() - stopNs >= Timeouts.CLOSE_NS - Timeouts.TOLERANCE_NS &&
-            errors.stream().anyMatch(report -> report.is(Warning.Code.CLOSED_UNACKNOWLEDGED));
+            errors.stream().anyMatch(report ->
+            report.is(Warning.Code.CLOSED_UNACKNOWLEDGED) || report.is(Warning.Code.CLOSED_BEFORE_HANDOVER));
     }
 }

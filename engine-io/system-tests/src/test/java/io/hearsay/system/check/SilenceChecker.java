@@ -82,6 +82,16 @@ record SilenceChecker(History history, Consumer<Violation> report)
                 .add(Excuse.WARNING_NO_CONTACT_WITH_IMPAIRED_MEMBER, hasImpairedMember(node, period))
                 .add(Excuse.WARNING_NO_CONTACT_WITH_STOPPED_SEED, hasSeedStopped(node, period));
             case NEW_CLUSTER -> excuses.add(Excuse.WARNING_NEW_CLUSTER_WITHOUT_SEED, hasSeedStopped(node, period));
+            case CLOSED_BEFORE_HANDOVER -> excuses
+                .add(Excuse.WARNING_HANDOVER_TO_IMPAIRED_MEMBER, node.hasExceededCloseTimeout() &&
+                    memberOf(warning).filter(member -> isImpaired(node, member, period)).isPresent());
+            case SYNC_INCOMPLETE -> excuses.add(Excuse.WARNING_SYNC_SOURCE_LOST, hasLostSource(node, period));
+            case OLDER_CLUSTER -> excuses
+                .add(Excuse.WARNING_OLDER_CLUSTER, (node.seed() == null || hasLostSource(node, period)) &&
+                    memberOf(warning).filter(member -> member.startNs() < node.startNs()).isPresent());
+            case EXCLUDED -> excuses
+                .add(Excuse.WARNING_EXCLUDED_BY_CLOCK, faults.has(node, Fault.Kind.EXCESSIVE_SKEW, period) ||
+                    node.readyNs() > period.startNs() && faults.any(Fault.Kind.EXCESSIVE_SKEW, period));
             case MEMBER_NEVER_REACHED -> excuses
                 .add(Excuse.WARNING_MEMBER_NEVER_REACHED, memberOf(warning).filter(member ->
                     member.killedNs() <= period.endNs() || member.formerIds.contains(warning.memberId()) ||
@@ -119,6 +129,15 @@ record SilenceChecker(History history, Consumer<Violation> report)
     private boolean hasImpairedMember(final NodeHistory node, final Interval period)
     {
         return history.nodes.stream().anyMatch(member -> member != node && isImpaired(node, member, period));
+    }
+
+    /** Returns true if a member failed during a node's initial sync, or left without having to serve that node. */
+    private boolean hasLostSource(final NodeHistory node, final Interval period)
+    {
+        final Interval startup = new Interval(node.startNs(), Math.min(node.readyNs(), period.endNs()));
+        return history.nodes.stream().filter(member -> member != node).anyMatch(member ->
+            history.isUnreachable(node, member, startup, Timeouts.PEER_NS) ||
+            startup.overlaps(member.stopNs(), member.endNs()) && !history.hadToServe(member, node));
     }
 
     private static boolean hasSeedStopped(final NodeHistory node, final Interval period)
