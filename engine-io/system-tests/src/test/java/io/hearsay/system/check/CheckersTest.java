@@ -134,7 +134,7 @@ class CheckersTest
         gap(1);
         assertEquals(Set.of(Rule.NEEDLESS_GAP), brokenRules());
 
-        a.formerIds.add(A);
+        a.onClockStep();
         assertEquals(Set.of(), brokenRules());
         assertEquals(1, history.excuseCounts().get("excuse GAP_IN_STREAM_OF_FORMER_ID (only reason)"));
         assertEquals(0, history.excuseCounts().get("excuse GAP_PUBLISHER_CRASHED"));

@@ -156,12 +156,11 @@ record GapChecker(History history, Consumer<Violation> report)
         final long contactNs = node.seed() == null ? node.startNs() : node.presenceOf(node.seed()).stream()
             .mapToLong(Interval::startNs).reduce(node.startNs() + delayNs, Math::min);
         final Interval joining = new Interval(node.startNs(), contactNs + Timeouts.SECOND_NS);
-        // On a lossy network, the seed can leave before the introductions have been repeated.
+        // On a poor network, the seed can leave before it has listed the node.
         return node.seed() != null && history.faults.outages(node, node.seed(), joining).stream()
             .reduce(joining, Interval::span).extend(0, AFTERMATH_NS).covers(period.endNs(), period.endNs()) &&
             (history.isUnreachable(node, node.seed(), joining, Timeouts.GAP_NS) ||
-            node.seed().endNs() <= joining.endNs() && history.faults.during(
-            EnumSet.of(Fault.Kind.POOR_NETWORK), joining).anyMatch(fault -> fault.amountNs() > 0));
+            node.seed().endNs() <= joining.endNs() && delayNs > 0 && !history.hadToServe(node.seed(), node));
     }
 
     private List<Interval> outagesAndDowntime(final NodeHistory node, final NodeHistory peer, final Interval period)

@@ -81,7 +81,7 @@ public final class NodeHistory
     public final List<Long> unauthorizedDeliveries = new ArrayList<>();
     public final List<String> addresses = new ArrayList<>();
     /** The node IDs that a step of the clock may have ended. */
-    public final Set<Long> formerIds = new HashSet<>();
+    final Set<Long> formerIds = new HashSet<>();
     public final List<OneWayMessage.Arrival> oneWayArrivals = new ArrayList<>();
     public final List<OneWayMessage.LossReport> oneWayLossReports = new ArrayList<>();
     final List<Subscriber> subscribers = new ArrayList<>();
@@ -124,6 +124,12 @@ public final class NodeHistory
     public void addNodeId(final long nodeId)
     {
         nodeIds.add(nodeId);
+    }
+
+    /** Records that the node IDs so far may have ended. */
+    public void onClockStep()
+    {
+        formerIds.addAll(nodeIds);
     }
 
     public boolean hasNodeId(final long nodeId)

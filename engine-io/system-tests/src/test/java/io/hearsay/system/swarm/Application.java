@@ -142,6 +142,10 @@ final class Application
         hearsay.onMember((event, member) ->
         {
             final boolean isSelf = member.name().equals(node.toString());
+            if (isSelf)
+            {
+                node.addNodeId(member.nodeId());
+            }
             subscriber.add(
                 new Subscriber.MemberChange(nowNs(), event, member.nodeId(), isSelf ? "" : member.address()));
             if (isAddressKnown(member))

@@ -324,6 +324,8 @@ final class Cluster implements AutoCloseable
 
     private void stepClock(final Application process, final Duration skew)
     {
+        // An ID can last for less than the interval at which the application samples it.
+        process.node().addNodeId(GossipEngine.of(process.hearsay()).nodeId());
         // An idle node adopts a small step late, so it can see several steps as one.
         final List<Duration> recent = skews.computeIfAbsent(process, ignore -> new ArrayList<>(List.of(Duration.ZERO)));
         if (recent.stream().anyMatch(earlier -> skew.minus(earlier).abs().compareTo(MAX_CLOCK_STEP) > 0))
@@ -331,12 +333,10 @@ final class Cluster implements AutoCloseable
             final Interval renewal =
                 new Interval(nowNs(), process.node().afterRunning(nowNs(), ofSeconds(1).toNanos()));
             history.faults.add(new Fault(Fault.Kind.CLOCK_STEP, Set.of(process.node()), renewal));
-            process.node().formerIds.add(GossipEngine.of(process.hearsay()).nodeId());
+            process.node().onClockStep();
             onNewNodeId(process.node());
             recent.removeIf(earlier -> skew.minus(earlier).abs().compareTo(MAX_CLOCK_STEP.multipliedBy(2)) > 0);
         }
-        // An ID can last for less than the interval at which the application samples it.
-        process.node().addNodeId(GossipEngine.of(process.hearsay()).nodeId());
         recent.add(skew);
         process.host().clock().skewUs(skew.toNanos() / 1_000);
     }

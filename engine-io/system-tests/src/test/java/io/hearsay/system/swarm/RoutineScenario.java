@@ -12,6 +12,8 @@ import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.system.check.Responder;
 import io.hearsay.system.check.Subscriber;
 
+import static java.time.Duration.ofSeconds;
+
 /**
  * Ordinary life that follows from one seed: a small cluster with default options and continuous load, which is deployed
  * and scaled, and in which now and then one member is slow, crashes or has trouble with its disk.
@@ -89,6 +91,7 @@ final class RoutineScenario
         cluster.run(absence.plusMillis(1));
         cluster.awaitListing(publisher, cluster.node(slots.get(1)));
         deploy(slots);
+        cluster.run(ofSeconds(1));
     }
 
     private List<IntConsumer> allEvents()
