@@ -121,8 +121,9 @@ public enum Excuse
     DELAY_UNREACHABLE_OR_STARVED,
     DELAY_ID_CHANGED,
 
-    // A node became RUNNING without a value or a message, or never became RUNNING.
+    // A node became RUNNING without a value or a message, never became RUNNING, or served a request before.
     READY_NEVER_WHILE_UNHEALTHY,
+    READY_SERVER_UNKNOWN_AT_CLOSE,
     READY_TABLE_FULL,
     READY_SOURCES_FAILED,
     READY_SOURCES_LEFT_WITHOUT_CONTACT,
