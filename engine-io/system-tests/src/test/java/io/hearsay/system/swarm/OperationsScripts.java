@@ -369,4 +369,16 @@ final class OperationsScripts
             cluster.node(0).send(cluster.node(1), 10);
         }
     }
+
+    /** The closing server waits for a third member, which must not delay the requests that it declines. */
+    static void requestAnyDuringSlowClose(final Cluster cluster)
+    {
+        cluster.start(3).network().roundTripTime(1, ofMillis(8));
+        cluster.network().limitBandwidth(2, new LinkRate(3_000_000, 50_000), ofSeconds(5));
+        cluster.node(0).publish(150, 5_000);
+        cluster.run(ofMillis(1));
+        cluster.stop(0);
+        IntStream.range(0, 10).forEach(i -> cluster.node(1).requestAny(100));
+        cluster.run(ofSeconds(5));
+    }
 }

@@ -105,6 +105,7 @@ enum Scenario
     CLOSE_WHILE_SUCCESSOR_COPIES_TABLE(OperationsScripts::closeWhileSuccessorCopiesTable),
     CLOSE_WHILE_MEMBER_CATCHES_UP(OperationsScripts::closeWhileMemberCatchesUp),
     SEND_TO_CLOSING_MEMBER(OperationsScripts::sendToClosingMember),
+    REQUEST_ANY_DURING_SLOW_CLOSE(OperationsScripts::requestAnyDuringSlowClose),
     SLOW_CLOSE_WITH_LOSS(OperationsScripts::slowCloseWithLoss),
     ADDRESS_CHANGES_BEFORE_SUSPENSION(OperationsScripts::addressChangesBeforeSuspension),
     TWO_MEMBERS_PULL_AFTER_PARTITION(OperationsScripts::twoMembersPullAfterPartition),

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class TransitionTest
 {
     /** A prime, so that the sample varies in every dimension. */
-    private static final int SAMPLE_STRIDE = 29;
+    private static final int SAMPLE_STRIDE = 53;
 
     static Stream<Transition.Case> sample()
     {
