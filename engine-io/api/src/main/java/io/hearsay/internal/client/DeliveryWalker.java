@@ -317,13 +317,9 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     {
         if (Requests.isReserved(header) && requests != null)
         {
-            if (!Requests.isUndeliveredNotice(payload, offset, length, header))
+            if (!requests.onLossNotice(payload, offset, length, header, gapHandler))
             {
                 requests.onMessage(payload, offset, length, header);
-            }
-            else if (gapHandler != null && requests.hasSent())
-            {
-                gapHandler.onGap(header.origin, 1, 1, GapCause.UNDELIVERABLE);
             }
             return true;
         }

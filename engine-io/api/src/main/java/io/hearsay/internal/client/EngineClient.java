@@ -483,7 +483,14 @@ public final class EngineClient implements GossipClient
     /** Notifies a node that this client is discarding its one-way messages. Returns false if the offer fails. */
     public boolean announceUndelivered(final long nodeId)
     {
-        return attachment().requests().announceUndelivered(nodeId) > 0;
+        return attachment().requests().announce(nodeId, Requests.STATUS_UNDELIVERED, 0) > 0;
+    }
+
+    /** Gives all members a gap for broadcasts that this client has accepted, but will not pass to its engine. */
+    public void announceAbandoned(final int count)
+    {
+        members().stream().filter(Member::isPresent)
+            .forEach(member -> attachment().requests().announce(member.nodeId(), Requests.STATUS_ABANDONED, count));
     }
 
     /** Returns true if a node has announced that it executes no more requests. */

@@ -9,6 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
+import io.hearsay.GapCause;
+import io.hearsay.engine.GapHandler;
 import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.ResponseHandler;
@@ -55,7 +57,8 @@ final class Requests
     private static final byte STATUS_DECLINED = 2;
     private static final byte STATUS_CLOSING = 3;
     static final byte STATUS_OK_WITH_HEADERS = 4;
-    private static final byte STATUS_UNDELIVERED = 5;
+    static final byte STATUS_UNDELIVERED = 5;
+    static final byte STATUS_ABANDONED = 6;
     private static final int MAX_REASON_CHARS = 300;
     private static final int MAX_CLOSING_NODES = 1_024;
     private static final DirectBuffer NOT_EXECUTED =
@@ -190,25 +193,39 @@ final class Requests
      */
     long announceClosing(final long nodeId, final long lastId)
     {
-        final UnsafeBuffer header = new UnsafeBuffer(new byte[RESPONSE_HEADER_LENGTH]);
-        header.putLong(0, lastId, BIG_ENDIAN);
-        header.putByte(ID_LENGTH, STATUS_CLOSING);
-        return handlerCount() > 1 ? 0 : sender.offerTo(nodeId, header, EMPTY, 0, 0, RESPONSE_TOPIC);
+        return handlerCount() > 1 ? 0 : announce(nodeId, STATUS_CLOSING, lastId);
     }
 
-    /** Notifies a node that this client is discarding its one-way messages. Returns the result of the offer. */
-    long announceUndelivered(final long nodeId)
+    /** Sends a notice, which has a value in place of the request ID. Returns the result of the offer. */
+    long announce(final long nodeId, final byte status, final long value)
     {
         final UnsafeBuffer header = new UnsafeBuffer(new byte[RESPONSE_HEADER_LENGTH]);
-        header.putByte(ID_LENGTH, STATUS_UNDELIVERED);
+        header.putLong(0, value, BIG_ENDIAN);
+        header.putByte(ID_LENGTH, status);
         return sender.offerTo(nodeId, header, EMPTY, 0, 0, RESPONSE_TOPIC);
     }
 
-    static boolean isUndeliveredNotice(
-        final DirectBuffer payload, final int offset, final int length, final DeliveredHeader header)
+    /** Passes a closing client's notice of lost messages to a handler, if any. Returns false for other messages. */
+    boolean onLossNotice(
+        final DirectBuffer payload,
+        final int offset,
+        final int length,
+        final DeliveredHeader header,
+        final GapHandler handler)
     {
-        return header.topic == RESPONSE_TOPIC && length >= RESPONSE_HEADER_LENGTH &&
-            payload.getByte(offset + ID_LENGTH) == STATUS_UNDELIVERED;
+        final boolean isResponse = header.topic == RESPONSE_TOPIC && length >= RESPONSE_HEADER_LENGTH;
+        final int status = isResponse ? payload.getByte(offset + ID_LENGTH) : -1;
+        if (handler != null && status == STATUS_UNDELIVERED && hasSent)
+        {
+            handler.onGap(header.origin, 1, 1, GapCause.UNDELIVERABLE);
+        }
+        else if (handler != null && status == STATUS_ABANDONED)
+        {
+            // The messages never had sequence numbers, so the range begins at the notice's number.
+            final long count = Math.max(1, Math.min(Integer.MAX_VALUE, payload.getLong(offset, BIG_ENDIAN)));
+            handler.onGap(header.origin, header.lastSequence(), header.lastSequence() + count - 1, GapCause.LOST);
+        }
+        return status == STATUS_UNDELIVERED || status == STATUS_ABANDONED;
     }
 
     /** Records that the client is sending a point-to-point message. */

@@ -331,7 +331,12 @@ public final class Invalidations implements Component
     {
         if (phase == Phase.LEAVING && !flush())
         {
-            engine.counter(CounterDescriptor.CLOSE_ABANDONED, 1); // The other members get a gap, which clears caches.
+            // The other members get a gap, which clears their caches.
+            engine.counter(CounterDescriptor.CLOSE_ABANDONED, 1);
+            if (engine.owned() == null)
+            {
+                client.announceAbandoned(1);
+            }
         }
     }
 

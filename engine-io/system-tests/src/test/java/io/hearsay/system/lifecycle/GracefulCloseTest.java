@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 import io.hearsay.Codec;
+import io.hearsay.GapCause;
 import io.hearsay.Hearsay;
 import io.hearsay.Member;
 import io.hearsay.engine.CloseReason;
@@ -154,6 +155,23 @@ class GracefulCloseTest extends PollingFixture
 
         subscriber.awaitReceived(350);
         assertEquals(List.of(), subscriber.gaps);
+    }
+
+    /** Several topics can queue more than the ring holds, and the engine that stays knows only of the ring. */
+    @Test
+    void shouldReportGapForTheQueueThatAnAttachedNodeAbandons()
+    {
+        final Hearsay a = join("a");
+        final Client subscriber = attach(join("b"));
+        simulation.network().link(
+            host("a").address(), host("b").address(), SimulatedLink.LAN.withBandwidth(1_500_000, 64_000));
+        final Hearsay attached = create("a", builder ->
+            builder.attach(GossipEngine.of(a).directory()).onError(errors::add)).start();
+        IntStream.range(0, 1_500).forEach(i -> attached.topic("t" + i % 8, Codec.bytes()).tryPublish(new byte[5_000]));
+
+        close(attached);
+
+        await(() -> subscriber.gaps.equals(List.of(GapCause.LOST)), "the gap");
     }
 
     /** The slow member keeps accepted messages in the publisher's ring or queue until the timeout expires. */

@@ -209,14 +209,17 @@ public final class FairQueue
         feed();
     }
 
-    /** Drops the queued messages, and rejects further ones. */
-    synchronized void close()
+    /** Drops the queued messages, and rejects further ones. Returns the number of dropped messages. */
+    synchronized int close()
     {
+        final int count = size;
         isClosed = true;
         turns.forEach(flow -> flow.entries.forEach(entry -> entry.message.onDropped(GossipClient.CLOSED)));
         turns.clear();
         flows.clear();
         queuedLength = 0;
+        size = 0;
+        return count;
     }
 
     private boolean isFull(final Flow flow, final int shares)

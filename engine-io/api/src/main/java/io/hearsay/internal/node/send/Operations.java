@@ -630,7 +630,11 @@ public final class Operations implements Component
     {
         try
         {
-            topics.close();
+            final int abandonedCount = topics.close();
+            if (abandonedCount > 0 && isAttached) // A closing engine announces them with its departure.
+            {
+                client.announceAbandoned(abandonedCount);
+            }
             destinations.close();
             reportDropped();
             doWork(host.nanoTime());
