@@ -10,6 +10,7 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.spi.PairwiseProtection;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
@@ -95,7 +96,7 @@ public final class Rejections
         counters.increment(counterOf(code));
         // A packet that waited in the socket while this node was paused says nothing about the sender's clock.
         final boolean hasWaited = code == PacketProtection.STALE && clock.receiveDelayNs() >= LONG_PAUSE_NS;
-        if (code == PacketProtection.STALE ? !hasWaited : counterOf(code) == CounterDescriptor.REJECTED_UNKNOWN_KEY)
+        if (code == PacketProtection.STALE ? !hasWaited : isSeedWithOtherKey(address, code, packet, offset))
         {
             isolation.onRejected(
                 address, code == PacketProtection.STALE ? ExclusionCause.CLOCK_SKEW : ExclusionCause.KEY_MISMATCH);
@@ -119,6 +120,14 @@ public final class Rejections
             report(
                 address, "the sender uses a protocol feature that this release does not support. Upgrade this node.");
         }
+    }
+
+    /** With certificates, an unknown key is normal until the handshake has finished, and then has no explanation. */
+    private boolean isSeedWithOtherKey(final int address, final int code, final DirectBuffer packet, final int offset)
+    {
+        return counterOf(code) == CounterDescriptor.REJECTED_UNKNOWN_KEY && !peers.hasHadContact() &&
+            peers.discovery().isConfigured(address) &&
+            (!(protection instanceof PairwiseProtection) || protection.explain(code, packet, offset) != null);
     }
 
     private boolean shouldReport(final int address, final int cause)

@@ -3,9 +3,10 @@ package io.hearsay.internal.client;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicInteger;
 
 import io.hearsay.engine.ResponseHandler;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The requests of a client that await a response, indexed by destination and by deadline. Finding the requests that a
@@ -20,8 +21,32 @@ final class PendingRequests
     private volatile long earliestDeadlineNs = Long.MAX_VALUE;
 
     /** A request. Its deadline must be less than {@link Long#MAX_VALUE}. */
-    record Request(long destinationId, long id, long deadlineNs, ResponseHandler handler, AtomicInteger declineCount)
+    record Request(long destinationId, long id, long deadlineNs, ResponseHandler handler, Declines declines)
     {
+    }
+
+    /** The refusals of one request by the clients of its destination. Only the polling thread uses an instance. */
+    static final class Declines
+    {
+        private int count;
+        private DirectBuffer reason;
+
+        /** Returns the number of refusals so far. A client without the endpoint gives no reason, and hides none. */
+        int add(final DirectBuffer buffer, final int offset, final int length)
+        {
+            if (reason == null || length > 0)
+            {
+                final byte[] bytes = new byte[length];
+                buffer.getBytes(offset, bytes);
+                reason = new UnsafeBuffer(bytes);
+            }
+            return ++count;
+        }
+
+        DirectBuffer reason()
+        {
+            return reason;
+        }
     }
 
     synchronized void add(final Request request)

@@ -5,7 +5,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -137,7 +136,7 @@ final class Requests
     {
         final long id = lastId.incrementAndGet();
         final long deadlineNs = nowNs() + Math.max(0, Math.min(timeoutNs, MAX_TIMEOUT_NS));
-        pending.add(new Request(destinationId, id, deadlineNs, responseHandler, new AtomicInteger()));
+        pending.add(new Request(destinationId, id, deadlineNs, responseHandler, new PendingRequests.Declines()));
         if (timeoutNs < MAX_SLEEP_NS)
         {
             signal.signal(); // The polling thread may be sleeping for longer.
@@ -314,11 +313,11 @@ final class Requests
         if (status == STATUS_DECLINED)
         {
             if (length >= Integer.BYTES &&
-                request.declineCount().incrementAndGet() >= payload.getInt(offset, BIG_ENDIAN) &&
-                pending.remove(request))
+                request.declines().add(payload, offset + Integer.BYTES, length - Integer.BYTES) >=
+                payload.getInt(offset, BIG_ENDIAN) && pending.remove(request))
             {
-                request.handler().onResponse(
-                    ResponseHandler.Outcome.NO_RESPONDER, payload, offset + Integer.BYTES, length - Integer.BYTES);
+                final DirectBuffer reason = request.declines().reason();
+                request.handler().onResponse(ResponseHandler.Outcome.NO_RESPONDER, reason, 0, reason.capacity());
             }
         }
         else if (status == STATUS_OK_WITH_HEADERS)
