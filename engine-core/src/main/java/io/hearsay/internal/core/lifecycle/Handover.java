@@ -235,7 +235,13 @@ public final class Handover
             return false;
         }
 
-        return needsMembers(closing) || tables.dependsOn(closing) ||
+        return needsMembers(closing) || tables.dependsOn(closing) || needsMessages(closing);
+    }
+
+    /** An advertised range can span messages that the closing node never had, so the repair must make progress. */
+    private boolean needsMessages(final Peer closing)
+    {
+        return clock.nowNs() - closing.handover().unproductiveSinceNs() < MAX_SILENCE_NS &&
             IntStream.range(0, store.origins().indexLimit()).mapToObj(store.origins()::at)
                 .anyMatch(origin -> isOrphaned(origin) && requester.isSuppliedBy(origin, closing));
     }

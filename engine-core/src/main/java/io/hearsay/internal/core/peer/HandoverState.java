@@ -21,6 +21,7 @@ public final class HandoverState
     private long replyNs;
     private long closingNs = NEVER;
     private long reconciledNs;
+    private long suppliedNs;
 
     public Role role()
     {
@@ -87,6 +88,18 @@ public final class HandoverState
     public long closingNs()
     {
         return closingNs;
+    }
+
+    /** Records that the peer has supplied missing messages. */
+    public void onSupplied(final long nowNs)
+    {
+        suppliedNs = nowNs;
+    }
+
+    /** Returns the time since which a closing peer has supplied no missing message. */
+    public long unproductiveSinceNs()
+    {
+        return Math.max(closingNs, suppliedNs);
     }
 
     /** Records that this node has copied the tables that the peer had at the given time. */

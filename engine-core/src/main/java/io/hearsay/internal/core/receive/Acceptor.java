@@ -251,6 +251,10 @@ public final class Acceptor
         if ((recordFlags & RecordDescriptor.BY_PULL) != 0)
         {
             requester.onResponse(origin, packet.peer, first + count - 1, count, entriesLength);
+            if (packet.peer != null)
+            {
+                packet.peer.handover().onSupplied(clock.nowNs());
+            }
         }
         if (isNext)
         {
