@@ -18,6 +18,7 @@ public final class Lifecycle
 
     private static final long MAX_STEP_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** The phases in the order in which a node passes through them. */
     public enum Phase
     {
         /** The application adds its listeners. */
