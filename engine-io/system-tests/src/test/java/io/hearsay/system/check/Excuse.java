@@ -146,6 +146,7 @@ public enum Excuse
     VERDICT_ON_FORMER_ID,
     VERDICT_DEPARTURE_MISSED,
     VERDICT_DEPARTURE_UNWITNESSED,
+    VERDICT_MEMBER_LOST_SEED,
     VERDICT_LONG_OUTAGE,
 
     // A message preceded the JOINED event of its sender.

@@ -17,7 +17,7 @@ import io.hearsay.GapCause;
 record GapChecker(History history, Consumer<Violation> report)
 {
     /** The time by which a gap can follow the fault that caused it: each timeout that leads to it can expire once. */
-    private static final long AFTERMATH_NS = Timeouts.PEER_NS + Timeouts.DELIVERY_NS + Timeouts.GAP_NS;
+    static final long AFTERMATH_NS = Timeouts.PEER_NS + Timeouts.DELIVERY_NS + Timeouts.GAP_NS;
 
     void check()
     {
@@ -102,8 +102,8 @@ record GapChecker(History history, Consumer<Violation> report)
             .add(Excuse.GAP_IN_STREAM_TO_FORMER_ID,
                 history.faults.has(node, Fault.Kind.CLOCK_STEP, history.before(node, gap.timeNs(), 0)))
             .add(Excuse.GAP_ORIGIN_TABLE_FULL, history.faults.any(Fault.Kind.FULL_ORIGIN_TABLE, period))
-            .add(Excuse.GAP_NODE_LOST_SEED, hasLostSeed(node, period))
-            .add(Excuse.GAP_PUBLISHER_LOST_SEED, hasLostSeed(publisher, period))
+            .add(Excuse.GAP_NODE_LOST_SEED, history.hasLostSeed(node, period))
+            .add(Excuse.GAP_PUBLISHER_LOST_SEED, history.hasLostSeed(publisher, period))
             .add(Excuse.GAP_LONG_OUTAGE, history.faults.hasOutage(node, publisher, period, Timeouts.PEER_NS))
             .add(Excuse.GAP_CLOSE_TIMED_OUT, hasLeft && publisher.hasExceededCloseTimeout())
             .add(Excuse.GAP_PUBLISHER_LEFT_DURING_OUTAGE,
@@ -143,24 +143,6 @@ record GapChecker(History history, Consumer<Violation> report)
             start.extend(0, 2 * history.faults.delayNs(fault -> fault.affects(node, publisher), start));
         return joining.covers(period.endNs(), period.endNs()) &&
             history.load().mayEvict(publisher, start.span(Interval.at(period.endNs())));
-    }
-
-    /**
-     * A node that loses its seed while joining can know of a stream, but not of any node that has its messages. Other
-     * nodes can likewise know of its stream, but not its address.
-     */
-    private boolean hasLostSeed(final NodeHistory node, final Interval period)
-    {
-        final Interval start = Interval.at(node.startNs());
-        final long delayNs = history.faults.delayNs(fault -> fault.kind() == Fault.Kind.POOR_NETWORK, start);
-        final long contactNs = node.seed() == null ? node.startNs() : node.presenceOf(node.seed()).stream()
-            .mapToLong(Interval::startNs).reduce(node.startNs() + delayNs, Math::min);
-        final Interval joining = new Interval(node.startNs(), contactNs + Timeouts.SECOND_NS);
-        // On a poor network, the seed can leave before it has listed the node.
-        return node.seed() != null && history.faults.outages(node, node.seed(), joining).stream()
-            .reduce(joining, Interval::span).extend(0, AFTERMATH_NS).covers(period.endNs(), period.endNs()) &&
-            (history.isUnreachable(node, node.seed(), joining, Timeouts.GAP_NS) ||
-            node.seed().endNs() <= joining.endNs() && delayNs > 0 && !history.hadToServe(node.seed(), node));
     }
 
     private List<Interval> outagesAndDowntime(final NodeHistory node, final NodeHistory peer, final Interval period)
@@ -225,7 +207,7 @@ record GapChecker(History history, Consumer<Violation> report)
             .add(Excuse.LOSS_PEER_RECEIVED_LATE, !isPublisher && storedNs > declaring.startNs())
             .add(Excuse.LOSS_ORIGIN_TABLE_FULL, history.faults.any(Fault.Kind.FULL_ORIGIN_TABLE, waiting))
             .add(Excuse.LOSS_NODE_LOST_SEED,
-                node.presenceOf(peer).stream().noneMatch(waiting::overlaps) && hasLostSeed(node, waiting))
+                node.presenceOf(peer).stream().noneMatch(waiting::overlaps) && history.hasLostSeed(node, waiting))
             .add(Excuse.LOSS_PEER_CHANGED_ID, history.faults.has(peer, Fault.Kind.CLOCK_STEP, waiting))
             .add(Excuse.LOSS_NODE_CHANGED_ID, history.faults.has(node, Fault.Kind.CLOCK_STEP, waiting))
             .add(Excuse.LOSS_LONG_OUTAGE,

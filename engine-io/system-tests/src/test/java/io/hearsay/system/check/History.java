@@ -257,6 +257,32 @@ public final class History
             mayHaveMissedDeparture(node, member, period.endNs()));
     }
 
+    /**
+     * A node that loses its seed while joining can know of a stream, but not of any node that has its messages. Other
+     * nodes can likewise know of its stream, but not its address.
+     */
+    boolean hasLostSeed(final NodeHistory node, final Interval period)
+    {
+        if (node.seed() == null)
+        {
+            return false;
+        }
+
+        final Interval start = Interval.at(node.startNs());
+        final long delayNs = faults.delayNs(fault -> fault.kind() == Fault.Kind.POOR_NETWORK, start);
+        final long contactNs = node.presenceOf(node.seed()).stream()
+            .mapToLong(Interval::startNs).reduce(node.startNs() + delayNs, Math::min);
+        final Interval joining = new Interval(node.startNs(), contactNs + Timeouts.SECOND_NS);
+        final Interval prolonged = faults.outages(node, node.seed(), joining).stream().reduce(joining, Interval::span);
+        // The seed can crash before the retry that follows an outage. On a poor network, it can leave before it has
+        // listed the node.
+        return prolonged.extend(0, GapChecker.AFTERMATH_NS).covers(period.endNs(), period.endNs()) &&
+            (isUnreachable(node, node.seed(), joining, Timeouts.GAP_NS) ||
+            prolonged.endNs() > joining.endNs() &&
+            faults.has(node.seed(), Fault.Kind.CRASH, prolonged.extend(0, Timeouts.SECOND_NS)) ||
+            node.seed().endNs() <= joining.endNs() && delayNs > 0 && !hadToServe(node.seed(), node));
+    }
+
     /** Returns true if a node may not yet have declared an ID failed that a step of a member's clock has ended. */
     boolean mayAwaitFormerId(final NodeHistory node, final NodeHistory member, final Interval period)
     {
