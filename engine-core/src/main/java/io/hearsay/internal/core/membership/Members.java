@@ -453,6 +453,7 @@ public final class Members
         zones.assign(member);
         updateState(member, isLive);
         conflicts.check(member);
+        successors.suspectPredecessor(member, clock.nowNs());
         if (peers.expected().contains(member.id()) && successors.hasActiveSuccessor(member))
         {
             peers.expected().add(member.id(), clock.nowNs()); // Expires the presumption that the member is live.

@@ -49,6 +49,20 @@ final class Successors
         }
     }
 
+    /**
+     * Suspects the peer at the address of a member that has yet to respond. In a large cluster, nothing else probes
+     * that address soon: the neighbors of a replaced node meet its successor, and therefore never report a failure.
+     */
+    void suspectPredecessor(final KnownMember member, final long nowNs)
+    {
+        final KnownMember predecessor = member.isCurrent() && !member.wasLive() ? liveAt(member.address()) : null;
+        final Peer peer = predecessor == null ? null : peers.find(predecessor.id());
+        if (peer != null)
+        {
+            peers.detector().suspect(peer, nowNs);
+        }
+    }
+
     /** Returns true if another member is live at the address of an absent member, and does not merely claim it. */
     boolean isReplaced(final KnownMember member)
     {

@@ -11,6 +11,7 @@ import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
@@ -75,6 +76,25 @@ class IdRenewalScenarioTest
         victim.clock().jumpUs(2_000_000);
 
         assertContinuesWithNewId(cluster, victim);
+    }
+
+    @Test
+    @Tag("long")
+    void shouldReachNewIdInLargeClusterAlthoughItsFirstPacketsAreLost()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(1).link(SimulatedLink.LAN).start(80);
+        final SimulatedNode victim = cluster.node(0);
+        cluster.run(3 * SECOND_NS);
+
+        cluster.nodes().subList(1, 21).forEach(node -> cluster.network().block(victim.address(), node.address()));
+        victim.clock().jumpUs(2_000_000);
+        cluster.run(SECOND_NS);
+        cluster.network().heal();
+        cluster.run(3 * SECOND_NS);
+
+        final long id = victim.agent().nodeId();
+        assertNotEquals(victim.nodeId(), id);
+        assertEquals(79, cluster.nodes().stream().filter(node -> node.agent().state().peers.find(id) != null).count());
     }
 
     @Test
