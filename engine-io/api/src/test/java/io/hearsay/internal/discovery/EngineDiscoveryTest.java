@@ -178,9 +178,18 @@ class EngineDiscoveryTest
         final GossipEngine engine = GossipEngine.launch(discovery.apply(TestEngines.context(node))
             .option(EngineOption.PEER_TIMEOUT.key(), TIMEOUT_NS)
             .option(EngineOption.PROBE_INTERVAL.key(), TIMEOUT_NS / 5)
-            .errorHandler(errors::add));
+            .errorHandler(this::onError));
         engines.add(engine);
         return engine;
+    }
+
+    /** An engine may found its own cluster before the test has published the addresses of the others. */
+    private void onError(final Throwable error)
+    {
+        if (!(error instanceof Warning warning && warning.code() == Warning.Code.OLDER_CLUSTER))
+        {
+            errors.add(error);
+        }
     }
 
     /** Replaces the discovery file with a list of all engines, in which the first entry uses a host name. */

@@ -43,7 +43,7 @@ class NodeProcessTest
         final String line = err.readLine();
         assertNotNull(line, "The node exited before it was ready");
         assertTrue(line.contains(" listening at "), line);
-        return line.replaceAll(".* ready at ([^,]*),.*", "$1");
+        return line.replaceAll(".* listening at ([^,]*),.*", "$1");
     }
 
     private static void type(final Process process, final String text) throws IOException
