@@ -37,8 +37,6 @@ record CacheChecker(History history, Consumer<Violation> report)
                 node.listener().gaps().stream().anyMatch(gap -> period.covers(gap.timeNs(), gap.timeNs())))
             .add(Excuse.CLEAR_AFTER_PAUSE, history.faults.has(node, Fault.Kind.PAUSE, period))
             .add(Excuse.CLEAR_READER_STALLED, history.faults.hasStalledReader(node, period))
-            .add(Excuse.CLEAR_MAILBOXES_FULL, history.faults.has(node, Fault.Kind.BLOCKED_READER, clear) &&
-                history.load().mayFillMailboxes(node, clear))
             .add(Excuse.CLEAR_AT_VERDICT, changes.stream().anyMatch(change -> change.event() == Member.Event.FAILED))
             .addFallback(Excuse.CLEAR_FAILED_MEMBER_REPLACED, () ->
                 changes.stream().anyMatch(change -> verdicts.stream().anyMatch(verdict -> ends(verdict, change))))

@@ -89,15 +89,11 @@ record CompletionChecker(History history, Consumer<Violation> report)
         final Interval period = operation.period();
         final long closingNs = operation.endNs() - node.stopNs();
         return history.excuses()
-            .add(Excuse.FUTURE_NODE_CRASHED, node.killedNs() <= operation.endNs())
             .add(Excuse.FUTURE_PENDING_AT_CLOCK_STEP, history.faults.has(node, Fault.Kind.CLOCK_STEP, period))
             .add(Excuse.REQUEST_PENDING_AT_CLOSE, closingNs >= 0 && operation.type() == Operation.Type.REQUEST)
-            .add(Excuse.FUTURE_STARTED_AFTER_CLOSE, operation.startNs() >= node.stopNs())
             .add(Excuse.FUTURE_CLOSE_TIMED_OUT, closingNs >= Timeouts.CLOSE_NS - Timeouts.TOLERANCE_NS)
             .add(Excuse.FUTURE_CLOSED_WITHOUT_PEERS,
-                closingNs >= 0 && operation.failure().contains("the node closed") && wasCutOff(node, period))
-            .add(Excuse.FUTURE_BLOCKED_AT_CLOSE, closingNs >= 0 &&
-                operation.failure().contains("NodeClosedException") && history.load().hasBacklog(operation, period));
+                closingNs >= 0 && operation.failure().contains("the node closed") && wasCutOff(node, period));
     }
 
     /** A closing node stops waiting if it has no peer left, but a fault keeps it from knowing that it is alone. */
@@ -123,7 +119,6 @@ record CompletionChecker(History history, Consumer<Violation> report)
             .at(server, HANDLER_FAULTS, period.extend(Timeouts.SECOND_NS / 1_000, 0))
             .filter(fault -> fault.target().equals(request.key())).toList();
         return excuses
-            .add(Excuse.REQUEST_BEFORE_READY, request.server() == null && node.readyNs() > request.startNs())
             .add(Excuse.REQUEST_NAMES_LEAVING_NODE,
                 hasStopped && !request.isForAnyServer() && request.executionCount() == 0)
             .add(Excuse.REQUEST_SERVER_CLOSE_TIMED_OUT, hasStopped && server.hasExceededCloseTimeout())
@@ -136,11 +131,8 @@ record CompletionChecker(History history, Consumer<Violation> report)
                 handlerFaults.stream().anyMatch(fault -> fault.period().lengthNs() >= history.requestTimeoutNs() / 2))
             .add(Excuse.REQUEST_NODE_STARVED,
                 history.faults.isStarved(node, period) || history.faults.isStarved(server, period))
-            .add(Excuse.REQUEST_LOG_FULL, hasTimedOut && (node.hasFullLog(period) || server.hasFullLog(period)))
             .add(Excuse.REQUEST_PATH_SLOW,
                 hasTimedOut && history.faults.delayNs(isOnPath, period) >= Timeouts.SECOND_NS)
-            .add(Excuse.REQUEST_BEHIND_BACKLOG, hasTimedOut && history.load().hasBacklog(request, period) &&
-                history.faults.limitsThroughput(isOnPath, period))
             .accept();
     }
 
@@ -168,17 +160,7 @@ record CompletionChecker(History history, Consumer<Violation> report)
             .addFallback(Excuse.RECEIPT_MEMBER_UNREACHABLE, () -> hasWaited && history.nodes.stream()
                 .anyMatch(member -> history.isUnreachable(node, member, period, Timeouts.SECOND_NS)))
             .addFallback(Excuse.RECEIPT_PENDING_WITH_LOSS, () -> wasPendingWithLoss(operation))
-            .addFallback(Excuse.RECEIPT_FAILED_WITH_OLDER, () -> failedWithOlder(operation))
             .accept();
-    }
-
-    /** Pending receipts can share an outcome, so a timeout, which needs its own excuse, fails the next few too. */
-    private boolean failedWithOlder(final Operation operation)
-    {
-        return history.operations.stream().anyMatch(older ->
-            older.node() == operation.node() && older.type() != Operation.Type.REQUEST && !older.isConfirmed() &&
-            endsWith(older, operation) && older.startNs() < operation.startNs() &&
-            older.period().lengthNs() >= Timeouts.DELIVERY_NS - Timeouts.TOLERANCE_NS);
     }
 
     /** A pause can end the future of the older operation while the engine still waits for its receipt. */

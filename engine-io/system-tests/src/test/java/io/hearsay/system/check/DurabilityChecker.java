@@ -45,7 +45,6 @@ record DurabilityChecker(History history, Consumer<Violation> report)
         final Interval closing = new Interval(node.stopNs(), node.endNs());
         return history.excuses()
             .add(Excuse.REPEAT_AFTER_CRASH, node.closedNs() == History.NEVER)
-            .add(Excuse.REPEAT_CLOSE_TIMED_OUT, closing.lengthNs() >= Timeouts.CLOSE_NS)
             .add(Excuse.REPEAT_DISK_FAULT,
                 history.faults.has(node, Fault.DISK_FAULTS, closing.extend(Timeouts.EVENT_DELAY_NS, 0)))
             .accept();

@@ -66,11 +66,6 @@ record GapChecker(History history, Consumer<Violation> report)
         return switch (gap.cause())
         {
             case LOST -> mayBeUnavailable(node, publisher, gap, period);
-            case INCOMPLETE -> history.excuses()
-                .add(Excuse.GAP_FRAGMENT_IN_OTHER_GAP, subscriber.gaps().stream().anyMatch(other ->
-                    other.cause() != GapCause.INCOMPLETE && (other.nodeId() == 0 || other.nodeId() == gap.nodeId()) &&
-                    recent.extend(0, Timeouts.EVENT_DELAY_NS).covers(other.timeNs(), other.timeNs())))
-                .accept();
             case SLOW_CONSUMER -> history.excuses()
                 .add(Excuse.GAP_READER_STALLED, hasStalled(subscriber, gap, recent))
                 // A client that has chosen to skip has a stall timeout of zero.
@@ -112,8 +107,6 @@ record GapChecker(History history, Consumer<Violation> report)
                 hasLeft && !outages.isEmpty() && hasLostOtherSource(node, publisher, gap.timeNs()))
             .add(Excuse.GAP_EVICTED_DURING_OUTAGE,
                 outages.stream().anyMatch(outage -> history.load().mayEvict(publisher, outage.span(period))))
-            .add(Excuse.GAP_EVICTED_BEFORE_CONTACT, mayEvictBeforeFirstContact(node, publisher, period))
-            .add(Excuse.GAP_PUBLISHER_LEFT_BEFORE_NEW_ID, hasLeft && hasLeftBeforeVerifyingNewId(node, publisher))
             .accept();
     }
 
@@ -124,25 +117,6 @@ record GapChecker(History history, Consumer<Violation> report)
             other.startNs() < peer.stopNs() && other.stopNs() > peer.stopNs() - Timeouts.SECOND_NS &&
             (other.killedNs() <= gapNs || history.faults.outages(node, other, new Interval(peer.stopNs(), gapNs))
             .stream().anyMatch(outage -> outage.endNs() > peer.stopNs())));
-    }
-
-    /** A publisher serves a node's new ID only after a probe has verified it, which a lossy network delays. */
-    private boolean hasLeftBeforeVerifyingNewId(final NodeHistory node, final NodeHistory publisher)
-    {
-        final Interval stop = Interval.at(publisher.stopNs());
-        final long delayNs = history.faults.delayNs(fault -> fault.affects(node, publisher), stop);
-        return history.faults.has(node, Fault.Kind.CLOCK_STEP, stop.extend(delayNs, 0));
-    }
-
-    /** A publisher retains nothing for a member that it does not know yet, and a poor network delays their contact. */
-    private boolean mayEvictBeforeFirstContact(
-        final NodeHistory node, final NodeHistory publisher, final Interval period)
-    {
-        final Interval start = Interval.at(Math.max(node.startNs(), publisher.startNs()));
-        final Interval joining = // The contact with the seed and that with the other node can each be delayed.
-            start.extend(0, 2 * history.faults.delayNs(fault -> fault.affects(node, publisher), start));
-        return joining.covers(period.endNs(), period.endNs()) &&
-            history.load().mayEvict(publisher, start.span(Interval.at(period.endNs())));
     }
 
     private List<Interval> outagesAndDowntime(final NodeHistory node, final NodeHistory peer, final Interval period)

@@ -112,9 +112,7 @@ record HealthChecker(History history, Consumer<Violation> report)
         if (!isHealthy(node))
         {
             if (!history.excuses()
-                .add(Excuse.HEALTH_NOT_DELIVERING, !isDelivering)
                 .add(Excuse.HEALTH_LISTENER_STILL_BLOCKED, isBlocked)
-                .add(Excuse.HEALTH_REPLICAS_DIFFER, !differing.isEmpty())
                 .accept())
             {
                 report(Rule.HEALTH_NOT_RECOVERED, node, node.snapshot().problems().toString());

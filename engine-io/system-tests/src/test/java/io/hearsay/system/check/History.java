@@ -21,7 +21,6 @@ public final class History
 {
     public static final long NEVER = Long.MAX_VALUE;
     public static final Duration REQUEST_TIMEOUT = ofSeconds(3);
-    private static final long ABSENCE_NS = 3_000 * Timeouts.SECOND_NS;
 
     /**
      * A performance measurement: the time that each of two consecutive message bursts took to be confirmed and
@@ -47,7 +46,6 @@ public final class History
     private Load load;
     private int minMembers = 1;
     private long endNs;
-    private boolean mayHavePurged;
 
     /** Creates the history of a simulation, in which threads run without delay. */
     public History()
@@ -92,24 +90,6 @@ public final class History
         {
             return null;
         }
-    }
-
-    /** Records that so many keys are removed that replicas may purge tombstones. */
-    public void onKeyChurn()
-    {
-        mayHavePurged = true;
-    }
-
-    boolean mayHavePurged()
-    {
-        return mayHavePurged;
-    }
-
-    /** Returns true if an outage has outlasted the time for which the entries of an absent owner are kept. */
-    boolean mayHaveEvictedEntries()
-    {
-        return mayRefuseWrite(new Interval(0, endNs)) ||
-            faults.during(Fault.OUTAGES, Interval.ALWAYS).anyMatch(fault -> fault.period().lengthNs() > ABSENCE_NS);
     }
 
     /** Ends the history and runs every checker. */

@@ -37,7 +37,6 @@ record IsolationChecker(History history, Consumer<Violation> report)
         final Interval period = new Interval(message.startNs(), delivery.timeNs());
         final NodeHistory sender = message.node();
         if (period.lengthNs() > LIMIT_NS && !excuses(message, node, period, fault -> true)
-            .addFallback(Excuse.DELAY_DELIVERY_BEHIND_OUTAGE, () -> isBehindOutage(sender, node, period))
             .addFallback(Excuse.DELAY_CATCH_UP_ON_SLOW_LINK, () -> sharesSlowLinkWithCatchUp(sender, period))
             .accept())
         {
@@ -72,31 +71,16 @@ record IsolationChecker(History history, Consumer<Violation> report)
         final NodeHistory node = operation.node();
         // A member that has crashed delays receipts until it is declared failed.
         if (period.lengthNs() > LIMIT_NS && !excuses(operation, node, period, fault -> true)
-            .addFallback(Excuse.DELAY_LOG_FULL, () -> node.hasFullLog(period))
             .addFallback(Excuse.DELAY_MEMBER_UNREACHABLE, () ->
                 history.nodes.stream().anyMatch(member -> history.isUnreachable(node, member, period, 0)))
             .addFallback(Excuse.DELAY_RECEIPT_AWAITS_FORMER_ID, () ->
                 history.nodes.stream().anyMatch(member -> history.mayAwaitFormerId(node, member, period)))
             .addFallback(Excuse.DELAY_MEMBER_STARVED, () ->
                 history.nodes.stream().anyMatch(member -> history.faults.isStarved(member, period)))
-            .addFallback(Excuse.DELAY_RECEIPT_BEHIND_OUTAGE, () -> history.nodes.stream().anyMatch(member ->
-                member != node && period.overlaps(member.startNs(), member.endNs()) &&
-                isBehindOutage(node, member, period)))
-            .addFallback(Excuse.DELAY_PROBING_FAILED_MEMBER, () -> mayProbeFailedMemberAlone(node, period))
-            .addFallback(Excuse.DELAY_BELOW_MIN_MEMBERS, () -> history.hasTooFewMembers(node, period))
             .accept())
         {
             report(Rule.SLOW_RECEIPT, node, operation, period);
         }
-    }
-
-    /** A new node confirms nothing alone until it has probed the address of a member that others consider failed. */
-    private boolean mayProbeFailedMemberAlone(final NodeHistory node, final Interval period)
-    {
-        return period.endNs() <= node.startNs() + Timeouts.PEER_NS + Timeouts.TOLERANCE_NS &&
-            history.nodes.stream().anyMatch(member -> member.killedNs() < node.startNs()) &&
-            history.nodes.stream().noneMatch(member ->
-            member != node && member.startNs() < period.startNs() && member.stopNs() > period.endNs());
     }
 
     /** Returns the excuses that deliveries, responses and receipts share. */
@@ -121,31 +105,6 @@ record IsolationChecker(History history, Consumer<Violation> report)
             .addFallback(Excuse.DELAY_UNREACHABLE_OR_STARVED, () -> !areHealthy(sender, receiver, period))
             .addFallback(Excuse.DELAY_ID_CHANGED, () -> faults.has(sender, Fault.Kind.CLOCK_STEP, period) ||
                 faults.has(receiver, Fault.Kind.CLOCK_STEP, period));
-    }
-
-    /**
-     * Returns true if a backlog has entered the sender's stream during an outage, so that it precedes all later
-     * messages. The outage is that of the receiver, that of all peers, or a path that drops only the long datagrams. A
-     * new node starts at the oldest unconfirmed message, so it inherits the backlog of an earlier outage of any member.
-     */
-    private boolean isBehindOutage(final NodeHistory sender, final NodeHistory receiver, final Interval period)
-    {
-        // A backlog ends when its receipts fail, but the receiver may take much longer to get it.
-        final long oldestNs = receiver.listener().events(Subscriber.Delivery.class).stream()
-            .filter(delivery -> delivery.timeNs() > period.startNs() && delivery.message() != null)
-            .filter(delivery -> delivery.message().node() == sender)
-            .mapToLong(delivery -> delivery.message().startNs()).reduce(period.startNs(), Math::min);
-        final Interval pending = new Interval(oldestNs, period.endNs());
-        return history.load().backlogs(pending).filter(backlog -> backlog.node() == sender).anyMatch(backlog ->
-        {
-            final Interval past = pending.span(Interval.at(backlog.period().startNs()));
-            final boolean isInherited = pending.startNs() < receiver.startNs() && history.nodes.stream().anyMatch(
-                node -> history.isUnreachable(sender, node, new Interval(past.startNs(), receiver.startNs()), 0));
-            return isInherited || history.faults.any(Fault.Kind.LOW_MTU, past) || history.nodes.stream()
-                .filter(node -> node != sender && (node == receiver || receiver == sender))
-                .filter(node -> past.overlaps(node.startNs(), node.endNs()))
-                .allMatch(node -> history.isUnreachable(sender, node, past, 0));
-        });
     }
 
     /** Broadcasts slow down so that a returning member can gain on them, which takes long on a poor link. */

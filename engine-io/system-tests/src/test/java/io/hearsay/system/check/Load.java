@@ -76,13 +76,6 @@ final class Load
             syncCount * tableBytes.at(period.endNs()) > node.sizes().logLength() / 2;
     }
 
-    /** Returns true if the traffic of a period can exhaust the budget of a node's mailboxes. */
-    boolean mayFillMailboxes(final NodeHistory node, final Interval period)
-    {
-        return startedBytes.at(period.endNs()) - endedBytes.at(period.startNs() - Timeouts.SECOND_NS) >
-            node.sizes().mailboxLength();
-    }
-
     /** Returns true if the keys that were written until a time may not fit into the smallest table. */
     boolean mayFillTable(final long timeNs)
     {

@@ -91,7 +91,6 @@ record MembershipChecker(History history, Consumer<Violation> report)
             .add(Excuse.JOIN_SEEN_BEFORE_RESTART, isResumed)
             .add(Excuse.JOIN_ON_CONCURRENT_LISTENER,
                 subscriber.memberChanges().stream().anyMatch(change -> change.nodeId() == delivery.nodeId()))
-            .addFallback(Excuse.JOIN_CUT_OFF_BY_STOP, () -> !subscriber.node().isRunning())
             .accept();
     }
 

@@ -51,7 +51,7 @@ public final class NodeHistory
     {
     }
 
-    /** The values of the options <code>logLength</code> and <code>tableLength</code>, in bytes. */
+    /** The values of the options with the same names, in bytes. */
     public record Sizes(long logLength, long tableLength, long mailboxLength)
     {
         public static final Sizes DEFAULT = new Sizes(16 << 20, 64 << 20, 32 << 20);
@@ -305,14 +305,6 @@ public final class NodeHistory
             }
         }
         return Math.max(0, timeNs);
-    }
-
-    /** A polling client has no mailbox, so it keeps its node's log full until the stall rule applies. */
-    boolean hasFullLog(final Interval period)
-    {
-        return errors.stream().anyMatch(warning ->
-            warning.is(Warning.Code.CLIENT_STALLED) &&
-            Interval.at(warning.timeNs()).extend(Timeouts.STALL_NS, 0).overlaps(period));
     }
 
     @Override

@@ -18,11 +18,9 @@ record ReadinessChecker(History history, Consumer<Violation> report)
                 checkTable(node);
                 checkCatchUp(node);
             }
-            else if (node.isRunning() && !history.excuses()
-                .add(Excuse.READY_NEVER_WHILE_UNHEALTHY, !node.snapshot().problems().isEmpty())
-                .accept())
+            else if (node.isRunning())
             {
-                report.accept(new Violation(Rule.NEVER_READY, node, null, "is healthy, but was never RUNNING"));
+                report.accept(new Violation(Rule.NEVER_READY, node, null, "was never RUNNING"));
             }
         }
         // The requester serves the endpoint too, so it knows a RUNNING server until it closes.
@@ -70,7 +68,6 @@ record ReadinessChecker(History history, Consumer<Violation> report)
             .add(Excuse.READY_SOURCE_MISSED_WRITE, others.stream().anyMatch(member ->
                 member.writesMissingWhenReady.contains(write) || history.faults
                 .outages(member, seed, startup).stream().anyMatch(outage -> outage.startNs() <= write.endNs())))
-            .add(Excuse.READY_ON_OTHER_SIDE, hasJoinedOtherSide(node, startup))
             .addFallback(Excuse.READY_VALUE_REPLACED, () -> mayBeReplaced(write, node.readyNs()))
             .accept();
     }
@@ -83,18 +80,6 @@ record ReadinessChecker(History history, Consumer<Violation> report)
     private boolean hasLeftWithoutServing(final NodeHistory source, final NodeHistory node)
     {
         return source.stopNs() <= node.readyNs() && !history.hadToServe(source, node);
-    }
-
-    /**
-     * Crashes can split a cluster into sides that have never met. A node that reuses an address can then get the tables
-     * of the other side before its seed has responded.
-     */
-    private boolean hasJoinedOtherSide(final NodeHistory node, final Interval startup)
-    {
-        return node.presenceOf(node.seed()).stream().noneMatch(startup::overlaps) && history.nodes.stream()
-            .filter(member -> member.readyNs() < node.startNs())
-            .filter(member -> node.presenceOf(member).stream().anyMatch(startup::overlaps))
-            .anyMatch(member -> node.seed().presenceOf(member).stream().allMatch(p -> p.startNs() > node.startNs()));
     }
 
     private boolean mayBeReplaced(final Operation write, final long untilNs)
@@ -115,10 +100,7 @@ record ReadinessChecker(History history, Consumer<Violation> report)
             final Operation message = delivery.message();
             final Interval period = new Interval(node.startNs(), delivery.timeNs());
             if (node.journalPredecessor() != null && delivery.timeNs() > dueNs && message != null &&
-                message.period().endNs() < node.startNs() && !history.excuses()
-                .add(Excuse.READY_PUBLISHER_UNREACHABLE, history.isUnreachable(node, message.node(), period, 0))
-                .add(Excuse.READY_READER_SLOW, history.faults.has(node, Fault.SLOW_READERS, period))
-                .accept())
+                message.period().endNs() < node.startNs())
             {
                 report.accept(new Violation(Rule.READY_BEFORE_CATCH_UP, node, message.node(), message, period,
                     "arrived at " + History.format(delivery.timeNs()) + ", but the node was RUNNING at " +

@@ -73,7 +73,6 @@ record SilenceChecker(History history, Consumer<Violation> report)
             case CALLBACK_STALLED, SLOW_LISTENER, ERRORS_DISCARDED -> excuses
                 .add(Excuse.WARNING_READER_SLOW, faults.has(node, Fault.SLOW_READERS, period))
                 .add(Excuse.WARNING_STAGE_BLOCKED, faults.has(node, Fault.Kind.BLOCKED_STAGE, period));
-            case ENGINE_STUCK -> excuses.add(Excuse.WARNING_ENGINE_PAUSED, faults.has(node, Fault.Kind.PAUSE, period));
             case LIMITED_BY_LISTENER, LIMITED_BY_READER, LIMITED_BY_LINK, LIMITED_BY_CPU, LIMITED_BY_SILENCE ->
                 memberOf(warning).map(member -> limitExcuses(node, member, warning.code(), period)).orElse(excuses);
             case UNACKNOWLEDGED, CLOSED_UNACKNOWLEDGED -> excuses
@@ -85,9 +84,8 @@ record SilenceChecker(History history, Consumer<Violation> report)
             case CLOSED_BEFORE_HANDOVER -> excuses
                 .add(Excuse.WARNING_HANDOVER_TO_IMPAIRED_MEMBER, node.hasExceededCloseTimeout() &&
                     memberOf(warning).filter(member -> isImpaired(node, member, period)).isPresent());
-            case SYNC_INCOMPLETE -> excuses.add(Excuse.WARNING_SYNC_SOURCE_LOST, hasLostSource(node, period));
             case OLDER_CLUSTER -> excuses
-                .add(Excuse.WARNING_OLDER_CLUSTER, (node.seed() == null || hasLostSource(node, period)) &&
+                .add(Excuse.WARNING_OLDER_CLUSTER, node.seed() == null &&
                     memberOf(warning).filter(member -> member.startNs() < node.startNs()).isPresent());
             case EXCLUDED -> excuses
                 .add(Excuse.WARNING_EXCLUDED_BY_CLOCK, faults.has(node, Fault.Kind.EXCESSIVE_SKEW, period) ||
@@ -102,7 +100,6 @@ record SilenceChecker(History history, Consumer<Violation> report)
                 .add(Excuse.WARNING_CLOCK_WRONG, faults.during(EnumSet.of(Fault.Kind.WRONG_CLOCK), Interval.ALWAYS)
                     .anyMatch(fault -> fault.period().extend(0, Math.abs(fault.amountNs())).overlaps(period)));
             case REJECTED_PACKET, REJECTED_HANDSHAKE -> excuses
-                .add(Excuse.WARNING_GARBAGE, faults.has(node, Fault.Kind.GARBAGE, period))
                 .add(Excuse.WARNING_EXCESSIVE_SKEW, faults.any(Fault.Kind.EXCESSIVE_SKEW, period))
                 .add(Excuse.WARNING_SENDER_TABLE_FULL, faults.any(Fault.Kind.FULL_SENDER_TABLE, period));
             case UNAUTHORIZED_PUBLISHER -> excuses
@@ -129,15 +126,6 @@ record SilenceChecker(History history, Consumer<Violation> report)
     private boolean hasImpairedMember(final NodeHistory node, final Interval period)
     {
         return history.nodes.stream().anyMatch(member -> member != node && isImpaired(node, member, period));
-    }
-
-    /** Returns true if a member failed during a node's initial sync, or left without having to serve that node. */
-    private boolean hasLostSource(final NodeHistory node, final Interval period)
-    {
-        final Interval startup = new Interval(node.startNs(), Math.min(node.readyNs(), period.endNs()));
-        return history.nodes.stream().filter(member -> member != node).anyMatch(member ->
-            history.isUnreachable(node, member, startup, Timeouts.PEER_NS) ||
-            startup.overlaps(member.stopNs(), member.endNs()) && !history.hadToServe(member, node));
     }
 
     private static boolean hasSeedStopped(final NodeHistory node, final Interval period)
@@ -182,12 +170,9 @@ record SilenceChecker(History history, Consumer<Violation> report)
         return switch (code)
         {
             case LIMITED_BY_LISTENER, LIMITED_BY_READER -> history.excuses()
-                .add(Excuse.WARNING_LIMITED_BY_READER, history.faults.has(member, Fault.SLOW_READERS, period))
-                .add(Excuse.WARNING_LIMITED_BY_IMPAIRED_READER,
-                    code == Warning.Code.LIMITED_BY_READER && isImpaired(node, member, period));
+                .add(Excuse.WARNING_LIMITED_BY_READER, history.faults.has(member, Fault.SLOW_READERS, period));
             case LIMITED_BY_CPU -> history.excuses()
                 .add(Excuse.WARNING_REAL_MACHINE_BUSY, history.schedulingDelayNs(period) > 0)
-                .add(Excuse.WARNING_LIMITED_BY_LATE_TIMERS, history.faults.any(Fault.Kind.LATE_TIMERS, period))
                 .add(Excuse.WARNING_LIMITED_BY_CPU,
                     history.faults.has(member, EnumSet.of(Fault.Kind.SLOW_CPU, Fault.Kind.PAUSE), period));
             default -> history.excuses()

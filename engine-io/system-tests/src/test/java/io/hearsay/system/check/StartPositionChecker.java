@@ -9,12 +9,6 @@ import java.util.function.Consumer;
  */
 record StartPositionChecker(History history, Consumer<Violation> report)
 {
-    /**
-     * The longest one-way delay of a simulated link. Nodes do not share a clock, so a node cannot tell whether a
-     * publisher started before or after it if the two starts are closer together than the delay of a status.
-     */
-    private static final long MAX_DELAY_NS = 240_000_000L;
-
     void check()
     {
         for (final Subscriber subscriber : history.subscribers())
@@ -39,13 +33,6 @@ record StartPositionChecker(History history, Consumer<Violation> report)
         subscriber.messages()
             .filter(message -> node.journalPredecessor() == null && message.isConfirmed() &&
             message.endNs() < node.startNs())
-            // A journal does not record the age of a stream, so the whole stream of another partition may be new.
-            .filter(message -> !history.excuses()
-                .add(Excuse.START_IN_JOURNAL_OF_OTHER_SIDE, message.node().hasJournal() &&
-                    message.node().presenceOf(node).isEmpty() &&
-                    message.node().stopNs() > node.startNs() + Timeouts.PEER_NS)
-                .add(Excuse.START_TOGETHER_WITH_PUBLISHER, message.node().startNs() >= node.startNs() - MAX_DELAY_NS)
-                .accept())
             .forEach(message -> report.accept(new Violation(Rule.STARTED_TOO_EARLY, node, message,
                 "reached a process that started at " + History.format(node.startNs()))));
     }

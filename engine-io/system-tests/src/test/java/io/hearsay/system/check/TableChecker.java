@@ -47,22 +47,16 @@ record TableChecker(History history, Consumer<Violation> report)
         }
     }
 
-    /** A node knows a writer's clock only to within the delay of a packet, and not at all without contact. */
+    /** A node knows a writer's clock only to within the delay of a packet. */
     private void checkExpiry(final NodeHistory node, final NodeHistory.Sighting sighting, final List<Operation> writes)
     {
         final Operation put = sighting.put();
         final Interval period = new Interval(put.startNs(), sighting.timeNs());
-        final long clockErrorNs = 2 * history.faults.during(EnumSet.of(Fault.Kind.WRONG_CLOCK), Interval.ALWAYS)
-            .filter(fault -> fault.period().startNs() <= period.endNs() && put.startNs() <= fault.nodes().iterator()
-            .next().afterRunning(fault.period().endNs(), CLOCK_CALIBRATION_NS))
-            .mapToLong(fault -> Math.abs(fault.amountNs())).sum();
         final long seenNs = sighting.kind() == NodeHistory.Sighting.Kind.WATCHED_AS_NEW ?
             history.before(node, sighting.timeNs(), 0).startNs() : sighting.timeNs();
         final long delayNs = EXPIRY_TOLERANCE_NS + history.faults.delayNs(fault -> true, period);
         if (sighting.kind() != NodeHistory.Sighting.Kind.WATCHED_AS_EXPIRED &&
-            seenNs > put.deadlineNs() + delayNs && !history.excuses()
-            .add(Excuse.TABLE_EXPIRED_LATE_BY_WRONG_CLOCK, seenNs <= put.deadlineNs() + delayNs + clockErrorNs)
-            .accept())
+            seenNs > put.deadlineNs() + delayNs)
         {
             report.accept(new Violation(Rule.VISIBLE_AFTER_EXPIRY, node, put, "expired at " +
                 History.format(put.deadlineNs()) + ", but was " + sighting.kind() + " at " + History.format(seenNs)));
@@ -72,9 +66,7 @@ record TableChecker(History history, Consumer<Violation> report)
         final long earliestNs = writes.stream().filter(write -> write == put || write.endNs() >= put.startNs() ||
             !write.isConfirmed()).mapToLong(Operation::deadlineNs).min().orElseThrow();
         final long earlyNs = earliestNs - seenNs - Timeouts.SECOND_NS - EXPIRY_TOLERANCE_NS;
-        if (sighting.kind() == NodeHistory.Sighting.Kind.WATCHED_AS_EXPIRED && earlyNs > 0 && !history.excuses()
-            .add(Excuse.TABLE_EXPIRED_EARLY_BY_WRONG_CLOCK, earlyNs <= clockErrorNs)
-            .accept())
+        if (sighting.kind() == NodeHistory.Sighting.Kind.WATCHED_AS_EXPIRED && earlyNs > 0)
         {
             report.accept(new Violation(Rule.EXPIRED_EARLY, node, put, "expired at " + History.format(seenNs) +
                 " instead of " + History.format(put.deadlineNs())));
@@ -116,9 +108,6 @@ record TableChecker(History history, Consumer<Violation> report)
         if (value == null && writes.stream().allMatch(TableChecker::isEphemeral))
         {
             writes.stream().filter(write -> write.isConfirmed() && !write.isRemoval()).limit(1)
-                .filter(write -> !history.excuses()
-                    .add(Excuse.TABLE_EPHEMERAL_ENTRY_EVICTED, history.mayHaveEvictedEntries())
-                    .accept())
                 .forEach(write -> report.accept(
                     new Violation(Rule.WRITE_LOST, node, write, "is absent although its owner is running")));
         }
@@ -130,10 +119,6 @@ record TableChecker(History history, Consumer<Violation> report)
             .filter(write -> !history.excuses()
                 .add(Excuse.TABLE_ORDERED_BY_WRONG_CLOCK,
                     !candidates.stream().allMatch(other -> precedes(other, write, uncertaintyNs)))
-                // Once its tombstone is purged, a removal applies only to the values that its writer has seen.
-                .add(Excuse.TABLE_TOMBSTONE_PURGED,
-                    value != null && history.mayHavePurged() && !write.hasReplaced(source) &&
-                    !removals.stream().allMatch(removal -> precedes(removal, write, uncertaintyNs)))
                 .add(Excuse.TABLE_ALL_REPLICAS_LOST, !hasSurvivingReplica(write) && !hasSurvivingJournal(write))
                 .accept())
             .forEach(write -> report.accept(new Violation(

@@ -506,7 +506,6 @@ final class Cluster implements AutoCloseable
                 running().stream().filter(node -> !node.isDegraded()).map(Application::values).distinct().count() <= 1,
                 "Replicas differ although they are not degraded");
             log("the bulk data is removed");
-            history.onKeyChurn();
             final Set<String> removed = new HashSet<>();
             running().forEach(node -> node.values().keySet().stream()
                 .filter(key -> !key.startsWith("key-") && removed.add(key)).forEach(node::remove));
