@@ -331,10 +331,6 @@ public final class TableSync
     {
         if (!isNew)
         {
-            if (!table.isComplete() && livePeers.stream().allMatch(Peer::hasBeenNew))
-            {
-                warnOfSilentSeeds(); // The peer has founded the cluster, and may not know these seeds.
-            }
             table.onSynced();
         }
         if (hasEverything && !table.isComplete() && !isNew)

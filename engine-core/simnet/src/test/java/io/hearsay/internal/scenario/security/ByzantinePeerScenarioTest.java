@@ -172,7 +172,7 @@ class ByzantinePeerScenarioTest
     void shouldPullFromHonestPeersWhenAdvertiserNeverResponds(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed).start(3);
-        cluster.run(3 * SECOND_NS);
+        cluster.run(300 * MS_NS);
         final SimulatedNode victim = cluster.node(0);
         final ScriptedPeer attacker = ScriptedPeers.add(cluster, "10.9.9.9:9", 0x11A4L);
         ScriptedPeers.discover(cluster, List.of(attacker));
