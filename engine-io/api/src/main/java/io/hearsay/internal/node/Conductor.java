@@ -1,6 +1,5 @@
 package io.hearsay.internal.node;
 
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -128,7 +127,14 @@ final class Conductor implements ConductorLoop.Work
     /** Returns true if all components have finished the initial sync. Thread-safe. */
     boolean isReady()
     {
-        return Arrays.stream(components).allMatch(Component::isReady);
+        for (final Component component : components)
+        {
+            if (!component.isReady())
+            {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override

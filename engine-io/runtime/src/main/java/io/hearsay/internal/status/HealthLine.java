@@ -103,13 +103,13 @@ public final class HealthLine
     public static List<String> engineProblems(final ToLongFunction<CounterDescriptor> counters)
     {
         final List<String> problems = new ArrayList<>();
-        ENGINE_PROBLEMS.forEach((gauge, problem) ->
+        for (final CounterDescriptor gauge : ENGINE_PROBLEMS.keySet())
         {
             if (counters.applyAsLong(gauge) != 0)
             {
-                problems.add(problem);
+                problems.add(ENGINE_PROBLEMS.get(gauge));
             }
-        });
+        }
         final ExclusionCause cause = ExclusionCause.of(counters.applyAsLong(CounterDescriptor.EXCLUSION_CAUSE));
         if (cause != ExclusionCause.NONE)
         {

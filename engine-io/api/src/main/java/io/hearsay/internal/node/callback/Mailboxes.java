@@ -143,7 +143,7 @@ public final class Mailboxes
     /** Returns true if no call is queued or running, ignoring the listeners that are blocked. */
     public boolean isIdle()
     {
-        return active.stream().allMatch(Mailbox::isIdleOrBlocked);
+        return active.isEmpty() || active.stream().allMatch(Mailbox::isIdleOrBlocked);
     }
 
     /** Discards all queued calls, and any that are submitted later. */

@@ -36,9 +36,15 @@ public final class Diagnosis
     /** Tells the engine about a topic that has been waiting for a listener for several seconds. */
     public void onTimer(final long nowNs)
     {
-        rates.pacers().stream().filter(pacer -> pacer.hasDelayedFor(REPORT_AFTER_NS, nowNs)).findFirst()
-            .ifPresentOrElse(
-                pacer -> client.pacing(pacer.nodeId(), TopicName.of(pacer.topic).number()), () -> client.pacing(0, 0));
+        for (final TopicPacer pacer : rates.pacers())
+        {
+            if (pacer.hasDelayedFor(REPORT_AFTER_NS, nowNs))
+            {
+                client.pacing(pacer.nodeId(), TopicName.of(pacer.topic).number());
+                return;
+            }
+        }
+        client.pacing(0, 0);
     }
 
     String explainPacing(final TopicPacer pacer)
