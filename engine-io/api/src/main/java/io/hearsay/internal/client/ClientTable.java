@@ -26,6 +26,7 @@ public final class ClientTable implements SharedTable
 {
     private final Attachment attachment;
     private final Wait wait;
+    private final LongSupplier syncState = () -> state(false);
     private final byte[] name;
 
     /** Every member may write the rates of its listeners. */
@@ -296,7 +297,7 @@ public final class ClientTable implements SharedTable
     @Override
     public boolean awaitInitialSync(final long timeoutNs)
     {
-        return wait.await(1, timeoutNs, () -> state(false));
+        return wait.await(1, timeoutNs, syncState);
     }
 
     /** Returns 1 if the table has changes or has finished its initial sync, depending on the argument. */

@@ -46,9 +46,10 @@ final class HealthMonitor implements Component
     private final GapListeners gaps;
     private final StateListeners states;
     private final BooleanSupplier isSynced;
-    private List<String> reported = List.of();
+    private List<String> reported = new ArrayList<>();
     private boolean hasFailedSinceTimer;
     private String lastFailure;
+    private Hearsay.State timerState;
     private volatile boolean isEngineStuck;
     private volatile boolean isPollFailing;
     private volatile boolean isReceiving = true;
@@ -100,7 +101,8 @@ final class HealthMonitor implements Component
         {
             update(nowNs);
         }
-        states.update(publishState());
+        timerState = publishState();
+        states.update(timerState);
         lastFailure = hasFailedSinceTimer ? lastFailure : null;
         hasFailedSinceTimer = false;
         return !reported.isEmpty() || !isReceiving;
@@ -117,6 +119,12 @@ final class HealthMonitor implements Component
         {
             states.update(publishState());
         }
+    }
+
+    /** Returns true if the node was <code>RUNNING</code> at the latest timer. Only the conductor may call this. */
+    boolean wasRunning()
+    {
+        return timerState == Hearsay.State.RUNNING;
     }
 
     /** Returns the current state after publishing it, so that no probe reports an older state than the API has. */
@@ -150,6 +158,11 @@ final class HealthMonitor implements Component
         final List<String> problems = deliveryProblems(callbackProblems);
         engine.counter(CounterDescriptor.DELIVERY_PROBLEMS, problems.size());
         engine.counter(CounterDescriptor.DELIVERY_GAPS, gaps.count());
+        if (problems.equals(reported))
+        {
+            return;
+        }
+
         for (final String problem : new LinkedHashSet<>(problems))
         {
             // Two listeners of the same topic have the same description.

@@ -356,7 +356,7 @@ public final class Invalidations implements Component
     /** Returns true if no cache has an invalidation that it still has to send to a member. */
     private boolean flush()
     {
-        if (isAlone())
+        if (caches.isEmpty() || isAlone())
         {
             return true;
         }

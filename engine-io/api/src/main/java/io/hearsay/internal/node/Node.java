@@ -142,7 +142,7 @@ public final class Node implements Hearsay
         final Topics topics = new Topics(
             lifecycle, subscriptions, durableTopics, topicContext, directory::isSynced, inbox::isCaughtUp, isAttached);
         final Endpoints endpoints = new Endpoints(
-            lifecycle, client, directory, responders, requester, () -> state() == State.RUNNING,
+            lifecycle, client, directory, responders, requester, monitor::wasRunning,
             () -> isAttached ? null : members.present());
         return new Component[]{inbox, tables, topics, operations, monitor, endpoints, invalidations, engine, callbacks};
     }
