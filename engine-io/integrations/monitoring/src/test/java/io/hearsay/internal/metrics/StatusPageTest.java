@@ -19,6 +19,7 @@ import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.wire.MemberEntry;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.errors.DistinctErrorLog;
@@ -59,6 +60,7 @@ class StatusPageTest
                 (error) -> {}))
         {
             assertTrue(b.awaitMembers(2, TIMEOUT_NS) && a.awaitMembers(2, TIMEOUT_NS));
+            Await.until(() -> a.counter("synced") == 1, "the initial sync");
 
             final String page = render(browser, "http://127.0.0.1:" + server.port() + "/");
 
