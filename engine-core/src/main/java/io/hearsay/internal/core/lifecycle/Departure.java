@@ -198,7 +198,6 @@ public final class Departure
                 "The engine closed while member " + members.describe(dependent.id()) + " was still fetching messages " +
                 "or tables from it. Stop a node only after the others are ready, or increase hearsay.closeTimeout."));
         }
-        handover.reportSilentSuccessor(members::describe);
         hasAbandoned = clients.hasUnpublished() || counters.get(CounterDescriptor.CLOSE_ABANDONED) > 0;
         sender.leave();
         servingTimers.forEach(Timer::stop);

@@ -1,7 +1,6 @@
 package io.hearsay.internal.core.lifecycle;
 
 import java.util.List;
-import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.env.CycleClock;
@@ -26,7 +25,8 @@ import org.agrona.ErrorHandler;
 
 /**
  * Keeps a closing node available to the members that depend on it (PROTOCOL.md, "Handover"). The closing node queries
- * each member that may depend on it, until that member releases it or stops replying.
+ * each member that may depend on it, until that member releases it or stops replying. A node with the last copy of the
+ * tables also waits for a silent member, because a starting process often pauses and the loss would be permanent.
  * <p>
  * The member decides, because it is the only node that sees all of its sources. It releases a closing node in favor of
  * a source that is not closing. If all sources close concurrently, it therefore keeps the last one that queries it.
@@ -51,7 +51,6 @@ public final class Handover
     /** The index of the stream with which the statuses in the next query begin. */
     private int nextOrigin;
     private long lastUndeliveredId;
-    private boolean isClosing;
 
     public Handover(
         final Env env,
@@ -78,7 +77,6 @@ public final class Handover
 
     void begin()
     {
-        isClosing = true;
         tables.onClosing();
     }
 
@@ -103,7 +101,7 @@ public final class Handover
             }
             if (isDependent(peer, isFinal))
             {
-                awaited = isSilent(peer) ? awaited : peer;
+                awaited = isSilent(peer) && !tables.isLastCopy() ? awaited : peer;
                 if (clock.nowNs() - state.queryNs() >= intervalNs && sender.isReady(clock.nowNs()))
                 {
                     query(peer);
@@ -118,18 +116,6 @@ public final class Handover
     {
         final long seenNs = peer.handover().hasReleased() ? peer.lastSeenNs() : peer.handover().replyNs();
         return clock.nowNs() - clock.receiveDelayNs() - seenNs >= MAX_SILENCE_NS;
-    }
-
-    /** Reports that this node departs with the last copy of the tables, because a new member has stopped replying. */
-    void reportSilentSuccessor(final LongFunction<String> describer)
-    {
-        if (!sender.isNew() && livePeers.stream().allMatch(Peer::isNew))
-        {
-            livePeers.stream().filter(peer -> isDependent(peer, false) && isSilent(peer)).forEach(peer ->
-                errorHandler.onError(new Warning(Warning.Code.CLOSED_BEFORE_HANDOVER, peer.id(),
-                "The engine closed before member " + describer.apply(peer.id()) + " had copied the tables, because " +
-                "that member did not respond for 1 s. Stop a node only after its successor is ready.")));
-        }
     }
 
     /** The members of an idle cluster meet none of these conditions, so closing it takes no further round trip. */
@@ -219,7 +205,7 @@ public final class Handover
         {
             final int verdict = dependsOn(peer) ? RangeFlyweight.DEPEND : RangeFlyweight.RELEASE;
             writer.begin();
-            writer.addHandover(verdict | (isClosing ? RangeFlyweight.CLOSING : 0));
+            writer.addHandover(verdict | (tables.isClosing() ? RangeFlyweight.CLOSING : 0));
             writer.addDigests();
             writer.seal();
             writer.sendTo(peer.address());
@@ -229,7 +215,7 @@ public final class Handover
     private boolean dependsOn(final Peer closing)
     {
         // A closing node needs its sources only on behalf of members that stay, so no two nodes wait for each other.
-        if (isClosing && !(sender.isNew() &&
+        if (tables.isClosing() && !(sender.isNew() &&
             livePeers.stream().anyMatch(peer -> !peer.handover().isClosing() && isDependent(peer, false))))
         {
             return false;

@@ -298,6 +298,17 @@ public final class TableSync
         isClosing = true;
     }
 
+    public boolean isClosing()
+    {
+        return isClosing;
+    }
+
+    /** Returns true if this node has table entries, and no live member has finished copying them. */
+    public boolean isLastCopy()
+    {
+        return table.isComplete() && table.valueCount() > 0 && livePeers.stream().allMatch(Peer::isNew);
+    }
+
     private boolean hasReleased(final long peerId)
     {
         final Peer peer = peers.find(peerId);

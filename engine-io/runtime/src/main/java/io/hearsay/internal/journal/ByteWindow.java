@@ -3,6 +3,7 @@ package io.hearsay.internal.journal;
 import java.io.IOException;
 
 import net.openhft.chronicle.bytes.BytesStore;
+import net.openhft.chronicle.core.shutdown.PriorityHook;
 
 /**
  * An array through which records are encoded or scanned with Chronicle Bytes. It is on the heap, because Chronicle
@@ -37,7 +38,13 @@ final class ByteWindow
     {
         try
         {
+            // Chronicle's static initializers need its shutdown hook, and print stack traces if it is too late for one.
+            PriorityHook.add(0, () -> {});
             BytesStore.wrap(new byte[1]);
+        }
+        catch (final IllegalStateException ex)
+        {
+            throw new IOException("The JVM is shutting down.", ex);
         }
         catch (final ExceptionInInitializerError ex)
         {

@@ -80,10 +80,22 @@ class HandoverTest extends PollingFixture
     void shouldWaitOneSecondForASilentMember()
     {
         final Hearsay a = withTable("a");
-        kill(startSlowly("b", 1_000_000, a, 2));
+        join("b");
+        kill(startSlowly("c", 1_000_000, a, 3));
 
         assertEquals(1, time(() -> close(a)).toSeconds());
-        assertTrue(hasWarning(Warning.Code.CLOSED_BEFORE_HANDOVER));
+    }
+
+    @Test
+    void shouldKeepTheLastCopyForASuccessorThatPauses()
+    {
+        final Hearsay a = withTable("a");
+        final Hearsay b = startSlowly("b", 50_000_000, a, 2);
+        host("b").suspend(ofSeconds(2));
+
+        close(a);
+
+        assertHasTable(b);
     }
 
     @Test
