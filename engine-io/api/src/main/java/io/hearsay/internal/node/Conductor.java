@@ -3,7 +3,7 @@ package io.hearsay.internal.node;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.host.HeapExhaustion;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
@@ -29,7 +29,7 @@ final class Conductor implements ConductorLoop.Work
 
     private final Host host;
     private final Lifecycle lifecycle;
-    private final EngineClient client;
+    private final NodeClient client;
     private final Callbacks callbacks;
     private final ErrorHandler failures;
     private final Component[] components;
@@ -46,7 +46,7 @@ final class Conductor implements ConductorLoop.Work
     Conductor(
         final Host host,
         final Lifecycle lifecycle,
-        final EngineClient client,
+        final NodeClient client,
         final Callbacks callbacks,
         final ErrorHandler failures,
         final Component[] components)

@@ -3,7 +3,7 @@ package io.hearsay.internal.node;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.host.EventSource;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
@@ -28,7 +28,7 @@ final class ConductorLoop
     private final Work work;
     private final NanoClock clock;
     private final Signal signal;
-    private final EngineClient client;
+    private final NodeClient client;
     private final EventSource events;
 
     /** Guards {@link #work} and the writes of all fields. It is not reentrant, because a simulation has one thread. */
@@ -58,7 +58,7 @@ final class ConductorLoop
         int optionalEvents();
     }
 
-    ConductorLoop(final EngineClient client, final NanoClock clock, final Work work)
+    ConductorLoop(final NodeClient client, final NanoClock clock, final Work work)
     {
         this.work = work;
         this.clock = clock;

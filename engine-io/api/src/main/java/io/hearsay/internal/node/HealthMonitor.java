@@ -10,7 +10,7 @@ import java.util.function.BooleanSupplier;
 import io.hearsay.Health;
 import io.hearsay.Hearsay;
 import io.hearsay.engine.CloseReason;
-import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.NodeState;
 import io.hearsay.internal.core.spi.Warning;
@@ -35,7 +35,7 @@ final class HealthMonitor implements Component
     private static final long ENGINE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
     private static final String ENGINE_STUCK = "the engine's duty cycle is stuck, or the engine is not running";
 
-    private final EngineClient client;
+    private final NodeClient client;
 
     private final NodeEngine engine;
     private final Mailboxes mailboxes;
@@ -55,7 +55,7 @@ final class HealthMonitor implements Component
     private volatile boolean isReceiving = true;
 
     HealthMonitor(
-        final EngineClient client,
+        final NodeClient client,
         final NodeEngine engine,
         final Callbacks callbacks,
         final long nowNs,

@@ -1,7 +1,7 @@
 package io.hearsay.internal.node;
 
 import io.hearsay.engine.MessageHandler;
-import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.node.callback.GapListeners;
 import io.hearsay.internal.node.callback.Mailboxes;
@@ -16,7 +16,7 @@ final class Inbox implements Component
     static final int POLL_LIMIT = 256;
 
     private final Lifecycle lifecycle;
-    private final EngineClient client;
+    private final NodeClient client;
     private final Mailboxes mailboxes;
     private final MemberListeners members;
     private final GapListeners gaps;
@@ -27,7 +27,7 @@ final class Inbox implements Component
 
     Inbox(
         final Lifecycle lifecycle,
-        final EngineClient client,
+        final NodeClient client,
         final Mailboxes mailboxes,
         final MemberListeners members,
         final GapListeners gaps,
@@ -54,7 +54,7 @@ final class Inbox implements Component
         // publishes needs space in the log. A poll without messages still detects requests that have timed out.
         final boolean isFull = mailboxes.excess() >= mailboxes.budget() / 2;
         limit = isFull || lifecycle.failure() instanceof OutOfMemoryError ? 0 : POLL_LIMIT;
-        count = client.poll(handler, limit);
+        count = client.api().poll(handler, limit);
         client.readAheadLength((int)Math.max(0, Math.min(Integer.MAX_VALUE, mailboxes.excess())));
         return count;
     }

@@ -23,7 +23,7 @@ import io.hearsay.Member;
 import io.hearsay.NodeClosedException;
 import io.hearsay.Receipt;
 import io.hearsay.engine.TopicName;
-import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.ErrorLogger;
@@ -51,7 +51,7 @@ public final class Invalidations implements Component
     public final Executor executor;
 
     private final Host host;
-    private final EngineClient client;
+    private final NodeClient client;
     private final Operations operations;
     private final BooleanSupplier isReceiving;
     private final Lifecycle lifecycle;
@@ -99,7 +99,7 @@ public final class Invalidations implements Component
      */
     Invalidations(
         final Host host,
-        final EngineClient client,
+        final NodeClient client,
         final Operations operations,
         final Executor executor,
         final BooleanSupplier isReceiving,
@@ -154,7 +154,7 @@ public final class Invalidations implements Component
     public CompletableFuture<Void> publish(
         final TopicName topic, final DirectBuffer payload, final Consumer<Throwable> onFailure)
     {
-        final LongSupplier offer = () -> client.offer(payload, 0, payload.capacity(), topic.number());
+        final LongSupplier offer = () -> client.api().offer(payload, 0, payload.capacity(), topic.number());
         CompletableFuture<Receipt> receipt;
         synchronized (publishing)
         {
@@ -335,7 +335,7 @@ public final class Invalidations implements Component
             engine.counter(CounterDescriptor.CLOSE_ABANDONED, 1);
             if (engine.owned() == null)
             {
-                client.announceAbandoned(1);
+                client.rings().announceAbandoned(1);
             }
         }
     }

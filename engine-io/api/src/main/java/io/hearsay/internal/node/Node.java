@@ -27,8 +27,8 @@ import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.TopicName;
-import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.client.MemberMap;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.table.TableLimits;
@@ -75,7 +75,7 @@ public final class Node implements Hearsay
 
     private final Host host;
     private final Lifecycle lifecycle;
-    private final EngineClient client = new EngineClient();
+    private final NodeClient client = new NodeClient();
     private final MemberMap memberMap = new MemberMap(this::onMemberEvent);
     private final Callbacks callbacks;
     private final NodeEngine engine;
@@ -116,7 +116,7 @@ public final class Node implements Hearsay
             new HealthMonitor(client, engine, callbacks, host.nanoTime(), lifecycle, gaps, states, this::isReady);
         final TopicRates rates = new TopicRates(host, client);
         operations = new Operations(
-            host, options.maxBlockNs(), settings.get(EngineOption.DELIVERY_TIMEOUT), client, completions,
+            host, options.maxBlockNs(), settings.get(EngineOption.DELIVERY_TIMEOUT), client.rings(), completions,
             new FutureLimit(completions, callbacks::isCurrentThread), rates, new Diagnosis(client, memberMap, rates),
             errors, isAttached);
         final TopicSubscription.Context topicContext =
@@ -126,8 +126,8 @@ public final class Node implements Hearsay
         watchers = new Watchers(registrations);
         tableCache = new TableCache(client, settings.get(EngineOption.TABLE_LENGTH), host.nanoTime());
         directory = new EndpointDirectory(host, client, operations, completions, memberMap);
-        responders = new Responders(host, client, operations, registrations, directory, callbacks.mailboxes);
-        requester = new Requester(host, client, operations, completions, directory, members);
+        responders = new Responders(host, client.requests(), operations, registrations, directory, callbacks.mailboxes);
+        requester = new Requester(host, client.requests(), operations, completions, directory, members);
         invalidations = new Invalidations(host, client, operations, callbacks.listeners::submit, this::isReceiving,
             requester::pingAll, lifecycle, engine);
         conductor =
@@ -142,7 +142,7 @@ public final class Node implements Hearsay
         final Topics topics = new Topics(
             lifecycle, subscriptions, durableTopics, topicContext, directory::isSynced, inbox::isCaughtUp, isAttached);
         final Endpoints endpoints = new Endpoints(
-            lifecycle, client, directory, responders, requester, monitor::wasRunning,
+            lifecycle, client.requests(), directory, responders, requester, monitor::wasRunning,
             () -> isAttached ? null : members.present());
         return new Component[]{inbox, tables, topics, operations, monitor, endpoints, invalidations, engine, callbacks};
     }
@@ -313,7 +313,7 @@ public final class Node implements Hearsay
         final GossipEngine owned = ownedEngine();
         final long timeoutNs = TimeUnit.NANOSECONDS.convert(timeout);
         return owned == null ?
-            client.awaitMembers(count, timeoutNs) : owned.awaitMembers(count, timeoutNs);
+            client.api().awaitMembers(count, timeoutNs) : owned.awaitMembers(count, timeoutNs);
     }
 
     @Override

@@ -2,8 +2,8 @@ package io.hearsay.internal.node;
 
 import io.hearsay.engine.ClientContext;
 import io.hearsay.internal.client.Attachment;
-import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.client.MemberMap;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.NodeState;
 import io.hearsay.internal.engine.EngineResources;
@@ -23,13 +23,13 @@ final class NodeEngine implements Component
 {
     private final NodeOptions options;
     private final Lifecycle lifecycle;
-    private final EngineClient client;
+    private final NodeClient client;
     private final Reporter errors;
     private volatile EmbeddedEngine owned;
     /** The latest time within the leaving phase at which the engine was still running. */
     private long runningNs;
 
-    NodeEngine(final NodeOptions options, final Lifecycle lifecycle, final EngineClient client, final Reporter errors)
+    NodeEngine(final NodeOptions options, final Lifecycle lifecycle, final NodeClient client, final Reporter errors)
     {
         this.options = options;
         this.lifecycle = lifecycle;
@@ -86,7 +86,7 @@ final class NodeEngine implements Component
     {
         if (owned != null && owned.awaitMembers(1, Lifecycle.ENGINE_GRACE_NS))
         {
-            client.awaitMembers(1, Lifecycle.ENGINE_GRACE_NS);
+            client.api().awaitMembers(1, Lifecycle.ENGINE_GRACE_NS);
         }
         if (options.warmUp() != null)
         {

@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import io.hearsay.Member;
 import io.hearsay.engine.SharedTable;
 import io.hearsay.engine.TopicName;
-import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.client.MemberMap;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.MemberEndpoints;
@@ -33,7 +33,7 @@ import static io.hearsay.internal.shm.ClientFileDescriptor.MAIN_RING;
 public final class EndpointDirectory
 {
     private final Host host;
-    private final EngineClient client;
+    private final NodeClient client;
     private final Operations operations;
     private final CallbackPool completions;
     private final MemberMap members;
@@ -58,7 +58,7 @@ public final class EndpointDirectory
 
     public EndpointDirectory(
         final Host host,
-        final EngineClient client,
+        final NodeClient client,
         final Operations operations,
         final CallbackPool completions,
         final MemberMap members)
@@ -111,7 +111,7 @@ public final class EndpointDirectory
     /** Returns true if the member record lists this node for an endpoint, with the conditions of {@link #isStandby}. */
     boolean isServer(final TopicName name)
     {
-        return MemberEndpoints.lists(members.entryOf(client.nodeId()), name.number(), client.id());
+        return MemberEndpoints.lists(members.entryOf(client.nodeId()), name.number(), client.api().id());
     }
 
     /** Returns true if a member advertises an endpoint. The local member does so as soon as it has a handler. */
@@ -213,7 +213,7 @@ public final class EndpointDirectory
     {
         final Object connection = client.connection();
         final List<Integer> topics = isWithdrawn ? List.of() : served.stream().map(TopicName::number).toList();
-        final long result = client.offer(
+        final long result = client.rings().offer(
             MAIN_RING, MemberEndpoints.encode(isReady, topics), BatchFlyweight.MEMBER_TOPIC);
         if (result < 0)
         {

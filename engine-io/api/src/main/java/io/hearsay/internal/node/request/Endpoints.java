@@ -5,7 +5,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.hearsay.Member;
-import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.client.RequestClient;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.node.lifecycle.Component;
 import io.hearsay.internal.node.lifecycle.Lifecycle;
@@ -15,7 +15,7 @@ import io.hearsay.internal.node.lifecycle.Lifecycle.Phase;
 public final class Endpoints implements Component
 {
     private final Lifecycle lifecycle;
-    private final EngineClient client;
+    private final RequestClient client;
     private final EndpointDirectory directory;
     private final Responders responders;
     private final Requester requester;
@@ -24,7 +24,7 @@ public final class Endpoints implements Component
 
     public Endpoints(
         final Lifecycle lifecycle,
-        final EngineClient client,
+        final RequestClient client,
         final EndpointDirectory directory,
         final Responders responders,
         final Requester requester,

@@ -28,8 +28,8 @@ import io.hearsay.Response;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.ResponseHandler;
 import io.hearsay.engine.TopicName;
-import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.client.HeaderReceiver;
+import io.hearsay.internal.client.RequestClient;
 import io.hearsay.internal.core.wire.HeaderBlock;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.member.MemberSnapshot;
@@ -52,7 +52,7 @@ public final class Requester
     private static final TopicName PING = TopicName.of("hearsay.ping");
 
     private final Host host;
-    private final EngineClient client;
+    private final RequestClient client;
     private final Operations operations;
     private final CallbackPool completions;
     private final EndpointDirectory directory;
@@ -103,9 +103,7 @@ public final class Requester
         {
             final long remainingNs = remainingNs(request);
             queuedNs = request.timeoutNs - remainingNs;
-            return client.requestAuthorized(
-                member.nodeId(), request.payload, 0, request.payload.capacity(), request.name.number(), remainingNs,
-                this);
+            return client.request(member.nodeId(), request.payload, request.name.number(), remainingNs, this);
         }
 
         @Override
@@ -205,7 +203,7 @@ public final class Requester
 
     public Requester(
         final Host host,
-        final EngineClient client,
+        final RequestClient client,
         final Operations operations,
         final CallbackPool completions,
         final EndpointDirectory directory,

@@ -24,8 +24,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.TopicName;
-import io.hearsay.internal.client.EngineClient;
-import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.client.RequestClient;
 import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.wire.HeaderBlock;
 import io.hearsay.internal.host.ErrorLogger;
@@ -55,7 +54,7 @@ public final class Responders implements MessageHandler
         "the member declined the request, because this node is not receiving its responses fast enough";
 
     private final Host host;
-    private final EngineClient client;
+    private final RequestClient client;
     private final Operations operations;
     private final Registrations registrations;
     private final EndpointDirectory directory;
@@ -104,7 +103,7 @@ public final class Responders implements MessageHandler
 
     public Responders(
         final Host host,
-        final EngineClient client,
+        final RequestClient client,
         final Operations operations,
         final Registrations registrations,
         final EndpointDirectory directory,
@@ -239,7 +238,7 @@ public final class Responders implements MessageHandler
      */
     public void followEngine(final long nowNs)
     {
-        if (!isEngineClosing() && !responders.isEmpty() && client.counter(CounterDescriptor.CLOSING) != 0)
+        if (!isEngineClosing() && !responders.isEmpty() && client.isEngineClosing())
         {
             closingConnection = client.connection();
             closingSinceNs = nowNs;
@@ -430,7 +429,7 @@ public final class Responders implements MessageHandler
             public long offer()
             {
                 return hasHeaders ? client.respondWithHeaders(request.header, bytes) :
-                    client.respond(request.header, bytes, 0, bytes.capacity());
+                    client.respond(request.header, bytes);
             }
 
             @Override

@@ -1,6 +1,6 @@
 package io.hearsay.internal.node.send;
 
-import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.client.RingClient;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 
 /**
@@ -8,7 +8,7 @@ import io.hearsay.internal.shm.ClientFileDescriptor;
  *
  * @param index the ring's index in the client's file. The flows of the point-to-point ring are node IDs.
  */
-record ClientRing(EngineClient client, int index) implements FairQueue.Ring
+record ClientRing(RingClient client, int index) implements FairQueue.Ring
 {
     /** Gives a single flow a queue as long as the ring, which is twice the longest message. */
     @Override

@@ -5,8 +5,8 @@ import java.util.stream.Stream;
 
 import io.hearsay.Member;
 import io.hearsay.engine.TopicName;
-import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.client.MemberMap;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.LimitCause;
 import io.hearsay.internal.core.counters.ReceiptFailure;
@@ -22,11 +22,11 @@ public final class Diagnosis
 {
     private static final long REPORT_AFTER_NS = TimeUnit.SECONDS.toNanos(3);
 
-    private final EngineClient client;
+    private final NodeClient client;
     private final MemberMap members;
     private final TopicRates rates;
 
-    public Diagnosis(final EngineClient client, final MemberMap members, final TopicRates rates)
+    public Diagnosis(final NodeClient client, final MemberMap members, final TopicRates rates)
     {
         this.client = client;
         this.members = members;
@@ -76,7 +76,7 @@ public final class Diagnosis
         }
 
         final int memberCount = ReceiptOutcome.memberCount(outcome);
-        final int minMembers = client.minMembers();
+        final int minMembers = client.api().minMembers();
         if (memberCount > 0 && memberCount < minMembers)
         {
             return "Delivery was not confirmed: too few members acknowledged the message (" + memberCount +

@@ -22,8 +22,7 @@ import io.hearsay.TableFullException;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.OfferResult;
 import io.hearsay.engine.TopicName;
-import io.hearsay.internal.client.EngineClient;
-import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.client.RingClient;
 import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.Host;
@@ -70,7 +69,7 @@ public final class Operations implements Component
 
     public final FutureLimit futureLimit;
     private final Host host;
-    private final EngineClient client;
+    private final RingClient client;
     private final CallbackPool completions;
     private final TopicRates rates;
     private final Diagnosis diagnosis;
@@ -139,7 +138,7 @@ public final class Operations implements Component
         final Host host,
         final long maxBlockNs,
         final long deliveryTimeoutNs,
-        final EngineClient client,
+        final RingClient client,
         final CallbackPool completions,
         final FutureLimit futureLimit,
         final TopicRates rates,
@@ -521,7 +520,7 @@ public final class Operations implements Component
     public boolean onTimer(final long nowNs)
     {
         diagnosis.onTimer(nowNs);
-        topics.flush(!isAccepting || client.counter(CounterDescriptor.CLOSING) != 0);
+        topics.flush(!isAccepting || client.isEngineClosing());
         if (unreportedCount.get() > 0 && (nowNs - reportDeadlineNs >= 0 || !isAccepting))
         {
             reportDeadlineNs = nowNs + REPORT_INTERVAL_NS;

@@ -17,7 +17,7 @@ import io.hearsay.engine.ChangeHandler;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.SharedTable;
 import io.hearsay.engine.TopicName;
-import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.host.Host;
 import org.agrona.DirectBuffer;
@@ -46,7 +46,7 @@ public final class TopicRates implements ChangeHandler
     private static final int TOPIC_OFFSET = 2 * ID_LENGTH;
 
     private final Host host;
-    private final EngineClient client;
+    private final NodeClient client;
     private final Map<String, Rate> rates = new LinkedHashMap<>();
     private final Map<Target, TopicPacer> pacers = new ConcurrentHashMap<>();
     private SharedTable table;
@@ -62,7 +62,7 @@ public final class TopicRates implements ChangeHandler
     {
     }
 
-    public TopicRates(final Host host, final EngineClient client)
+    public TopicRates(final Host host, final NodeClient client)
     {
         this.host = host;
         this.client = client;

@@ -20,7 +20,7 @@ import io.hearsay.Subscription;
 import io.hearsay.Table;
 import io.hearsay.engine.SharedTable;
 import io.hearsay.internal.client.ClientTable;
-import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.node.message.Encoding;
 import io.hearsay.internal.node.send.Operations;
@@ -34,7 +34,7 @@ public final class NodeTable<V> implements Table<V>
 
     private final String name;
     private final Encoding<V> encoding;
-    private final EngineClient client;
+    private final NodeClient client;
     private final Operations operations;
     private final Watchers watchers;
     private final TableReads<V> reads;
@@ -52,7 +52,7 @@ public final class NodeTable<V> implements Table<V>
     public NodeTable(
         final String name,
         final Codec<V> codec,
-        final EngineClient client,
+        final NodeClient client,
         final Operations operations,
         final Watchers watchers,
         final TableCache cache)

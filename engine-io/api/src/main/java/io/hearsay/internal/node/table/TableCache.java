@@ -11,7 +11,7 @@ import java.util.concurrent.locks.ReentrantLock;
 
 import io.hearsay.Codec;
 import io.hearsay.internal.client.ClientTable;
-import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.shm.ReadStamp;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Hashing;
@@ -33,7 +33,7 @@ public final class TableCache
     private static final int CHECKS_PER_STEP = 1_024;
     private static final long SWEEP_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private final EngineClient client;
+    private final NodeClient client;
     private final long maxLength;
     private final AtomicReferenceArray<Reader> idleReaders = new AtomicReferenceArray<>(READER_SLOTS);
 
@@ -44,7 +44,7 @@ public final class TableCache
     private final Lock lock = new ReentrantLock();
     private final Set<Cached<?>> evictionOrder = new LinkedHashSet<>();
     private long length;
-    private long sweptGeneration = EngineClient.NO_GENERATION;
+    private long sweptGeneration = NodeClient.NO_GENERATION;
     private long sweepDeadlineNs;
     private int uncheckedCount;
 
@@ -82,7 +82,7 @@ public final class TableCache
         private final ReadStamp stamp;
 
         /** A table generation that was read before the stamp was found to be current. */
-        private volatile long generation = EngineClient.NO_GENERATION;
+        private volatile long generation = NodeClient.NO_GENERATION;
 
         Cached(final Section<V> section, final String key, final ReadStamp stamp, final byte[] bytes, final V value)
         {
@@ -97,7 +97,7 @@ public final class TableCache
         {
             if (generation == currentGeneration)
             {
-                return currentGeneration != EngineClient.NO_GENERATION || stamp.isCurrent();
+                return currentGeneration != NodeClient.NO_GENERATION || stamp.isCurrent();
             }
             if (!stamp.isCurrent())
             {
@@ -117,7 +117,7 @@ public final class TableCache
         }
     }
 
-    public TableCache(final EngineClient client, final long tableLength, final long nowNs)
+    public TableCache(final NodeClient client, final long tableLength, final long nowNs)
     {
         this.client = client;
         maxLength = Math.min(2 * tableLength, Runtime.getRuntime().maxMemory() / HEAP_FRACTION);
@@ -173,7 +173,7 @@ public final class TableCache
                 evict(evictionOrder.iterator().next());
             }
             // The key may have been removed after it was read, but before the latest sweep.
-            sweptGeneration = EngineClient.NO_GENERATION;
+            sweptGeneration = NodeClient.NO_GENERATION;
         }
         finally
         {
@@ -194,7 +194,7 @@ public final class TableCache
             final long generation = client.tableGeneration();
             if (uncheckedCount == 0 && nowNs - sweepDeadlineNs >= 0)
             {
-                final boolean isUnchanged = generation == sweptGeneration && generation != EngineClient.NO_GENERATION;
+                final boolean isUnchanged = generation == sweptGeneration && generation != NodeClient.NO_GENERATION;
                 uncheckedCount = isUnchanged ? 0 : evictionOrder.size();
                 sweptGeneration = generation;
                 sweepDeadlineNs = nowNs + SWEEP_INTERVAL_NS;

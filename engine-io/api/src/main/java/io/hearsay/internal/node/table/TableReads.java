@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 import io.hearsay.engine.SharedTable;
-import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.node.message.Encoding;
 import io.hearsay.internal.node.table.TableCache.Cached;
 import io.hearsay.internal.node.table.TableCache.Reader;
@@ -26,7 +26,7 @@ final class TableReads<V>
 {
     private final String name;
     private final Encoding<V> encoding;
-    private final EngineClient client;
+    private final NodeClient client;
     private final TableCache cache;
     private final TableCache.Section<V> section;
     private final ConcurrentHashMap<String, Cached<V>> values;
@@ -35,7 +35,7 @@ final class TableReads<V>
     {
     }
 
-    TableReads(final String name, final Encoding<V> encoding, final EngineClient client, final TableCache cache)
+    TableReads(final String name, final Encoding<V> encoding, final NodeClient client, final TableCache cache)
     {
         this.name = name;
         this.encoding = encoding;

@@ -2,7 +2,7 @@ package io.hearsay.internal.node.table;
 
 import java.util.function.BooleanSupplier;
 
-import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.node.lifecycle.Component;
 import io.hearsay.internal.node.lifecycle.Lifecycle.Phase;
 import io.hearsay.internal.shm.ClientEvents;
@@ -10,7 +10,7 @@ import io.hearsay.internal.shm.ClientEvents;
 /** Runs the background work of a node's tables: the initial sync, change listeners and the cache of decoded values. */
 public final class Tables implements Component
 {
-    private final EngineClient client;
+    private final NodeClient client;
     private final Watchers watchers;
     private final TableCache cache;
     private final BooleanSupplier isSynced;
@@ -18,7 +18,7 @@ public final class Tables implements Component
     private boolean wasSynced;
 
     public Tables(
-        final EngineClient client, final Watchers watchers, final TableCache cache, final BooleanSupplier isSynced)
+        final NodeClient client, final Watchers watchers, final TableCache cache, final BooleanSupplier isSynced)
     {
         this.client = client;
         this.watchers = watchers;

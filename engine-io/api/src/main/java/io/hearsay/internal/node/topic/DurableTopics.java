@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import io.hearsay.GapCause;
 import io.hearsay.Member;
 import io.hearsay.engine.History;
-import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.client.JournalMark;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.core.wire.MemberEntry;
@@ -44,7 +44,7 @@ public final class DurableTopics
     private static final long STORE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final Host host;
-    private final EngineClient client;
+    private final NodeClient client;
     private final MemberListeners members;
     private final GapListeners gaps;
     private final ErrorHandler errors;
@@ -77,7 +77,7 @@ public final class DurableTopics
 
     public DurableTopics(
         final Host host,
-        final EngineClient client,
+        final NodeClient client,
         final MemberListeners members,
         final GapListeners gaps,
         final ErrorHandler errors)

@@ -1,6 +1,6 @@
 package io.hearsay.internal.node.topic;
 
-import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.node.callback.Registrations.Registration;
 import org.agrona.collections.Long2LongCounterMap;
 import org.agrona.collections.LongArrayList;
@@ -8,11 +8,11 @@ import org.agrona.collections.LongArrayList;
 /** Counts the one-way messages that wait in mailboxes, for which a closing engine waits. Thread-safe. */
 public final class OneWayCalls
 {
-    private final EngineClient client;
+    private final NodeClient client;
     private final Long2LongCounterMap countsBySender = new Long2LongCounterMap(0);
     private int count;
 
-    public OneWayCalls(final EngineClient client)
+    public OneWayCalls(final NodeClient client)
     {
         this.client = client;
     }

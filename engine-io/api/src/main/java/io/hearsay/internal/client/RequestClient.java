@@ -1,0 +1,155 @@
+package io.hearsay.internal.client;
+
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+import io.hearsay.Member;
+import io.hearsay.NotAuthorizedException;
+import io.hearsay.engine.MessageHeader;
+import io.hearsay.engine.ResponseHandler;
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.spi.Permissions;
+import io.hearsay.internal.core.wire.BatchFlyweight;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/** The operations with which a {@link NodeClient} sends and serves requests. Thread-safe. */
+public final class RequestClient
+{
+    private final NodeClient client;
+
+    RequestClient(final NodeClient client)
+    {
+        this.client = client;
+    }
+
+    public boolean isStarted()
+    {
+        return client.isStarted();
+    }
+
+    public boolean isConnected()
+    {
+        return client.isConnected();
+    }
+
+    public void wakePoller()
+    {
+        client.wakePoller();
+    }
+
+    public int maxMessageLength()
+    {
+        return client.api().maxMessageLength();
+    }
+
+    /** Returns true if the engine has begun a graceful shutdown. */
+    public boolean isEngineClosing()
+    {
+        return client.counter(CounterDescriptor.CLOSING) != 0;
+    }
+
+    public long nodeId()
+    {
+        return client.nodeId();
+    }
+
+    public List<Member> members()
+    {
+        return client.members();
+    }
+
+    public Object connection()
+    {
+        return client.connection();
+    }
+
+    /** Offers a request whose server was authorized when the request was queued. */
+    public long request(
+        final long nodeId,
+        final DirectBuffer payload,
+        final int topic,
+        final long timeoutNs,
+        final ResponseHandler handler)
+    {
+        return client.api().requestAuthorized(nodeId, payload, 0, payload.capacity(), topic, timeoutNs, handler);
+    }
+
+    public long respond(final MessageHeader request, final DirectBuffer body)
+    {
+        return client.api().respond(request, body, 0, body.capacity());
+    }
+
+    public long failRequest(final MessageHeader request, final String reason)
+    {
+        return client.api().failRequest(request, reason);
+    }
+
+    /** Returns the reason why an identity, or this node for null, may not serve an endpoint, or else null. */
+    public NotAuthorizedException checkServer(final String identity, final String endpoint)
+    {
+        final ClientConnection connection = attachment().current();
+        final Permissions permissions = connection.permissionsOf(identity);
+        return permissions == null || permissions.mayServe(endpoint) ?
+            null : connection.rules.servingViolation(identity, endpoint);
+    }
+
+    /** Returns true if the rules let an identity serve an endpoint. */
+    public boolean mayServe(final String identity, final String endpoint)
+    {
+        final Permissions permissions = attachment().current().permissionsOf(identity);
+        return permissions == null || permissions.mayServe(endpoint);
+    }
+
+    /** Lets the engine count and log a member that advertises an endpoint which it may not serve. */
+    public void reportUnauthorizedServer(final long nodeId, final String endpoint)
+    {
+        client.rings().offerAuthorized(
+            nodeId, new UnsafeBuffer(endpoint.getBytes(StandardCharsets.UTF_8)), BatchFlyweight.MEMBER_TOPIC);
+    }
+
+    /** Sends a response whose body starts with a header block. */
+    public long respondWithHeaders(final MessageHeader request, final DirectBuffer body)
+    {
+        return attachment().requests().respond(request, Requests.STATUS_OK_WITH_HEADERS, body, 0, body.capacity());
+    }
+
+    public int maxResponseLength()
+    {
+        return maxMessageLength() - Requests.RESPONSE_HEADER_LENGTH;
+    }
+
+    /** Declines a request, and tells the requester why. */
+    public long declineRequest(final MessageHeader request, final String reason)
+    {
+        return attachment().requests().decline(request, reason);
+    }
+
+    /**
+     * Returns an offer that tells a node that this client executes no more requests than it has received so far. Only
+     * the polling thread may call this method.
+     */
+    public LongSupplier closingNotice(final long nodeId)
+    {
+        final Requests requests = attachment().requests();
+        final long lastId = requests.lastReceivedId(nodeId);
+        return () -> requests.announceClosing(nodeId, lastId);
+    }
+
+    /** Returns true if a node has announced that it executes no more requests. */
+    public boolean isClosing(final long nodeId)
+    {
+        return attachment().requests().isClosing(nodeId);
+    }
+
+    public boolean hasPendingRequests()
+    {
+        return attachment().requests().hasPending();
+    }
+
+    private Attachment attachment()
+    {
+        return client.attachment();
+    }
+}
