@@ -2,6 +2,7 @@ package io.hearsay.internal.core.clients;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.ReceiptFailure;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
@@ -210,7 +211,7 @@ final class ClientPublication implements ControlledMessageHandler
         counters.add(CounterDescriptor.PUBLICATIONS_ABANDONED, unread);
         final ControlledMessageHandler handler = (msgTypeId, buffer, index, length) ->
         {
-            counters.increment(CounterDescriptor.CLOSE_ABANDONED);
+            counters.add(EngineField.CLOSE_ABANDONED, 1);
             return Action.CONTINUE;
         };
         if (isEngineClosing && unread > 0 && reader.read(handler, Integer.MAX_VALUE) > 0)

@@ -7,6 +7,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.CounterTable;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.journal.JournalCursor;
@@ -321,7 +322,7 @@ final class ClientSession
     {
         if (!isDetaching())
         {
-            counters.add(CounterDescriptor.CLOSE_ABANDONED, queuedCount());
+            counters.add(EngineField.CLOSE_ABANDONED, queuedCount());
             port.onClosing(ClientPort.CLOSED_BY_ENGINE);
             detachReason = ClientPort.CLOSED_BY_ENGINE;
             state = ring == null ? State.DETACHING : State.RECEIVING;

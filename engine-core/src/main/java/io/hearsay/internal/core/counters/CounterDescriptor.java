@@ -155,7 +155,6 @@ public enum CounterDescriptor
     DELIVERY_PROBLEMS(GAUGE, 180, "delivery-problems", "problems",
         "Problems that currently impair delivery to the application, such as blocked listeners."),
     DELIVERY_GAPS(181, "delivery-gaps", "gaps", "Gaps that the Hearsay API reported to the application."),
-    REQUEST_HANDLERS(GAUGE, 182, "request-handlers", "clients", "Attached clients that have a request handler."),
     LOG_LENGTH(GAUGE, 103, "log-length", "bytes", "Capacity of the message log."),
     UNACKED_BYTES(GAUGE, 104, "unacked-bytes", "bytes",
         "Locally published bytes that await ACKs. Publishers are back-pressured at half of the log capacity."),
@@ -201,10 +200,6 @@ public enum CounterDescriptor
         "1 if the journal has been waiting for its disk for 3 s, otherwise 0."),
     CATCHING_UP(GAUGE, 165, "catching-up", "boolean",
         "1 while the node is fetching messages that it missed during a restart or an outage, otherwise 0."),
-    LATE_STARTS(
-        197, "late-starts", "streams",
-        "Streams that started without a message from after the initial sync. Each clears the caches."),
-    CLOSING(GAUGE, 196, "closing", "boolean", "1 once the engine has begun a graceful shutdown, otherwise 0."),
     NODE_STATE(GAUGE, 251, "node-state", "code",
         "State of the node that owns the engine: 1 syncing, 2 running, 3 degraded, 4 closed, 5 failed, or 0 for none."),
     SYNCED(GAUGE, 254, "synced", "boolean", "1 once the engine has finished its initial sync, otherwise 0."),

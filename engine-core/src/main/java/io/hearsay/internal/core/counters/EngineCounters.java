@@ -13,7 +13,7 @@ import org.agrona.concurrent.status.CountersReader;
 
 /**
  * Provides all counters, counter tables and latency histograms of one engine. The agent thread updates them with
- * release writes, and any thread may read them.
+ * release writes, and any thread may read them. It also provides the {@link EngineField}s, and copies them to counters.
  */
 public final class EngineCounters implements AutoCloseable
 {
@@ -26,6 +26,7 @@ public final class EngineCounters implements AutoCloseable
     private static final int[] PACKED_OFFSETS = packedOffsets();
 
     private final UnsafeBuffer values;
+    private final AtomicBuffer fields;
     private final int[] offsets;
     private final CountersManager manager;
     private final Map<CounterScope, CounterTable> tables = new EnumMap<>(CounterScope.class);
@@ -40,17 +41,30 @@ public final class EngineCounters implements AutoCloseable
         this(manager, new UnsafeBuffer(ByteBuffer.allocateDirect(StatusDescriptor.length(0, 0))), 0, 0);
     }
 
+    /** Allocates all counters, and keeps the fields in private memory. */
+    public EngineCounters(
+        final CountersManager manager, final AtomicBuffer status, final int rowCount, final int clientRows)
+    {
+        this(manager, privateFields(), status, rowCount, clientRows);
+    }
+
     /**
      * Allocates all counters in memory that other processes can read.
      *
+     * @param fields zeroed memory of {@link EngineField#REGION_LENGTH} bytes.
      * @param status zeroed memory for the tables and histograms, sized by {@link StatusDescriptor#length}.
      * @param rowCount number of rows in each of the peer, origin and member tables.
      * @param clientRows number of rows in the client table.
      */
     public EngineCounters(
-        final CountersManager manager, final AtomicBuffer status, final int rowCount, final int clientRows)
+        final CountersManager manager,
+        final AtomicBuffer fields,
+        final AtomicBuffer status,
+        final int rowCount,
+        final int clientRows)
     {
-        this(new UnsafeBuffer(manager.valuesBuffer()), allocate(manager), manager, status, rowCount, clientRows);
+        this(
+            new UnsafeBuffer(manager.valuesBuffer()), allocate(manager), manager, fields, status, rowCount, clientRows);
     }
 
     /**
@@ -65,19 +79,21 @@ public final class EngineCounters implements AutoCloseable
     public EngineCounters(
         final UnsafeBuffer values, final AtomicBuffer status, final int rowCount, final int clientRows)
     {
-        this(values, PACKED_OFFSETS, null, status, rowCount, clientRows);
+        this(values, PACKED_OFFSETS, null, privateFields(), status, rowCount, clientRows);
     }
 
     private EngineCounters(
         final UnsafeBuffer values,
         final int[] offsets,
         final CountersManager manager,
+        final AtomicBuffer fields,
         final AtomicBuffer status,
         final int rowCount,
         final int clientRows)
     {
         Arrays.stream(offsets).forEach(offset -> values.boundsCheck(offset, Long.BYTES));
         this.values = values;
+        this.fields = fields;
         this.offsets = offsets;
         this.manager = manager;
         memberDescriptions =
@@ -111,6 +127,11 @@ public final class EngineCounters implements AutoCloseable
     public static int packedLength()
     {
         return CounterDescriptor.of(CounterScope.ENGINE).size() * Long.BYTES;
+    }
+
+    private static AtomicBuffer privateFields()
+    {
+        return new UnsafeBuffer(ByteBuffer.allocateDirect(EngineField.REGION_LENGTH));
     }
 
     private static int[] packedOffsets()
@@ -178,6 +199,30 @@ public final class EngineCounters implements AutoCloseable
     public long get(final CounterDescriptor descriptor)
     {
         return Unchecked.getLongVolatile(values, offsets[descriptor.ordinal()]);
+    }
+
+    public void add(final EngineField field, final long amount)
+    {
+        set(field, get(field) + amount);
+    }
+
+    /** Sets a field and its copy. An unchanged value is not written, because other threads poll its cache line. */
+    public void set(final EngineField field, final long value)
+    {
+        if (get(field) != value)
+        {
+            // The copy comes first, so that a thread that has waited for the field does not read an older counter.
+            if (field.copy() != null)
+            {
+                set(field.copy(), value);
+            }
+            fields.putLongRelease(field.offset(), value);
+        }
+    }
+
+    public long get(final EngineField field)
+    {
+        return fields.getLongVolatile(field.offset());
     }
 
     /** Frees the counters. Repeated calls have no effect. */

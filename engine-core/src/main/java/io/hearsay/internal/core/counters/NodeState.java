@@ -18,7 +18,7 @@ public enum NodeState
 
     private static final NodeState[] VALUES = values();
 
-    /** Returns the state for a counter's value, or {@link #NONE} if the value is invalid. */
+    /** Returns the state for the field's value, or {@link #NONE} if the value is invalid. */
     public static NodeState of(final long value)
     {
         return value > 0 && value < VALUES.length ? VALUES[(int)value] : NONE;

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.hearsay.internal.core.clients.ClientSessions;
-import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
@@ -128,7 +128,7 @@ public final class Departure
         {
             case BEGINNING:
                 expiryNs = clock.nowNs() + closeTimeoutNs;
-                counters.set(CounterDescriptor.CLOSING, 1);
+                counters.set(EngineField.CLOSING, 1);
                 handover.begin();
                 phase = Phase.WITHDRAWING;
                 return 1 + awaitWithdrawal();
@@ -198,7 +198,8 @@ public final class Departure
                 "The engine closed while member " + members.describe(dependent.id()) + " was still fetching messages " +
                 "or tables from it. Stop a node only after the others are ready, or increase hearsay.closeTimeout."));
         }
-        hasAbandoned = clients.hasUnpublished() || counters.get(CounterDescriptor.CLOSE_ABANDONED) > 0;
+        hasAbandoned = clients.hasUnpublished() || counters.get(EngineField.CLOSE_ABANDONED) > 0 ||
+            counters.get(EngineField.OWNER_ABANDONED) > 0;
         sender.leave();
         servingTimers.forEach(Timer::stop);
         phase = Phase.NOTIFYING;

@@ -2,8 +2,8 @@ package io.hearsay.internal.core.lifecycle;
 
 import java.util.BitSet;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
@@ -132,14 +132,14 @@ public final class Readiness
         {
             interrupted.clear();
         }
-        counters.set(CounterDescriptor.CATCHING_UP, isCatchingUp ? 1 : 0);
+        counters.set(EngineField.CATCHING_UP, isCatchingUp ? 1 : 0);
         if (isReady() || checkpoints.isStoringInitialSync() || isJoining || isCatchingUp)
         {
             return 0;
         }
         readyNs = clock.nowNs();
         sender.isResumed(false);
-        counters.set(CounterDescriptor.SYNCED, 1);
+        counters.set(EngineField.SYNCED, 1);
         table.announceInitialSync();
         return 1;
     }

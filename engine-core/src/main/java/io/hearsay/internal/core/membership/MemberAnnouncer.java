@@ -1,7 +1,7 @@
 package io.hearsay.internal.core.membership;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.NodeState;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
@@ -145,7 +145,7 @@ final class MemberAnnouncer implements EndpointRegistry
     boolean announce()
     {
         // A node that closes promptly announces only its departure.
-        final NodeState current = NodeState.of(counters.get(CounterDescriptor.NODE_STATE));
+        final NodeState current = NodeState.of(counters.get(EngineField.NODE_STATE));
         changedNs = current == state ? CycleClock.NEVER : Math.min(changedNs, clock.nowNs());
         if (current != state && (current != NodeState.CLOSED || timer.await(changedNs + STATE_INTERVAL_NS)))
         {

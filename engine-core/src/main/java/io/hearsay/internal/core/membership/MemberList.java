@@ -8,8 +8,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Stream;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
@@ -116,7 +116,7 @@ public final class MemberList implements MemberSource
 
         // Update the member count last, so that a monitoring tool finds a status row for every counted member.
         liveCount += (next == State.LIVE ? 1 : 0) - (previous == State.LIVE ? 1 : 0);
-        counters.set(CounterDescriptor.MEMBERS, liveCount);
+        counters.set(EngineField.MEMBERS, liveCount);
     }
 
     private void reportPresent(final KnownMember member)

@@ -2,6 +2,7 @@ package io.hearsay.internal.core.node;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.ExclusionCause;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
@@ -94,7 +95,7 @@ public final class Isolation
     {
         timer.armDeferrable(INTERVAL_NS);
         final boolean isAlone = !peers.hasHadContact() && peers.expectsOtherNodes();
-        counters.set(CounterDescriptor.SILENT_SEEDS, isAlone ? Math.max(1, peers.discovery().silentSeedCount()) : 0);
+        counters.set(EngineField.SILENT_SEEDS, isAlone ? Math.max(1, peers.discovery().silentSeedCount()) : 0);
         if (timer.await(warningNs))
         {
             warningNs = CycleClock.NEVER;
@@ -122,7 +123,7 @@ public final class Isolation
     /** Returns the local fault that has preceded the loss of all members, if any. */
     private ExclusionCause localFault()
     {
-        if (counters.get(CounterDescriptor.KEY_FILE_REFUSED) == 0)
+        if (counters.get(EngineField.KEY_FILE_REFUSED) == 0)
         {
             keyFileAcceptedNs = clock.nowNs();
         }

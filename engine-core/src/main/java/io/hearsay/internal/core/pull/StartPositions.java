@@ -5,6 +5,7 @@ import java.util.function.LongSupplier;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.log.MessageStore;
@@ -176,7 +177,7 @@ public final class StartPositions implements OriginHandler
         origin.start(position, clock.nowNs());
         // Caches are bypassed during the initial sync, so they cannot have missed an earlier invalidation.
         final boolean isLate = position > 1 && !isGap && origin.latestNs() >= readyNs.getAsLong();
-        counters.add(CounterDescriptor.LATE_STARTS, isLate ? 1 : 0);
+        counters.add(EngineField.LATE_STARTS, isLate ? 1 : 0);
         // A provisional position in the journal must be replaced. The journal cannot store 0.
         journal(origin, pendingByIndex.remove(origin.index()) != null ? Math.max(1, position) : position);
         ackSender.onProgress(origin);

@@ -3,6 +3,7 @@ package io.hearsay.internal.core.status;
 import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
@@ -96,7 +97,7 @@ public final class Gauges
     {
         clients.updateStatus();
         tableHealth.updateGauges();
-        counters.set(CounterDescriptor.PEERS_LIVE, peers.livePeerCount());
+        counters.set(EngineField.PEERS_LIVE, peers.livePeerCount());
         counters.set(CounterDescriptor.ORIGINS, origins.count());
         counters.set(CounterDescriptor.LOG_USED, log.head() - log.tail());
         counters.set(CounterDescriptor.LOG_LENGTH, log.capacity());

@@ -7,7 +7,7 @@ import io.hearsay.Member;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.engine.GossipClient;
-import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
@@ -79,7 +79,7 @@ public final class Attachment implements AutoCloseable
         heartbeatDeadlineNs = host.nanoTime();
         current = connector.connect();
         polled = current;
-        connector.requests.bind(this::offerTo, () -> current.view.counter(CounterDescriptor.REQUEST_HANDLERS));
+        connector.requests.bind(this::offerTo, () -> current.view.field(EngineField.REQUEST_HANDLERS));
     }
 
     Requests requests()

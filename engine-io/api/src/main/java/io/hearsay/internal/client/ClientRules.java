@@ -5,12 +5,11 @@ import java.nio.file.Path;
 
 import io.hearsay.NotAuthorizedException;
 import io.hearsay.internal.authorization.Rules;
-import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.Permissions;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.shm.EngineFile;
-import io.hearsay.internal.status.EngineStatus;
 import org.agrona.DirectBuffer;
 
 /**
@@ -22,7 +21,7 @@ final class ClientRules
     private final Path directory;
 
     /** Is null if the engine has no rules. */
-    private final EngineStatus status;
+    private final EngineFile engine;
     private volatile Version current;
 
     private record Version(long number, String identity, Rules rules, Permissions permissions)
@@ -32,12 +31,12 @@ final class ClientRules
     ClientRules(final Path directory, final EngineFile engine)
     {
         this.directory = directory;
-        status = EngineDirectory.hasRules(directory) ? EngineStatus.of(engine) : null;
+        this.engine = EngineDirectory.hasRules(directory) ? engine : null;
     }
 
     boolean isEmpty()
     {
-        return status == null;
+        return engine == null;
     }
 
     void requirePublish(final int topic, final DirectBuffer buffer, final int offset, final int length)
@@ -80,12 +79,12 @@ final class ClientRules
 
     private Version version()
     {
-        if (status == null)
+        if (engine == null)
         {
             return null;
         }
 
-        final long number = status.get(CounterDescriptor.AUTHORIZATION_VERSION);
+        final long number = engine.get(EngineField.AUTHORIZATION_VERSION);
         final Version known = current;
         return known != null && known.number == number ? known : load(number);
     }

@@ -14,7 +14,7 @@ import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.ResponseHandler;
 import io.hearsay.engine.SharedTable;
-import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.Permissions;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.host.Host;
@@ -414,7 +414,7 @@ public final class EngineClient implements GossipClient
     private long memberCount()
     {
         attachment().keepAlive();
-        return isClosed() ? Wait.CLOSED : attachment().current().view.counter(CounterDescriptor.MEMBERS);
+        return isClosed() ? Wait.CLOSED : attachment().current().view.field(EngineField.MEMBERS);
     }
 
     @Override

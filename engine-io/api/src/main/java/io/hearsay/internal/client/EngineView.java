@@ -8,6 +8,7 @@ import java.util.function.BooleanSupplier;
 
 import io.hearsay.Member;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.member.MemberSnapshot;
@@ -81,6 +82,24 @@ final class EngineView implements AutoCloseable
     synchronized long counter(final CounterDescriptor descriptor)
     {
         return readStatus(EngineStatus::get, descriptor, 0L);
+    }
+
+    /** Returns a field of the engine file, or 0 if the engine is not connected. */
+    long field(final EngineField field)
+    {
+        if (!isConnected.getAsBoolean() || !uses.enter())
+        {
+            return 0;
+        }
+
+        try
+        {
+            return engine.get(field);
+        }
+        finally
+        {
+            uses.exit();
+        }
     }
 
     /**

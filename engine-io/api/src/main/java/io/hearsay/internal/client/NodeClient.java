@@ -9,6 +9,7 @@ import io.hearsay.Member;
 import io.hearsay.NodeClosedException;
 import io.hearsay.engine.CloseReason;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.host.EventSource;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.shm.ClientEvents;
@@ -252,6 +253,12 @@ public final class NodeClient implements AutoCloseable
     public long counter(final CounterDescriptor descriptor)
     {
         return attachment().current().view.counter(descriptor);
+    }
+
+    /** Returns a field of the engine file, or 0 if the client is not connected. */
+    public long field(final EngineField field)
+    {
+        return attachment().current().view.field(field);
     }
 
     /** Wakes the polling thread after another thread has given it work. Has no effect before the start. */

@@ -8,7 +8,7 @@ import io.hearsay.Member;
 import io.hearsay.NotAuthorizedException;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.ResponseHandler;
-import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.Permissions;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
@@ -47,7 +47,7 @@ public final class RequestClient
     /** Returns true if the engine has begun a graceful shutdown. */
     public boolean isEngineClosing()
     {
-        return client.counter(CounterDescriptor.CLOSING) != 0;
+        return client.field(EngineField.CLOSING) != 0;
     }
 
     public long nodeId()

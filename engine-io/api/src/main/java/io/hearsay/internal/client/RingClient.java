@@ -2,7 +2,7 @@ package io.hearsay.internal.client;
 
 import io.hearsay.Member;
 import io.hearsay.engine.GossipClient;
-import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.host.Wait;
 import org.agrona.DirectBuffer;
@@ -35,7 +35,7 @@ public final class RingClient
     /** Returns true if the engine has begun a graceful shutdown. */
     public boolean isEngineClosing()
     {
-        return client.counter(CounterDescriptor.CLOSING) != 0;
+        return client.field(EngineField.CLOSING) != 0;
     }
 
     /** Returns a way to wait for space in a publication ring. */

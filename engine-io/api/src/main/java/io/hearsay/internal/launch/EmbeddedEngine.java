@@ -12,6 +12,7 @@ import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.engine.CounterReader;
 import io.hearsay.internal.engine.EngineAgent;
 import io.hearsay.internal.engine.EngineResources;
@@ -134,7 +135,7 @@ public final class EmbeddedEngine implements GossipEngine
         return new Wait(host, null, agent.wakeups().stateSignal()).await(
             count,
             timeoutNs,
-            () -> isClosing || isClosed() ? Wait.CLOSED : counters.get(CounterDescriptor.MEMBERS));
+            () -> isClosing || isClosed() ? Wait.CLOSED : counters.get(EngineField.MEMBERS));
     }
 
     @Override

@@ -153,7 +153,8 @@ public final class EngineLauncher
 
         if (certificates != null)
         {
-            certificates.start(resources.errors(), resources.counterReader()::set, resources.directory());
+            final CounterReader counters = resources.counterReader();
+            certificates.start(resources.errors(), counters::set, counters::set, resources.directory());
         }
         final MemberEntry self = newMemberEntry();
         final GossipAgent gossip = new GossipAgent(new GossipContext(
@@ -326,6 +327,7 @@ public final class EngineLauncher
             inputs.settings.getInt(EngineOption.MAX_CLIENTS))));
         final EngineCounters counters = new EngineCounters(
             new CountersManager(file.metadata(), file.values()),
+            file.fields(),
             file.status(),
             file.info().statusRows(),
             file.info().clientRows());

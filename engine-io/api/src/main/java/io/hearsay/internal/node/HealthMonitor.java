@@ -12,6 +12,7 @@ import io.hearsay.Hearsay;
 import io.hearsay.engine.CloseReason;
 import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.NodeState;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.node.callback.CallbackPool;
@@ -142,7 +143,7 @@ final class HealthMonitor implements Component
         };
         if (state != Hearsay.State.CREATED)
         {
-            engine.counter(CounterDescriptor.NODE_STATE, NodeState.valueOf(state.name()).ordinal());
+            engine.field(EngineField.NODE_STATE, NodeState.valueOf(state.name()).ordinal());
         }
         return state;
     }
@@ -152,7 +153,7 @@ final class HealthMonitor implements Component
         isPollFailing = hasFailedSinceTimer;
         isEngineStuck = !engineProgress.isAlive(engine.counter(CounterDescriptor.DUTY_CYCLES), nowNs);
         isReceiving = !isPollFailing && !isEngineStuck && !mailboxes.pool.isSaturated() &&
-            engine.counter(CounterDescriptor.CATCHING_UP) == 0;
+            engine.field(EngineField.CATCHING_UP) == 0;
 
         final List<String> callbackProblems = mailboxes.problems();
         final List<String> problems = deliveryProblems(callbackProblems);

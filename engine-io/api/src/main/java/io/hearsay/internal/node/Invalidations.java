@@ -24,7 +24,7 @@ import io.hearsay.NodeClosedException;
 import io.hearsay.Receipt;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.NodeClient;
-import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
@@ -332,7 +332,7 @@ public final class Invalidations implements Component
         if (phase == Phase.LEAVING && !flush())
         {
             // The other members get a gap, which clears their caches.
-            engine.counter(CounterDescriptor.CLOSE_ABANDONED, 1);
+            engine.field(EngineField.OWNER_ABANDONED, 1);
             if (engine.owned() == null)
             {
                 client.rings().announceAbandoned(1);
@@ -350,7 +350,7 @@ public final class Invalidations implements Component
     /** Returns true if the node has never had contact with a member, although discovery lists other nodes. */
     private boolean isAlone()
     {
-        return client.counter(CounterDescriptor.SILENT_SEEDS) > 0;
+        return client.field(EngineField.SILENT_SEEDS) > 0;
     }
 
     /** Returns true if no cache has an invalidation that it still has to send to a member. */
@@ -375,7 +375,7 @@ public final class Invalidations implements Component
     private synchronized boolean update()
     {
         final boolean isNowUsable = client.isStarted() && isReceiving.getAsBoolean() && !isAlone();
-        final long count = isNowUsable ? client.counter(CounterDescriptor.LATE_STARTS) : lateStartCount;
+        final long count = isNowUsable ? client.field(EngineField.LATE_STARTS) : lateStartCount;
         if (count != lateStartCount && hasBeenUsable)
         {
             onMissed(ClearCause.LATE_CONTACT);
@@ -384,7 +384,7 @@ public final class Invalidations implements Component
         if (isNowUsable && !hasBeenUsable)
         {
             // The events of the members that have synchronized this node may not have been read yet.
-            hasContactedMember |= client.counter(CounterDescriptor.PEERS_LIVE) > 0;
+            hasContactedMember |= client.field(EngineField.PEERS_LIVE) > 0;
             hasBeenUsable = true;
             if (hasContactedMember && wasUsedBeforeStart)
             {

@@ -5,6 +5,7 @@ import io.hearsay.internal.client.Attachment;
 import io.hearsay.internal.client.MemberMap;
 import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.NodeState;
 import io.hearsay.internal.engine.EngineResources;
 import io.hearsay.internal.host.Host;
@@ -64,7 +65,7 @@ final class NodeEngine implements Component
         {
             owned = new EngineLauncher(options.engine(), errors, resources ->
             {
-                resources.counterReader().set(CounterDescriptor.NODE_STATE, NodeState.SYNCING.ordinal());
+                resources.counterReader().set(EngineField.NODE_STATE, NodeState.SYNCING.ordinal());
                 attachment[0] = new Attachment(
                     resources.directory().path(), context.connectTimeoutNs(0), members, host, false, true);
                 launched[0] = resources;
@@ -106,6 +107,20 @@ final class NodeEngine implements Component
         if (owned != null)
         {
             owned.counterReader().set(descriptor, value);
+        }
+    }
+
+    long field(final EngineField field)
+    {
+        return owned == null ? client.field(field) : owned.counterReader().get(field);
+    }
+
+    /** Sets a field that the engine's owner writes, unless the node is attached. */
+    void field(final EngineField field, final long value)
+    {
+        if (owned != null)
+        {
+            owned.counterReader().set(field, value);
         }
     }
 

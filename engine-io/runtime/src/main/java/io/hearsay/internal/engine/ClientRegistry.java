@@ -6,6 +6,7 @@ import java.util.ArrayList;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.Signal;
@@ -140,7 +141,7 @@ final class ClientRegistry implements MessageHandler
     {
         if (client.file.has(ClientFileDescriptor.FLAG_RESPONDS))
         {
-            counters.add(CounterDescriptor.REQUEST_HANDLERS, delta);
+            counters.add(EngineField.REQUEST_HANDLERS, delta);
         }
     }
 

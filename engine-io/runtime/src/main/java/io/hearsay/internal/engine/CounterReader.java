@@ -5,17 +5,20 @@ import java.util.List;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.MemberStatus;
 
 /**
- * Provides thread-safe access to an engine's counters. Their final values remain readable after the engine closes.
+ * Provides thread-safe access to an engine's counters and fields. Their final values remain readable after the engine
+ * closes.
  */
 public final class CounterReader implements AutoCloseable
 {
     private EngineCounters counters;
     private EngineStatus status;
     private long[] last;
+    private final long[] lastFields = new long[EngineField.values().length];
 
     public CounterReader(final EngineCounters counters, final EngineStatus status)
     {
@@ -59,6 +62,21 @@ public final class CounterReader implements AutoCloseable
         }
     }
 
+    /** Returns a field's current value, or its final value if the engine is closed. */
+    public synchronized long get(final EngineField field)
+    {
+        return last == null ? counters.get(field) : lastFields[field.ordinal()];
+    }
+
+    /** Sets a field of which the caller is the writer, unless the engine is closed. */
+    public synchronized void set(final EngineField field, final long value)
+    {
+        if (last == null)
+        {
+            counters.set(field, value);
+        }
+    }
+
     /** Copies the final counter values to the heap before the engine unmaps its file. Idempotent. */
     @Override
     public synchronized void close()
@@ -71,6 +89,10 @@ public final class CounterReader implements AutoCloseable
                 values[descriptor.ordinal()] = counters.get(descriptor);
             }
 
+            for (final EngineField field : EngineField.values())
+            {
+                lastFields[field.ordinal()] = counters.get(field);
+            }
             last = values;
             counters = null;
             status = null;

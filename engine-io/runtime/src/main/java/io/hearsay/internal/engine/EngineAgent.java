@@ -7,6 +7,7 @@ import java.util.concurrent.locks.LockSupport;
 import io.hearsay.internal.core.agent.GossipAgent;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.journal.Journal;
@@ -157,8 +158,8 @@ public final class EngineAgent implements Agent
             clients.checkHeartbeats(nowNs);
             clients.collectCounters();
             commands.checkStuck();
-            keys.onHeartbeat(counters.get(CounterDescriptor.SILENT_SEEDS) > 0);
-            counters.set(CounterDescriptor.KEY_FILE_REFUSED, keys.isRefused() ? 1 : 0);
+            keys.onHeartbeat(counters.get(EngineField.SILENT_SEEDS) > 0);
+            counters.set(EngineField.KEY_FILE_REFUSED, keys.isRefused() ? 1 : 0);
             updateJournalCounters(nowNs);
         }
 

@@ -3,8 +3,8 @@ package io.hearsay.internal.engine;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
-import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.host.ChannelSelector;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
@@ -90,7 +90,7 @@ public final class Wakeups implements AutoCloseable
 
     long memberCount()
     {
-        return counters.get(CounterDescriptor.MEMBERS);
+        return counters.get(EngineField.MEMBERS);
     }
 
     void onCycle()

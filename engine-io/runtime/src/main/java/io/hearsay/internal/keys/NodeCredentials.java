@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.EventLog;
 import io.hearsay.internal.core.spi.Warning;
@@ -55,6 +56,7 @@ public final class NodeCredentials implements CertificateCredentials.Workers
     private ExecutorService signatureThread;
     private CertificateCredentials credentials;
     private ObjLongConsumer<CounterDescriptor> gauges;
+    private ObjLongConsumer<EngineField> fields;
     private EngineDirectory engineDirectory;
     private RulesFile rules;
     private long rulesVersion;
@@ -105,14 +107,17 @@ public final class NodeCredentials implements CertificateCredentials.Workers
      * Starts the threads. The journal, if there is one, must have been opened.
      *
      * @param newGauges sets a gauge from any thread.
+     * @param newFields sets a field of the engine file from any thread.
      * @param directory the engine directory, through which clients receive the authorization rules.
      */
     public void start(
         final ErrorHandler engineErrors,
         final ObjLongConsumer<CounterDescriptor> newGauges,
+        final ObjLongConsumer<EngineField> newFields,
         final EngineDirectory directory) throws IOException
     {
         gauges = newGauges;
+        fields = newFields;
         engineDirectory = directory;
         if (rules != null)
         {
@@ -214,7 +219,7 @@ public final class NodeCredentials implements CertificateCredentials.Workers
         engineDirectory.rules(trust.identity(), read.text());
         rules = read;
         credentials.rules(read.rules());
-        gauges.accept(CounterDescriptor.AUTHORIZATION_VERSION, ++rulesVersion);
+        fields.accept(EngineField.AUTHORIZATION_VERSION, ++rulesVersion);
     }
 
     private void onReloadFailure(final IOException ex)

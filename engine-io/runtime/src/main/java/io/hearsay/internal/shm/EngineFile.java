@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.StatusDescriptor;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.Disk;
@@ -285,6 +286,17 @@ public final class EngineFile implements AutoCloseable
     public AtomicBuffer keyTable()
     {
         return new UnsafeBuffer(mapped, EngineFileDescriptor.KEY_TABLE_OFFSET, EngineFileDescriptor.KEY_TABLE_LENGTH);
+    }
+
+    /** Returns the region in which the engine's process writes the {@link EngineField}s. */
+    public AtomicBuffer fields()
+    {
+        return new UnsafeBuffer(header, EngineFileDescriptor.FIELDS_OFFSET, EngineField.REGION_LENGTH);
+    }
+
+    public long get(final EngineField field)
+    {
+        return header.getLongVolatile(EngineFileDescriptor.FIELDS_OFFSET + field.offset());
     }
 
     public AtomicBuffer metadata()

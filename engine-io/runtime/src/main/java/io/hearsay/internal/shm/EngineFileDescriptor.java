@@ -61,6 +61,10 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  +---------------------------------------------------------------+
  *  |        1 = the engine is asleep, and has not been woken       |
  *  +---------------------------------------------------------------+
+ *  |                              ...  to offset 1280              |
+ *  +---------------------------------------------------------------+
+ *  |   fields, see EngineField    ...  to offset 1536              |
+ *  +---------------------------------------------------------------+
  *  |                              ...  to offset 2048              |
  *  +---------------------------------------------------------------+
  *  |   key IDs, see KeyTable      ...  to offset 4096              |
@@ -83,7 +87,7 @@ public final class EngineFileDescriptor
 
     /** The ASCII bytes of "HEARSAYE" as a big-endian long. */
     public static final long MAGIC = 0x4845_4152_5341_5945L;
-    public static final int LAYOUT_VERSION = 6;
+    public static final int LAYOUT_VERSION = 7;
     public static final int MAGIC_OFFSET = 0;
     public static final int VERSION_OFFSET = MAGIC_OFFSET + Long.BYTES;
     public static final int PID_OFFSET = VERSION_OFFSET + Long.BYTES;
@@ -107,6 +111,7 @@ public final class EngineFileDescriptor
     public static final long ACTIVITY_CLOSED = -1;
     /** The flag that producers read after every message. It has its own cache lines. */
     public static final int ASLEEP_OFFSET = 16 * BitUtil.CACHE_LINE_LENGTH;
+    public static final int FIELDS_OFFSET = 20 * BitUtil.CACHE_LINE_LENGTH;
     public static final int KEY_TABLE_OFFSET = 2_048;
     public static final int KEY_TABLE_LENGTH = PageAlignment.PAGE_SIZE - KEY_TABLE_OFFSET;
 

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.core.counters.LatencyHistogramDescriptor;
 import io.hearsay.internal.core.counters.MemberDescriptions;
@@ -149,6 +150,11 @@ public final class EngineStatus implements AutoCloseable
     {
         final Integer id = counterIds.get(descriptor);
         return id == null ? 0 : file.values().getLongVolatile(CountersReader.counterOffset(id));
+    }
+
+    public long get(final EngineField field)
+    {
+        return file.get(field);
     }
 
     public List<StatusRow> rows(final CounterScope scope)

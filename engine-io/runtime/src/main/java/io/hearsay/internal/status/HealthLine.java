@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.ExclusionCause;
 import io.hearsay.internal.core.counters.NodeState;
 import io.hearsay.internal.core.wire.MemberEntry;
@@ -60,18 +61,18 @@ public final class HealthLine
     /** Returns the state that the engine's owner has published, or derives it if no node owns the engine. */
     public static NodeState state(final EngineStatus status)
     {
-        final NodeState published = NodeState.of(status.get(CounterDescriptor.NODE_STATE));
+        final NodeState published = NodeState.of(status.get(EngineField.NODE_STATE));
         return published != NodeState.NONE ? published :
-            status.get(CounterDescriptor.CLOSING) != 0 ? NodeState.CLOSED :
+            status.get(EngineField.CLOSING) != 0 ? NodeState.CLOSED :
             !problems(status::get).isEmpty() ? NodeState.DEGRADED :
-            status.get(CounterDescriptor.SYNCED) == 0 ? NodeState.SYNCING : NodeState.RUNNING;
+            status.get(EngineField.SYNCED) == 0 ? NodeState.SYNCING : NodeState.RUNNING;
     }
 
     /** Lists the findings that need attention, but do not fail readiness. */
     public static List<String> notices(final EngineStatus status)
     {
-        final boolean isAlone = status.get(CounterDescriptor.SILENT_SEEDS) > 0;
-        if (!isAlone && status.get(CounterDescriptor.SYNCED) != 0)
+        final boolean isAlone = status.get(EngineField.SILENT_SEEDS) > 0;
+        if (!isAlone && status.get(EngineField.SYNCED) != 0)
         {
             return List.of();
         }

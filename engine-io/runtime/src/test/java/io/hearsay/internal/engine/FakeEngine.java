@@ -75,7 +75,8 @@ public final class FakeEngine implements Agent
             64 * 1024,
             16,
             8));
-        counters = new EngineCounters(new CountersManager(file.metadata(), file.values()), file.status(), 16, 8);
+        counters = new EngineCounters(
+            new CountersManager(file.metadata(), file.values()), file.fields(), file.status(), 16, 8);
         final CounterReader counterReader = new CounterReader(counters, EngineStatus.of(file));
         final EngineErrors log = new EngineErrors(file.errorLog(), counterReader, errors::add);
         final KeyRotation keys = new KeyRotation(

@@ -70,7 +70,8 @@ final class FuzzedEngine
             final EngineDirectory claimed = EngineDirectory.claim(directory);
             file = EngineFile.create(directory, new EngineInfo(
                 1, 1, 42, LIVENESS_NS, RING_LENGTH, RING_LENGTH, 4, 4));
-            counters = new EngineCounters(new CountersManager(file.metadata(), file.values()), file.status(), 4, 4);
+            counters = new EngineCounters(
+                new CountersManager(file.metadata(), file.values()), file.fields(), file.status(), 4, 4);
             final CounterReader counterReader = new CounterReader(counters, EngineStatus.of(file));
             final EngineErrors log = new EngineErrors(file.errorLog(), counterReader, errors::add);
             final EngineClock clock = new EngineClock(() -> nowNs, () -> nowNs / 1_000_000);

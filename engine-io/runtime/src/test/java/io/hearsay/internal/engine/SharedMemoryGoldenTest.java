@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.Fragmenter;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
@@ -59,7 +60,13 @@ class SharedMemoryGoldenTest
     @Test
     void shouldWriteGoldenFiles() throws IOException
     {
-        EngineFile.create(directory, ENGINE).close();
+        try (EngineFile file = EngineFile.create(directory, ENGINE))
+        {
+            for (final EngineField field : EngineField.values())
+            {
+                file.fields().putLong(field.offset(), field.name().hashCode());
+            }
+        }
         final Map<String, byte[]> files;
         try (ClientFile file = ClientFile.create(
             directory, new ClientInfo(7, 1, RING_LENGTH, RING_LENGTH, ClientFileDescriptor.FLAG_LOCAL, TOPICS)))
@@ -106,6 +113,10 @@ class SharedMemoryGoldenTest
         try (EngineFile file = EngineFile.open(directory))
         {
             assertEquals(ENGINE, file.info());
+            for (final EngineField field : EngineField.values())
+            {
+                assertEquals(field.name().hashCode(), file.get(field), field.name());
+            }
         }
     }
 

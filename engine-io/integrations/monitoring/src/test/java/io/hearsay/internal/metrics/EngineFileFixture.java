@@ -38,7 +38,8 @@ final class EngineFileFixture implements AutoCloseable
             64 * 1024,
             ROWS,
             ROWS));
-        counters = new EngineCounters(new CountersManager(file.metadata(), file.values()), file.status(), ROWS, ROWS);
+        counters = new EngineCounters(
+            new CountersManager(file.metadata(), file.values()), file.fields(), file.status(), ROWS, ROWS);
         file.address("10.0.0.1:7400");
     }
 

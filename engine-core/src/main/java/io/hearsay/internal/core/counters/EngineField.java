@@ -1,0 +1,74 @@
+package io.hearsay.internal.core.counters;
+
+/**
+ * The fields of the engine file that steer the engine and its clients. Unlike counters, they are part of the file's
+ * layout: each field is a 64-bit value at a fixed offset.
+ * <p>
+ * Each field has one writer, which is the engine's thread unless stated otherwise. The <em>owner</em> is the node that
+ * has launched the engine. A field that operators need is copied to a counter, which has no effect on behavior.
+ */
+public enum EngineField
+{
+    /** The ordinal of a {@link NodeState}. The owner writes it for the member record and the readiness probes. */
+    NODE_STATE(0, CounterDescriptor.NODE_STATE),
+
+    /** Is 1 if the closing owner could not send a cache invalidation. The owner writes it. */
+    OWNER_ABANDONED(8, null),
+
+    /** Changes when clients must read the authorization rules again. The thread that loads the rules writes it. */
+    AUTHORIZATION_VERSION(16, CounterDescriptor.AUTHORIZATION_VERSION),
+
+    /** Is 1 once a graceful shutdown has begun. Nodes then flush their queues and withdraw their endpoints. */
+    CLOSING(24, null),
+
+    /** The number of messages that the shutdown has abandoned. If there are any, the departure announces a gap. */
+    CLOSE_ABANDONED(32, CounterDescriptor.CLOSE_ABANDONED),
+
+    /** Is 1 once the initial sync has finished, which makes an engine without an owner ready. */
+    SYNCED(40, CounterDescriptor.SYNCED),
+
+    /** Is 1 while the engine is fetching messages that it has missed. Nodes then bypass their caches. */
+    CATCHING_UP(48, CounterDescriptor.CATCHING_UP),
+
+    /** The number of streams that started without a message from after the initial sync. Each clears the caches. */
+    LATE_STARTS(56, null),
+
+    /** Is positive while the engine is alone although discovery lists other nodes. Nodes then bypass their caches. */
+    SILENT_SEEDS(64, CounterDescriptor.SILENT_SEEDS),
+
+    /** The number of live peers, which shows a contact with the cluster before a node has read the member events. */
+    PEERS_LIVE(72, CounterDescriptor.PEERS_LIVE),
+
+    /** The number of live members, for which <code>awaitMembers</code> waits. */
+    MEMBERS(80, CounterDescriptor.MEMBERS),
+
+    /** The number of clients with a request handler. A request has no responder once all of them have declined it. */
+    REQUEST_HANDLERS(88, null),
+
+    /** Is 1 while the key files are unusable. An engine that then loses all members regards itself as excluded. */
+    KEY_FILE_REFUSED(96, CounterDescriptor.KEY_FILE_REFUSED);
+
+    /** The length of the region that contains the fields, including reserved space. */
+    public static final int REGION_LENGTH = 256;
+
+    private final int offset;
+    private final CounterDescriptor copy;
+
+    EngineField(final int offset, final CounterDescriptor copy)
+    {
+        this.offset = offset;
+        this.copy = copy;
+    }
+
+    /** Returns the offset from the start of the region. */
+    public int offset()
+    {
+        return offset;
+    }
+
+    /** Returns the counter that shows this field to operators, or null. */
+    CounterDescriptor copy()
+    {
+        return copy;
+    }
+}
