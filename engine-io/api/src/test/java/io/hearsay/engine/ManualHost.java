@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 
 import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Service;
 
 /** A host with real sockets and files, whose clock and background services only advance when the test calls them. */
 public final class ManualHost implements Host
@@ -75,8 +76,9 @@ public final class ManualHost implements Host
     }
 
     @Override
-    public boolean tryRun(final IntSupplier cycle, final Runnable abort)
+    public Thread start(final Service service)
     {
-        return services.add(cycle);
+        services.add(service::doWork);
+        return null;
     }
 }

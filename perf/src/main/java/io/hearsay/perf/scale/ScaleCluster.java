@@ -85,7 +85,7 @@ final class ScaleCluster implements AutoCloseable
         {
             final MessageHandler handler = (payload, offset, length, header) -> received++;
             client = host.call(() -> GossipClient.connect(engine.directory(), new ClientContext()));
-            host.tryRun(() -> offer() + client.poll(handler, BATCH), () -> {});
+            host.start(() -> offer() + client.poll(handler, BATCH), () -> {});
         }
 
         private int offer()

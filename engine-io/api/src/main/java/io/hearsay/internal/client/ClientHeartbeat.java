@@ -1,57 +1,64 @@
 package io.hearsay.internal.client;
 
+import java.util.IdentityHashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Service;
 import io.hearsay.internal.host.SharedThreads;
+import org.agrona.LangUtil;
 import org.agrona.collections.ArrayUtil;
 
 /**
- * The daemon thread that serves all clients in this process. It sends their heartbeats and reconnects them to their
- * engines. An error never terminates the thread.
+ * The service that sends the heartbeats of all polling clients of a host, and reconnects them to their engines. It
+ * serves all clients in one cycle, so more clients cause no more wake-ups. An error never terminates it.
  */
-final class ClientHeartbeat implements Runnable
+final class ClientHeartbeat implements Service
 {
-    private static final Object LOCK = new Object();
     private static final long JOIN_TIMEOUT_MS = 1_000;
     private static final long MAX_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static ClientHeartbeat instance;
 
-    private final Thread thread;
+    /** The service of each host that has clients. This map is also the lock. */
+    private static final Map<Host, ClientHeartbeat> INSTANCES = new IdentityHashMap<>();
 
-    /** Is replaced under the lock for each change, so that the thread can iterate without allocating. */
+    private final Host host;
+    private Thread thread;
+
+    /** Is replaced under the lock for each change, so that a cycle can iterate without allocating. */
     private volatile Attachment[] clients = {};
 
-    private ClientHeartbeat()
+    /** The value of {@link #clients} in the latest cycle. */
+    private Attachment[] served;
+    private long deadlineNs;
+
+    private ClientHeartbeat(final Host host)
     {
-        thread = SharedThreads.create(() -> new Thread(null, this, "hearsay-client", 0, false));
-        thread.setDaemon(true);
+        this.host = host;
     }
 
-    static void add(final Attachment client)
+    static void add(final Host host, final Attachment client)
     {
-        synchronized (LOCK)
+        synchronized (INSTANCES)
         {
-            if (instance == null)
+            final ClientHeartbeat instance = INSTANCES.computeIfAbsent(host, ClientHeartbeat::new);
+            instance.clients = ArrayUtil.add(instance.clients, client);
+            if (instance.clients.length == 1)
             {
-                instance = new ClientHeartbeat();
-                instance.clients = ArrayUtil.add(instance.clients, client);
-                instance.thread.start();
+                instance.thread = host.start(instance);
             }
-            else
-            {
-                instance.clients = ArrayUtil.add(instance.clients, client);
-                LockSupport.unpark(instance.thread);
-            }
+            instance.wake();
         }
     }
 
     /** Unregisters a client. If it was the last client, waits up to a second for the heartbeat thread to terminate. */
-    static void remove(final Attachment client)
+    static void remove(final Host host, final Attachment client)
     {
         final Thread stopping;
-        synchronized (LOCK)
+        synchronized (INSTANCES)
         {
+            final ClientHeartbeat instance = INSTANCES.get(host);
             if (instance == null)
             {
                 return;
@@ -63,12 +70,12 @@ final class ClientHeartbeat implements Runnable
                 return;
             }
 
+            INSTANCES.remove(host);
+            instance.wake();
             stopping = instance.thread;
-            instance = null;
         }
 
-        LockSupport.unpark(stopping);
-        if (stopping != Thread.currentThread())
+        if (stopping != null && stopping != Thread.currentThread())
         {
             try
             {
@@ -81,34 +88,82 @@ final class ClientHeartbeat implements Runnable
         }
     }
 
-    @Override
-    public void run()
+    private void wake()
     {
-        while (clients.length > 0)
+        LockSupport.unpark(thread);
+        host.wake();
+    }
+
+    @Override
+    public int doWork()
+    {
+        if (idleNs() > 0)
         {
-            long intervalNs = MAX_INTERVAL_NS;
-            for (final Attachment client : clients)
+            return 0;
+        }
+
+        served = clients;
+        long intervalNs = MAX_INTERVAL_NS;
+        Throwable failure = null;
+        for (final Attachment client : served)
+        {
+            try
             {
-                intervalNs = Math.min(intervalNs, maintain(client));
+                client.maintain(host.nanoTime());
+                intervalNs = Math.min(intervalNs, client.current().heartbeatIntervalNs);
             }
-            // Clear the interrupt flag, because an interrupted thread cannot park.
-            Thread.interrupted();
-            LockSupport.parkNanos(this, intervalNs);
+            catch (final Throwable ex) // The remaining clients still need their heartbeats.
+            {
+                failure = ex;
+            }
+        }
+        deadlineNs = host.nanoTime() + intervalNs;
+        if (failure != null)
+        {
+            LangUtil.rethrowUnchecked(failure);
+        }
+
+        return served.length == 0 ? Host.TERMINATED : 1;
+    }
+
+    @Override
+    public long idleNs()
+    {
+        return served == clients ? Math.max(0, deadlineNs - host.nanoTime()) : 0;
+    }
+
+    @Override
+    public Thread startThread(final Runnable loop)
+    {
+        final Thread shared =
+            SharedThreads.create(() -> new Thread(null, () -> supervise(loop), "hearsay-client", 0, false));
+        shared.setDaemon(true);
+        shared.start();
+        return shared;
+    }
+
+    @Override
+    public void abort()
+    {
+        for (final Attachment client : clients)
+        {
+            remove(host, client);
+            client.close();
         }
     }
 
-    /** Sends one client's heartbeat, and returns the time in nanoseconds until its next heartbeat is due. */
-    private long maintain(final Attachment client)
+    private void supervise(final Runnable loop)
     {
-        try
+        while (clients.length > 0)
         {
-            client.maintain(System.nanoTime());
-            return client.current().heartbeatIntervalNs;
-        }
-        catch (final Throwable ex)
-        {
-            report(ex);
-            return MAX_INTERVAL_NS;
+            try
+            {
+                loop.run();
+            }
+            catch (final Throwable ex)
+            {
+                report(ex);
+            }
         }
     }
 
@@ -116,10 +171,11 @@ final class ClientHeartbeat implements Runnable
      * Passes an error to the uncaught exception handler. The heartbeat thread keeps running, because other clients
      * depend on it.
      */
-    private void report(final Throwable error)
+    private static void report(final Throwable error)
     {
         try
         {
+            final Thread thread = Thread.currentThread();
             thread.getUncaughtExceptionHandler().uncaughtException(thread, error);
         }
         catch (final Throwable ignore)

@@ -57,10 +57,9 @@ public final class EngineClient implements GossipClient
         final Attachment attachment =
             new Attachment(directory, context, new MemberMap(context.memberHandler()), host, true, false);
         final EngineClient client = new EngineClient(attachment);
-        if (!context.isManualKeepAlive() &&
-            !host.tryRun(attachment::doWork, attachment::heartbeatDelayNs, attachment::close))
+        if (!context.isManualKeepAlive())
         {
-            ClientHeartbeat.add(attachment);
+            ClientHeartbeat.add(host, attachment);
         }
 
         return client;
@@ -450,7 +449,7 @@ public final class EngineClient implements GossipClient
     @Override
     public void close()
     {
-        ClientHeartbeat.remove(attachment);
+        ClientHeartbeat.remove(spaceWait.host(), attachment);
         attachment.close();
     }
 }

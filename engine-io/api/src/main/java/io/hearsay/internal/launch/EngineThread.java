@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import io.hearsay.internal.engine.EngineAgent;
 import io.hearsay.internal.host.HeapExhaustion;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Service;
 import io.hearsay.internal.host.ServiceTask;
 import io.hearsay.internal.host.SharedThreads;
 import io.hearsay.internal.host.TimerSlack;
@@ -19,7 +20,7 @@ import org.agrona.concurrent.IdleStrategy;
  * engine throws an {@link Error}, the protocol state may be inconsistent, so the thread closes the engine and
  * terminates. Clients are immediately notified that the engine has closed.
  */
-final class EngineThread implements AutoCloseable
+final class EngineThread implements Service, AutoCloseable
 {
     /** After more work than this, further input has probably arrived, and preparing a sleep would be wasted. */
     private static final int LIGHT_WORK_COUNT = 16;
@@ -27,8 +28,10 @@ final class EngineThread implements AutoCloseable
     private final EngineAgent agent;
     private final ErrorHandler errorHandler;
     private final Host host;
+    private final IdleStrategy idleStrategy;
+    private final ThreadFactory threadFactory;
     /** The runner of the engine thread, or null if a simulated host runs the engine. */
-    private final AgentRunner runner;
+    private volatile AgentRunner runner;
 
     EngineThread(
         final EngineAgent agent,
@@ -40,21 +43,37 @@ final class EngineThread implements AutoCloseable
         this.host = host;
         this.agent = agent;
         this.errorHandler = errorHandler;
-        if (host.tryRun(this::cycle, agent::prepareSleep, agent::abort))
-        {
-            runner = null;
-            return;
-        }
+        this.idleStrategy = idleStrategy;
+        this.threadFactory = threadFactory;
+        host.start(this);
+    }
 
+    /** Uses an {@link AgentRunner} instead of the host's loop, because the application can choose its idle strategy. */
+    @Override
+    public Thread startThread(final Runnable loop)
+    {
         // The first use of AgentRunner creates a thread that it keeps in a static field.
         runner = SharedThreads.create(() -> new AgentRunner(
             idleStrategy == null ? new BlockingIdleStrategy(agent, LIGHT_WORK_COUNT) : idleStrategy,
             this::onFailedCycle, null, agent));
-        AgentRunner.startOnThread(runner, task -> threadFactory.newThread(new ServiceTask(
+        return AgentRunner.startOnThread(runner, task -> threadFactory.newThread(new ServiceTask(
             () -> run(task), () -> {}, "the node and its clients are closing. Restart the node.", this::onTerminated)));
     }
 
-    private int cycle()
+    @Override
+    public long idleNs()
+    {
+        return agent.prepareSleep();
+    }
+
+    @Override
+    public void abort()
+    {
+        agent.abort();
+    }
+
+    @Override
+    public int doWork()
     {
         try
         {

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.discovery.AddressSource;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Service;
 import io.hearsay.internal.host.ServiceTask;
 import org.agrona.ErrorHandler;
 
@@ -22,7 +23,7 @@ import org.agrona.ErrorHandler;
  * use. Each source that may block runs on a separate daemon thread, so that a hanging DNS lookup cannot delay other
  * sources or the JVM's exit. Simulations run the lookups without threads. This class is thread-safe.
  */
-final class SourcePoller
+final class SourcePoller implements Service
 {
     /** The maximum delay before a failed lookup of peer addresses is retried. */
     static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
@@ -44,6 +45,7 @@ final class SourcePoller
     private volatile State state = new State(List.of(), false);
     private volatile boolean isClosed;
     private volatile Thread thread;
+    private CountDownLatch released;
     private boolean hasLookupFailed;
     private long nextLookupNs;
 
@@ -74,21 +76,32 @@ final class SourcePoller
         return state;
     }
 
-    void start(final CountDownLatch released)
+    void start(final CountDownLatch engineReleased)
     {
-        final boolean isInline = host != Host.REAL || !source.mayBlock();
-        if (isInline && (!poll() || host.tryRun(() -> doWork(released), this::close)))
+        released = engineReleased;
+        final boolean isFirstLookupInline = host != Host.REAL || !source.mayBlock();
+        if (!isFirstLookupInline || poll())
         {
-            return;
+            thread = host.start(this);
         }
+    }
 
-        thread = new ServiceTask(
-            () -> run(released),
+    @Override
+    public Thread startThread(final Runnable loop)
+    {
+        return new ServiceTask(
+            loop,
             countFailure,
             source +
             " is no longer polled: call GossipEngine.discover() when the cluster changes, or restart the node." +
             Warning.KEEP_TABLES,
             errorHandler).start("hearsay-discovery");
+    }
+
+    @Override
+    public void abort()
+    {
+        close();
     }
 
     void awaitFirstLookup(final long timeoutNs)
@@ -103,25 +116,34 @@ final class SourcePoller
         }
     }
 
-    private void run(final CountDownLatch released)
+    @Override
+    public long idleNs()
     {
-        while (doWork(released) != Host.TERMINATED && !isClosed)
+        return isStopped() ? 0 : Math.max(0, nextLookupNs - host.nanoTime());
+    }
+
+    @Override
+    public void sleep(final long durationNs)
+    {
+        try
         {
-            try
-            {
-                released.await(nextLookupNs - host.nanoTime(), TimeUnit.NANOSECONDS);
-            }
-            catch (final InterruptedException ignore)
-            {
-                // The interrupt may come from application code instead of close(). Ignore it, and let the loop
-                // condition check whether the poller was closed.
-            }
+            released.await(durationNs, TimeUnit.NANOSECONDS);
+        }
+        catch (final InterruptedException ignore)
+        {
+            // The interrupt may come from application code instead of close(), which the next cycle finds out.
         }
     }
 
-    private int doWork(final CountDownLatch released)
+    private boolean isStopped()
     {
-        if (isClosed || released.getCount() == 0)
+        return isClosed || released.getCount() == 0;
+    }
+
+    @Override
+    public int doWork()
+    {
+        if (isStopped())
         {
             return Host.TERMINATED;
         }
@@ -227,6 +249,7 @@ final class SourcePoller
     void close()
     {
         isClosed = true;
+        host.wake();
         if (thread != null && thread != Thread.currentThread())
         {
             thread.interrupt();

@@ -40,6 +40,7 @@ final class Conductor implements ConductorLoop.Work
     /** Is true if the timers had nothing to watch when they last ran, and there has been no work since. */
     private boolean isQuiet;
     private long signalCount;
+    private Runnable onAbort;
     private volatile Thread thread;
     private volatile boolean isTerminated;
 
@@ -72,20 +73,19 @@ final class Conductor implements ConductorLoop.Work
         {
             client.wakeUpHandler(loop::onEngineEvent);
         }
-        final Runnable onKill = () ->
-        {
-            isTerminated = true;
-            abort.run();
-        };
-        if (!host.tryRun(loop::cycle, loop::sleepNs, onKill))
-        {
-            thread = new Thread(() -> run(loop), "hearsay-conductor");
-            thread.setDaemon(true);
-            thread.start();
-        }
+        onAbort = abort;
+        thread = host.start(loop);
     }
 
-    private void run(final ConductorLoop loop)
+    @Override
+    public void abort()
+    {
+        isTerminated = true;
+        onAbort.run();
+    }
+
+    @Override
+    public void supervise(final Runnable loop)
     {
         while (!isTerminated)
         {

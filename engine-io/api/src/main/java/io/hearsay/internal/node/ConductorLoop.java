@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.host.EventSource;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Service;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.shm.ClientEvents;
 import org.agrona.concurrent.NanoClock;
@@ -18,7 +19,7 @@ import org.agrona.concurrent.NanoClock;
  * engine therefore handles its events itself. It wakes the loop only for a backlog or for an earlier deadline, and it
  * never waits for the loop. The two threads exclude each other with a permit.
  */
-final class ConductorLoop
+final class ConductorLoop implements Service
 {
     private static final int EVENTS = ClientEvents.DELIVERY | ClientEvents.RECEIPT;
 
@@ -39,7 +40,7 @@ final class ConductorLoop
     private volatile long deadlineNs;
     private volatile boolean maySleep;
 
-    /** The work of a conductor. Its methods are never called concurrently. */
+    /** The work of a conductor. The methods of its duty cycle are never called concurrently. */
     interface Work
     {
         /** The result of {@link #pollEvents()} if the loop's own thread must continue. */
@@ -56,6 +57,12 @@ final class ConductorLoop
 
         /** Returns the {@link ClientEvents} that the loop must wait for besides deliveries and receipts. */
         int optionalEvents();
+
+        /** Runs the host's loop on the conductor's thread, and resumes it after a failure. */
+        void supervise(Runnable loop);
+
+        /** Releases the node when its simulated process is killed. */
+        void abort();
     }
 
     ConductorLoop(final NodeClient client, final NanoClock clock, final Work work)
@@ -67,22 +74,26 @@ final class ConductorLoop
         events = client.events(EVENTS);
     }
 
-    /** Runs cycles on the calling thread until the conductor has terminated. */
-    void run()
+    @Override
+    public Thread startThread(final Runnable loop)
     {
-        while (cycle() != Host.TERMINATED)
-        {
-            Thread.interrupted();
-            final long sleepToken = token;
-            final long durationNs = sleepNs();
-            if (durationNs > 0)
-            {
-                events.await(sleepToken, durationNs);
-            }
-        }
+        return Service.startDaemon("hearsay-conductor", () -> work.supervise(loop));
     }
 
-    int cycle()
+    @Override
+    public void sleep(final long durationNs)
+    {
+        events.await(token, durationNs);
+    }
+
+    @Override
+    public void abort()
+    {
+        work.abort();
+    }
+
+    @Override
+    public int doWork()
     {
         permit.acquireUninterruptibly();
         try
@@ -110,8 +121,8 @@ final class ConductorLoop
         }
     }
 
-    /** Returns the nanoseconds until the next cycle, unless an event occurs first. */
-    long sleepNs()
+    @Override
+    public long idleNs()
     {
         return maySleep && signal.prepare() == token ? Math.max(0, deadlineNs - clock.nanoTime()) : 0;
     }

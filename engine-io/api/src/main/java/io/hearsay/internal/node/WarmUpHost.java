@@ -2,10 +2,9 @@ package io.hearsay.internal.node;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
 
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Service;
 
 /**
  * Runs the nodes of a {@link WarmUp} on the thread that creates them, and hides the application's system properties
@@ -14,30 +13,28 @@ import io.hearsay.internal.host.Host;
 final class WarmUpHost implements Host
 {
     private final Thread thread = Thread.currentThread();
-    private final List<Service> services = new ArrayList<>();
+    private final List<Entry> services = new ArrayList<>();
 
-    private static final class Service
+    private static final class Entry
     {
-        private final IntSupplier cycle;
-        private final LongSupplier idleNs;
+        private final Service service;
 
         /** Is false while the service is running further up the stack, and after it has terminated. */
         private boolean isRunnable = true;
 
-        Service(final IntSupplier cycle, final LongSupplier idleNs)
+        Entry(final Service service)
         {
-            this.cycle = cycle;
-            this.idleNs = idleNs;
+            this.service = service;
         }
 
         int run()
         {
             isRunnable = false;
-            final int work = cycle.getAsInt();
+            final int work = service.doWork();
             isRunnable = work != TERMINATED;
             if (work == 0)
             {
-                idleNs.getAsLong(); // A thread computes its deadline before every sleep.
+                service.idleNs(); // A thread computes its deadline before every sleep.
             }
 
             return Math.abs(work);
@@ -51,15 +48,15 @@ final class WarmUpHost implements Host
     }
 
     @Override
-    public boolean tryRun(final IntSupplier cycle, final Runnable abort)
+    public Thread start(final Service service)
     {
-        return tryRun(cycle, () -> 0, abort);
-    }
+        if (Thread.currentThread() != thread)
+        {
+            return Host.super.start(service);
+        }
 
-    @Override
-    public boolean tryRun(final IntSupplier cycle, final LongSupplier idleNs, final Runnable abort)
-    {
-        return Thread.currentThread() == thread && services.add(new Service(cycle, idleNs));
+        services.add(new Entry(service));
+        return null;
     }
 
     /** Runs each service once, and parks only if none has work. */

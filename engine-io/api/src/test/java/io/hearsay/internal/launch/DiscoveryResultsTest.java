@@ -13,6 +13,7 @@ import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.discovery.AddressSource;
 import io.hearsay.internal.discovery.Discoveries;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Service;
 import org.agrona.ErrorHandler;
 import org.junit.jupiter.api.Test;
 
@@ -165,9 +166,10 @@ class DiscoveryResultsTest
             }
 
             @Override
-            public boolean tryRun(final IntSupplier cycle, final Runnable abort)
+            public Thread start(final Service service)
             {
-                return services.add(cycle);
+                services.add(service::doWork);
+                return null;
             }
         };
         member = new LocalMember(

@@ -14,8 +14,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import java.util.function.IntSupplier;
-import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 import io.hearsay.internal.core.options.EngineProperty;
@@ -101,30 +99,29 @@ public interface Host extends NanoClock, EpochClock
     }
 
     /**
-     * Offers the duty cycle of a background service to this host, so that a simulation can run it without a thread.
+     * Runs a service in the background until it terminates.
      *
-     * @param cycle runs one duty cycle, and returns the work count or {@link #TERMINATED}.
-     * @param abort releases the service's memory and files as if the process had crashed.
-     * @return true if the host will run the service, or false if the caller must start a thread.
+     * @return the service's thread, or null if this host runs the service without a thread of its own.
      */
-    default boolean tryRun(final IntSupplier cycle, final Runnable abort)
+    default Thread start(final Service service)
     {
-        return false;
+        return service.startThread(() -> run(service));
     }
 
-    /**
-     * Works like {@link #tryRun(IntSupplier, Runnable)} for a thread that sleeps when it is idle.
-     *
-     * @param idleNs returns the nanoseconds until the cycle must run again, or 0 if it has input other than datagrams.
-     *     It is called after a cycle without work, or after any cycle of an engine, and again after each
-     *     {@link #wake()} until the cycle runs.
-     */
-    default boolean tryRun(final IntSupplier cycle, final LongSupplier idleNs, final Runnable abort)
+    private static void run(final Service service)
     {
-        return tryRun(cycle, abort);
+        for (int work = service.doWork(); work != TERMINATED; work = service.doWork())
+        {
+            Thread.interrupted(); // Application code may have set the flag, and an interrupted thread cannot sleep.
+            final long idleNs = work == 0 ? service.idleNs() : 0;
+            if (idleNs > 0)
+            {
+                service.sleep(idleNs);
+            }
+        }
     }
 
-    /** Makes the threads that {@link #tryRun} has accepted check for input. */
+    /** Makes the services that have no thread of their own check for input. */
     default void wake()
     {
     }

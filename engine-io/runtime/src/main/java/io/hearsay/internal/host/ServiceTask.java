@@ -37,10 +37,7 @@ public final class ServiceTask implements Runnable
     /** Starts a daemon thread that runs this task. */
     public Thread start(final String name)
     {
-        final Thread thread = new Thread(this, name);
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
+        return Service.startDaemon(name, this);
     }
 
     @Override

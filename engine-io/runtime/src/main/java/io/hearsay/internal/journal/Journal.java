@@ -13,6 +13,7 @@ import io.hearsay.internal.core.spi.TableArchive;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Service;
 import io.hearsay.internal.host.ServiceTask;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.shm.DirectoryLock;
@@ -64,9 +65,6 @@ public final class Journal implements MessageJournal, AutoCloseable
 
     /** The maintenance thread, or null if the caller or a simulation runs the journal's maintenance work instead. */
     private Thread thread;
-
-    /** The state of {@link #signal} before the latest maintenance cycle. */
-    private long token;
     private long checkedPhase;
     private long checkedNs;
     private long blockedNs;
@@ -131,7 +129,7 @@ public final class Journal implements MessageJournal, AutoCloseable
             if (!context.isManualMaintenance())
             {
                 journal.maintenance.doWork();
-                journal.start(context.host());
+                journal.thread = context.host().start(journal.new MaintenanceService());
             }
             return journal;
         }
@@ -142,44 +140,51 @@ public final class Journal implements MessageJournal, AutoCloseable
         }
     }
 
-    private void start(final Host host)
+    private final class MaintenanceService implements Service
     {
-        if (host.tryRun(this::cycle, this::idleNs, this::close))
+        /** The state of the signal before the latest cycle. */
+        private long token;
+
+        @Override
+        public int doWork()
         {
-            return;
+            token = signal.prepare();
+            return isClosed ? Host.TERMINATED : maintenance.doWork();
         }
 
-        thread = new ServiceTask(
-            this::runMaintenance,
-            () -> isFailed = true,
-            "The node continues without journaling and sets the journal-failed counter. Restart the node." +
-            Warning.KEEP_TABLES,
-            context.errorHandler()).start(maintenance.roleName());
-    }
-
-    private int cycle()
-    {
-        token = signal.prepare();
-        return isClosed ? Host.TERMINATED : maintenance.doWork();
-    }
-
-    private long idleNs()
-    {
-        return signal.prepare() == token ? maintenance.idleNs() : 0;
-    }
-
-    private void runMaintenance()
-    {
-        for (int work = cycle(); work != Host.TERMINATED; work = cycle())
+        @Override
+        public long idleNs()
         {
-            if (work == 0)
-            {
-                Thread.interrupted();
-                signal.await(token, maintenance.idleNs());
-            }
+            return signal.prepare() == token ? maintenance.idleNs() : 0;
         }
-        maintenance.onClose();
-        CloseHelper.close(directory);
+
+        @Override
+        public void sleep(final long durationNs)
+        {
+            signal.await(token, durationNs);
+        }
+
+        @Override
+        public Thread startThread(final Runnable loop)
+        {
+            return new ServiceTask(
+                () ->
+                {
+                    loop.run();
+                    maintenance.onClose();
+                    CloseHelper.close(directory);
+                },
+                () -> isFailed = true,
+                "The node continues without journaling and sets the journal-failed counter. Restart the node." +
+                Warning.KEEP_TABLES,
+                context.errorHandler()).start(maintenance.roleName());
+        }
+
+        @Override
+        public void abort()
+        {
+            close();
+        }
     }
 
     /** Returns the maintenance agent, which the caller must run if {@link JournalContext#manualMaintenance} is set. */

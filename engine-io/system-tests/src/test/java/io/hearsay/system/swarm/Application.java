@@ -117,8 +117,8 @@ final class Application
         registerResponders();
         hearsay.start();
         node.addNodeId(GossipEngine.of(hearsay).nodeId());
-        host.tryRun(this::doWork, () -> tasks.isEmpty() && !isClosed ? sampleNs - nowNs() : 0, tasks::clear);
-        host.tryRun(
+        host.start(this::doWork, () -> tasks.isEmpty() && !isClosed ? sampleNs - nowNs() : 0, tasks::clear);
+        host.start(
             () -> run(bulkTasks), () -> bulkTasks.isEmpty() && !isClosed ? Long.MAX_VALUE : 0, bulkTasks::clear);
     }
 

@@ -44,7 +44,7 @@ final class AttachedNode
         cluster.log("a node attaches to " + owner);
         final AttachedNode attached = new AttachedNode(cluster, owner);
         owner.host().call(attached::start);
-        owner.host().tryRun(attached::doWork, attached::idleNs, () -> {});
+        owner.host().start(attached::doWork, attached::idleNs, () -> {});
     }
 
     private Hearsay start()

@@ -46,7 +46,7 @@ final class PollingSubscriber
         client = GossipEngine.of(application.hearsay())
             .newClient(context);
         subscriber = node.subscribe("the " + mode + " client", mode, cluster.nowNs());
-        application.host().tryRun(this::doWork, client::close);
+        application.host().start(this::doWork, client::close);
     }
 
     /** Stops polling for a time. */

@@ -9,14 +9,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
-import io.hearsay.internal.host.Host;
-
 /**
  * A future that advances virtual time while a caller waits for it or for one of its dependent stages.
  */
 final class SimulatedFuture<T> extends CompletableFuture<T>
 {
-    private final Host host;
+    private final Executor executor;
     private final Consumer<BooleanSupplier> wait;
     private final ObjLongConsumer<BooleanSupplier> timedWait;
 
@@ -27,9 +25,11 @@ final class SimulatedFuture<T> extends CompletableFuture<T>
      * @param timedWait does the same for at most the given number of nanoseconds.
      */
     SimulatedFuture(
-        final Host host, final Consumer<BooleanSupplier> wait, final ObjLongConsumer<BooleanSupplier> timedWait)
+        final Executor executor,
+        final Consumer<BooleanSupplier> wait,
+        final ObjLongConsumer<BooleanSupplier> timedWait)
     {
-        this.host = host;
+        this.executor = executor;
         this.wait = wait;
         this.timedWait = timedWait;
     }
@@ -37,18 +37,14 @@ final class SimulatedFuture<T> extends CompletableFuture<T>
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture()
     {
-        return new SimulatedFuture<>(host, wait, timedWait);
+        return new SimulatedFuture<>(executor, wait, timedWait);
     }
 
     /** Returns an executor that runs this future's asynchronous callbacks on a simulated thread. */
     @Override
     public Executor defaultExecutor()
     {
-        return (command) -> host.tryRun(() ->
-        {
-            command.run();
-            return Host.TERMINATED;
-        }, () -> {});
+        return executor;
     }
 
     @Override

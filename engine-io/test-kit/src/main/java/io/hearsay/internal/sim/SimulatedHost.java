@@ -22,6 +22,7 @@ import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Service;
 import io.hearsay.internal.simnet.SimulatedClock;
 import io.hearsay.internal.simnet.SimulatedNetwork;
 import io.hearsay.internal.simnet.SimulatedTransport;
@@ -324,17 +325,22 @@ public final class SimulatedHost implements Host
     }
 
     @Override
-    public boolean tryRun(final IntSupplier cycle, final Runnable abort)
+    public Thread start(final Service service)
     {
-        return tryRun(cycle, null, abort);
+        start(service::doWork, service::idleNs, service::abort);
+        return null;
+    }
+
+    /** Starts an application thread that polls. The arguments correspond to the methods of a {@link Service}. */
+    public void start(final IntSupplier cycle, final Runnable abort)
+    {
+        start(cycle, null, abort);
     }
 
     /** Runs the cycle only on input or at its deadline, so that a missing deadline or wake-up has an effect. */
-    @Override
-    public boolean tryRun(final IntSupplier cycle, final LongSupplier idleNs, final Runnable abort)
+    public void start(final IntSupplier cycle, final LongSupplier idleNs, final Runnable abort)
     {
         start(new DutyCycle(cycle, idleNs, false, abort));
-        return true;
     }
 
     @Override
@@ -364,7 +370,7 @@ public final class SimulatedHost implements Host
     @Override
     public <T> CompletableFuture<T> newFuture()
     {
-        return new SimulatedFuture<>(this, this::await, this::await);
+        return new SimulatedFuture<>(this::runOnce, this::await, this::await);
     }
 
     @Override
@@ -390,6 +396,15 @@ public final class SimulatedHost implements Host
     {
         threads.add(thread);
         thread.wake();
+    }
+
+    private void runOnce(final Runnable task)
+    {
+        start(() ->
+        {
+            task.run();
+            return TERMINATED;
+        }, () -> {});
     }
 
     private void onPolled(final byte[] packet)

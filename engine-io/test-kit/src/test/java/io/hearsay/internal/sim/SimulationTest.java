@@ -68,7 +68,7 @@ class SimulationTest
             final SimulatedHost host = simulation.newHost("a", simulation.newAddress(), "", Map.of());
             final SimulatedNetwork network = simulation.network();
             final List<String> input = new ArrayList<>();
-            host.tryRun(
+            host.start(
                 () ->
                 {
                     events.add(ofNanos(network.nowNs()).toSeconds() + " s " + input);

@@ -12,6 +12,7 @@ import java.util.function.BooleanSupplier;
 
 import io.hearsay.internal.host.HandoverFuture;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Service;
 
 /**
  * Runs application code on threads that are started on demand, and adds a thread whenever one is blocked. Thread-safe.
@@ -44,7 +45,7 @@ public final class CallbackPool implements Executor
     private long checkNs;
     private boolean isClosed;
 
-    private final class Worker
+    private final class Worker implements Service
     {
         private volatile Runnable task;
         private volatile boolean isRetired;
@@ -53,7 +54,8 @@ public final class CallbackPool implements Executor
         private boolean wasChecked;
         private boolean isBlocked;
 
-        private int cycle()
+        @Override
+        public int doWork()
         {
             if (task == null)
             {
@@ -73,16 +75,16 @@ public final class CallbackPool implements Executor
             return 1;
         }
 
-        private void run()
+        @Override
+        public long idleNs()
         {
-            for (int work = cycle(); work != Host.TERMINATED; work = cycle())
-            {
-                if (work == 0)
-                {
-                    LockSupport.park(this);
-                    Thread.interrupted();
-                }
-            }
+            return task == null && !isRetired ? Long.MAX_VALUE : 0;
+        }
+
+        @Override
+        public Thread startThread(final Runnable loop)
+        {
+            return Service.startDaemon(threadName, loop);
         }
     }
 
@@ -253,12 +255,10 @@ public final class CallbackPool implements Executor
     private Worker start()
     {
         final Worker worker = new Worker();
-        if (!host.tryRun(worker::cycle, () -> worker.task == null && !worker.isRetired ? Long.MAX_VALUE : 0, () -> {}))
+        final Thread thread = host.start(worker);
+        if (thread != null)
         {
-            final Thread thread = new Thread(worker::run, threadName);
-            thread.setDaemon(true);
             worker.waker = () -> LockSupport.unpark(thread);
-            thread.start();
             threads.removeIf(other -> !other.isAlive());
             threads.add(thread);
         }

@@ -11,6 +11,7 @@ import io.hearsay.GapException;
 import io.hearsay.internal.client.MemberMap;
 import io.hearsay.internal.client.MemberRecords;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Service;
 import org.junit.jupiter.api.Test;
 
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.MEMBER_FAILED;
@@ -29,9 +30,10 @@ class ListenerBacklogTest
     private final Host host = new Host()
     {
         @Override
-        public boolean tryRun(final IntSupplier cycle, final Runnable abort)
+        public Thread start(final Service service)
         {
-            return threads.add(cycle);
+            threads.add(service::doWork);
+            return null;
         }
     };
     private final CallbackPool pool = new CallbackPool("callbacks", 1, host, () -> false, () -> {});
