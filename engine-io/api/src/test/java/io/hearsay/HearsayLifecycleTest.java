@@ -1,11 +1,11 @@
 package io.hearsay;
 
 import java.io.File;
+import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -13,11 +13,16 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
+import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
+import io.hearsay.internal.core.counters.NodeState;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.status.EngineStatus;
+import io.hearsay.internal.status.HealthLine;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.Test;
 
@@ -58,47 +63,6 @@ class HearsayLifecycleTest extends HearsayFixture
     }
 
     @Test
-    void shouldReattachAndReconcileAfterPause() throws InterruptedException
-    {
-        final Hearsay a = join("a");
-        final Hearsay b = join("b", context -> context.option("hearsay.clientLivenessTimeout", "2s"));
-        final Hearsay c = join("c");
-        a.endpoint("limit").serveSync(request -> block());
-        a.table("limits").put("kept", "1");
-        a.table("limits").put("removed", "1");
-        b.table("limits").watch(change -> events.add(change.key() + "=" + change.newValue()));
-        b.onMember((event, member) -> events.add(event + " " + member.name()));
-        b.onGap(gap -> events.add(gap.cause().name()));
-        b.topic("later").subscribe(message -> events.add("later"));
-        Await.until(() -> events.size() == 5, "the initial events");
-        events.clear();
-        final CompletableFuture<String> request = request(b, "a", "limit", "", NEVER);
-
-        // Holding this lock blocks the node's polling thread at its next health update, which stops its heartbeats.
-        synchronized (TestEngines.counterLock(GossipEngine.of(b)))
-        {
-            Await.until(() -> GossipEngine.of(b).counter("client-timeouts") == 1, "the disconnection");
-            awaitProblem(b, "HEARTBEAT_TIMEOUT");
-            c.close();
-            nodes.remove(c);
-            Await.until(() -> !b.awaitMembers(3, Duration.ZERO), "c to leave");
-            join("d");
-            get(a.table("limits").remove("removed"));
-        }
-
-        assertFails(MemberUnreachableException.class, request);
-        get(b.topic("later").publish(""));
-        final List<String> received = new ArrayList<>();
-        for (String event = events.take(); !"later".equals(event); event = events.take())
-        {
-            received.add(event);
-        }
-        assertEquals(
-            List.of("DISCONNECTED", "JOINED d", "LEFT c", "removed=null"), received.stream().sorted().toList());
-        awaitHealthy(b);
-    }
-
-    @Test
     void shouldFailFuturesAndHealthWhenEngineDies()
     {
         final Hearsay a = join("a", context -> onEngineCycle(context, () ->
@@ -122,13 +86,21 @@ class HearsayLifecycleTest extends HearsayFixture
     }
 
     @Test
-    void shouldBeUnhealthyIfDirectoryIsDeleted()
+    void shouldKeepWorkingIfDirectoryIsDeleted() throws IOException
     {
         final Hearsay a = join("a");
+        final GossipEngine engine = GossipEngine.of(a);
 
-        IoUtil.delete(GossipEngine.of(a).directory().toFile(), false);
+        IoUtil.delete(engine.directory().toFile(), false);
 
-        awaitProblem(a, "directory");
+        Await.until(() -> a.health().notices().toString().contains("directory"), "the notice");
+        IntStream.range(0, 400).forEach(i -> get(a.table("t").put("k" + i, "x".repeat(10_000))));
+        try (GossipClient client = engine.newClient(); EngineStatus status = EngineStatus.open(engine.directory()))
+        {
+            assertEquals(400, client.table("t").size());
+            assertEquals(Hearsay.State.RUNNING, a.state());
+            assertEquals(NodeState.RUNNING, HealthLine.state(status));
+        }
     }
 
     @Test

@@ -33,6 +33,12 @@ public enum CloseReason
     HEARTBEAT_TIMEOUT("the engine closed this client because its heartbeat timed out"),
 
     /**
+     * A {@link MessageClaim} stayed open for <code>hearsay.clientLivenessTimeout</code>. The committed messages are
+     * still published, but the client does not reattach.
+     */
+    CLAIM_TIMEOUT("this client was closed because a claim was neither committed nor aborted"),
+
+    /**
      * The fallback value for a close reason that this client does not recognize, because the engine runs a newer
      * version.
      */

@@ -109,7 +109,7 @@ public interface GossipClient extends AutoCloseable
      */
     static GossipClient connect(final Path directory, final ClientContext context)
     {
-        return EngineClient.connect(directory, context, Host.CURRENT.get());
+        return EngineClient.connect(directory, null, context, Host.CURRENT.get());
     }
 
     /**

@@ -45,7 +45,7 @@ public interface GossipEngine extends AutoCloseable
      */
     static GossipEngine launch(final Context context)
     {
-        return new EngineLauncher(context.inputs, null, resources -> {}).launch();
+        return new EngineLauncher(context.inputs, null, (resources, engine) -> {}).launch();
     }
 
     /**
@@ -96,19 +96,17 @@ public interface GossipEngine extends AutoCloseable
      * call. To include them, set {@link ClientContext#history}.
      *
      * @return a new client, which the caller must close.
-     * @throws IllegalStateException if the engine is closed, does not respond or has reached
-     *     <code>hearsay.maxClients</code>.
+     * @throws IllegalStateException if the engine is closed or has reached <code>hearsay.maxClients</code>.
      */
     GossipClient newClient();
 
     /**
-     * Attaches a client. If the calling thread runs the engine, it must set {@link ClientContext#engineInvoker}.
+     * Attaches a client. Any thread may call this method, even before the engine's first duty cycle.
      *
      * @param context the client options.
      * @return a new client, which the caller must close.
      * @throws IllegalArgumentException if the options conflict with each other.
-     * @throws IllegalStateException if the engine is closed, does not respond or has reached
-     *     <code>hearsay.maxClients</code>.
+     * @throws IllegalStateException if the engine is closed or has reached <code>hearsay.maxClients</code>.
      */
     GossipClient newClient(ClientContext context);
 
@@ -205,13 +203,18 @@ public interface GossipEngine extends AutoCloseable
      * unacknowledged are added to the <code>close-abandoned</code> counter and reported to the error handler. Repeated
      * calls have no further effect.
      * <p>
-     * If the engine has a dedicated thread, a call from any other thread blocks until the engine has terminated.
-     * <p>
-     * If the application runs the engine's agent itself, this method returns immediately. The shutdown then happens in
-     * the agent's later duty cycles, or when the agent is closed.
+     * This method blocks until the port and the directory are released. With {@link Context#externalAgent}, the caller
+     * runs the remaining duty cycles, whether or not the agent is still running. A call from within the engine's own
+     * duty cycle, such as from its error handler, works like {@link #requestClose()}.
      */
     @Override
     void close();
+
+    /**
+     * Begins to {@linkplain #close() close} the engine without blocking, for a thread that must keep running other
+     * agents. The following duty cycles carry out the shutdown, until {@link #isClosed()} returns true.
+     */
+    void requestClose();
 
     /**
      * Options for one engine. Each setter overrides the corresponding <code>hearsay.*</code> system property. This

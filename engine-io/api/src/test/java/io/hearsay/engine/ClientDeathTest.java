@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,7 +36,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Timeout(120)
 class ClientDeathTest
 {
-    private static final long LIVENESS_TIMEOUT_NS = 1_500_000_000L;
     private static final int LOCAL_TAG = 0;
 
     @TempDir
@@ -53,13 +53,14 @@ class ClientDeathTest
     private long offered;
     private int lastTag;
     private ClientLedger pollerLedger;
-    private boolean isPaused;
 
     @BeforeEach
-    void start()
+    void start(final TestInfo test)
     {
+        // The engine must notice a killed client without a timeout.
+        final String timeout = test.getTags().contains("system") ? "1500ms" : "600s";
         engine = GossipEngine.launch(TestEngines.context(parent.resolve("engine"))
-            .option(EngineOption.CLIENT_LIVENESS_TIMEOUT.key(), LIVENESS_TIMEOUT_NS)
+            .option(EngineOption.CLIENT_LIVENESS_TIMEOUT.key(), timeout)
             .errorHandler(errors::add));
         observer = GossipClient.connect(engine.directory(), new ClientContext().deliverLocal(true));
         publisher = GossipClient.connect(engine.directory(), new ClientContext().publishOnly(true));
@@ -94,8 +95,7 @@ class ClientDeathTest
         message.putLong(ClientProcess.INDEX_OFFSET, offered + 1);
         // Stop sending to the polling child once its handler blocks, so that it is not disconnected as a slow client.
         final boolean isForPoller = pollerLedger != null && offered % 64 == 0 && !pollerLedger.isReady();
-        if (!isPaused &&
-            publisher.offer(message, 0, message.capacity(), isForPoller ? ClientProcess.POLL_TOPIC : 0) > 0)
+        if (publisher.offer(message, 0, message.capacity(), isForPoller ? ClientProcess.POLL_TOPIC : 0) > 0)
         {
             offered++;
         }
@@ -155,7 +155,7 @@ class ClientDeathTest
         await(
             () -> counter(CounterDescriptor.CLIENTS) == 2,
             "the dead clients to be removed");
-        await(() -> clientFiles() == 2, "the files of the dead clients to be deleted");
+        await(() -> clientFiles() == 0, "the files of the dead clients to be deleted");
         assertEquals(timeoutsBefore + count, counter(CounterDescriptor.CLIENT_TIMEOUTS));
     }
 
@@ -197,12 +197,9 @@ class ClientDeathTest
         }
         final List<ChildJvm> dying = children.subList(children.size() - modes.length, children.size());
         dying.forEach(ChildJvm::beginKill);
-        // Pause publishing, because a full log would disconnect the killed clients as slow instead of timed out.
-        isPaused = true;
         // Keep polling during the wait, so that the observer is not disconnected as a slow client.
         await(() -> dying.stream().noneMatch(ChildJvm::isAlive), "the killed processes to exit");
         awaitRemoved(timeoutsBefore, modes.length);
-        isPaused = false;
         pollerLedger = null;
         step();
         checkPublished(firstTag, roundLedgers);

@@ -6,8 +6,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 
+import io.hearsay.Hearsay;
+import io.hearsay.internal.core.counters.NodeState;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.host.Disk;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.status.EngineStatus;
+import io.hearsay.internal.status.HealthLine;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -15,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class DirectoryLossTest
@@ -71,6 +80,44 @@ class DirectoryLossTest
         {
             engine.close();
             assertTrue(Files.exists(successor.directory().resolve("engine.dat")));
+        }
+    }
+
+    @Test
+    void shouldRunInPrivateMemoryIfTheDirectoryHasNoSpace() throws IOException
+    {
+        final Path full = directory.resolveSibling("full");
+        Host.CURRENT.set(new FullHost());
+        try (Hearsay node = TestEngines.builder(full).seeds(engine.localAddress()).onError(errors::add).build().start();
+            GossipClient client = GossipEngine.of(node).newClient();
+            EngineStatus status = EngineStatus.open(full))
+        {
+            IntStream.range(0, 400).forEach(i -> node.table("t").put("k" + i, "x".repeat(10_000)).join());
+
+            assertEquals(400, client.table("t").size());
+            Await.until(() -> HealthLine.state(status) == NodeState.RUNNING && !errors.isEmpty(), "readiness");
+            assertEquals(Warning.Code.NO_ENGINE_DIRECTORY, ((Warning)errors.get(0)).code());
+            assertEquals(1, node.health().notices().size());
+            assertFalse(Files.exists(full));
+        }
+        finally
+        {
+            Host.CURRENT.remove();
+        }
+    }
+
+    private static final class FullHost implements Host, Disk
+    {
+        @Override
+        public Disk disk(final Path path)
+        {
+            return this;
+        }
+
+        @Override
+        public long usableSpace(final Path path)
+        {
+            return 0;
         }
     }
 

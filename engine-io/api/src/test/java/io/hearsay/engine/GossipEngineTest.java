@@ -15,7 +15,6 @@ import io.hearsay.GapCause;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.crypto.keys.KeyFile;
 import io.hearsay.internal.launch.TestInputs;
-import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -387,30 +386,17 @@ class GossipEngineTest
     }
 
     @Test
-    void shouldRejectClientWhileClosing()
+    void shouldRejectClientWhileClosing() throws Exception
     {
-        final GossipEngine engine = GossipEngine.launch(context("a").externalAgent(true));
-        final AgentInvoker closer = new AgentInvoker(Throwable::printStackTrace, null, new Agent()
+        try (GossipEngine engine = GossipEngine.launch(context("a").externalAgent(true)))
         {
-            @Override
-            public int doWork() throws Exception
-            {
-                engine.agent().onClose();
-                return 0;
-            }
+            engine.requestClose();
+            engine.agent().doWork();
 
-            @Override
-            public String roleName()
-            {
-                return "closer";
-            }
-        });
-        closer.start();
-        final ClientContext context = new ClientContext().engineInvoker(closer);
-        final IllegalStateException ex = assertThrows(
-            IllegalStateException.class, () -> GossipClient.connect(engine.directory(), context));
-        assertTrue(
-            ex.getMessage().endsWith(": the engine is closing. Connect again after it restarts."), ex.getMessage());
+            final IllegalStateException ex = assertThrows(IllegalStateException.class,
+                () -> GossipClient.connect(engine.directory(), new ClientContext().connectTimeoutNs(0)));
+            assertTrue(ex.getMessage().endsWith("is closing. Connect again after it restarts."), ex.getMessage());
+        }
     }
 
     @Test

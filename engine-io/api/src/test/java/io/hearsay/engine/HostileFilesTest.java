@@ -144,7 +144,7 @@ class HostileFilesTest
                     corruptFile(id, random, false);
                 }
             }
-            command(CommandDescriptor.DETACH_TYPE_ID, id);
+            file.detach();
             Await.until(
                 () ->
                 {

@@ -16,7 +16,6 @@ import io.hearsay.internal.crypto.keys.KeyFile;
 import io.hearsay.internal.journal.JournalHandler;
 import io.hearsay.internal.journal.JournalReader;
 import io.hearsay.internal.journal.SkipCause;
-import io.hearsay.internal.launch.EmbeddedEngine;
 import io.hearsay.internal.launch.EngineInputs;
 import io.hearsay.internal.launch.TestInputs;
 import io.hearsay.internal.shm.Mappings;
@@ -80,12 +79,6 @@ public final class TestEngines
                 action.run();
             }
         });
-    }
-
-    /** Returns the lock that a node's conductor takes in each health update. */
-    public static Object counterLock(final GossipEngine engine)
-    {
-        return ((EmbeddedEngine)engine).counterReader();
     }
 
     /** Returns a buffer that contains a text in UTF-8. */

@@ -2,6 +2,7 @@ package io.hearsay.internal.client;
 
 import java.nio.ByteBuffer;
 
+import io.hearsay.engine.CloseReason;
 import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.internal.core.clients.DeliveryRingWriter;
@@ -99,7 +100,7 @@ public final class ConnectionLifecycleStress
                     continue;
                 }
 
-                connection.main.wrap(claim, (int)index, SMALL);
+                claim.open(connection, (int)index, SMALL);
                 claim.buffer().setMemory(0, SMALL, (byte)1);
                 isPublished = !isPublished;
                 if (isPublished)
@@ -193,7 +194,7 @@ public final class ConnectionLifecycleStress
             while (connection.state() != ClientFileDescriptor.STATE_CLOSED)
             {
                 connection.heartbeat(nowNs++);
-                accepted += connection.isLost() && connection.closeReason() != 0 ? 1 : 0;
+                accepted += connection.isLost() && connection.closeReason() != CloseReason.NONE ? 1 : 0;
             }
             connection.close();
         }
@@ -263,7 +264,7 @@ public final class ConnectionLifecycleStress
             if (connection.enter())
             {
                 final long index = connection.main.claim(SMALL, 0, GossipClient.RELIABLE);
-                connection.main.wrap(claim, (int)index, SMALL);
+                claim.open(connection, (int)index, SMALL);
             }
         }
 

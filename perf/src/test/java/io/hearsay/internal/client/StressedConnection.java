@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.hearsay.engine.ClientContext;
@@ -16,8 +14,9 @@ import io.hearsay.internal.host.Host;
 import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.ClientInfo;
-import io.hearsay.internal.shm.CommandDescriptor;
+import io.hearsay.internal.shm.DoorbellLink;
 import io.hearsay.internal.shm.EngineFile;
+import io.hearsay.internal.shm.EngineHandle;
 import io.hearsay.internal.shm.EngineInfo;
 import org.agrona.IoUtil;
 import org.agrona.MutableDirectBuffer;
@@ -37,8 +36,6 @@ final class StressedConnection implements ControlledMessageHandler
     private static final AtomicLong NEXT_ID = new AtomicLong(1);
     private static final Path DIRECTORY = newDirectory();
     private static final EngineFile ENGINE = newEngine();
-    private static final RingReader COMMANDS = new RingReader(ENGINE.commands());
-    private static final Map<Long, Integer> DETACHES = new HashMap<>();
 
     final ClientFile engineEnd;
     final ClientConnection connection;
@@ -53,8 +50,9 @@ final class StressedConnection implements ControlledMessageHandler
                 NEXT_ID.getAndIncrement(), ProcessHandle.current().pid(), RING_LENGTH, RING_LENGTH, 0, null));
             engineEnd = ClientFile.open(DIRECTORY, file.id());
             connection = new ClientConnection(
-                new Connector(DIRECTORY, new ClientContext(), new MemberMap(null), Host.REAL, true, false),
-                file, EngineFile.open(DIRECTORY), null);
+                new Connector(DIRECTORY, null, new ClientContext(), new MemberMap(null), Host.REAL, false),
+                file, new EngineHandle(DIRECTORY, EngineFile.open(DIRECTORY), null, null),
+                new DoorbellLink(DIRECTORY, null), null);
         }
         catch (final IOException ex)
         {
@@ -141,18 +139,10 @@ final class StressedConnection implements ControlledMessageHandler
         publication.skipClaim();
     }
 
-    /** Returns the number of detach commands that the client has sent. */
+    /** Returns 1 if the client has detached, and otherwise 0. */
     int detaches()
     {
-        synchronized (COMMANDS)
-        {
-            int idle = 0;
-            while (idle < 2)
-            {
-                idle = COMMANDS.read(StressedConnection::onCommand, Integer.MAX_VALUE) > 0 ? 0 : idle + 1;
-            }
-            return DETACHES.getOrDefault(engineEnd.id(), 0);
-        }
+        return engineEnd.isDetached() ? 1 : 0;
     }
 
     /** Deletes the client file and closes the engine's mapping of it. */
@@ -176,16 +166,6 @@ final class StressedConnection implements ControlledMessageHandler
     public Action onMessage(final int typeId, final MutableDirectBuffer buffer, final int index, final int length)
     {
         publishedCount += typeId == PublicationDescriptor.MESSAGE_TYPE_ID ? 1 : 0;
-        return Action.CONTINUE;
-    }
-
-    private static Action onCommand(
-        final int typeId, final MutableDirectBuffer buffer, final int index, final int length)
-    {
-        if (typeId == CommandDescriptor.DETACH_TYPE_ID)
-        {
-            DETACHES.merge(buffer.getLong(index + CommandDescriptor.CLIENT_ID_OFFSET), 1, Integer::sum);
-        }
         return Action.CONTINUE;
     }
 }

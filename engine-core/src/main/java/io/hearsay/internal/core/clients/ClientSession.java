@@ -17,7 +17,6 @@ import io.hearsay.internal.core.log.StallDetector;
 import io.hearsay.internal.core.membership.MemberSource;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.Topology;
-import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.publish.Publisher;
 import io.hearsay.internal.core.reliability.BroadcastStream;
 import io.hearsay.internal.core.rings.RingReader;
@@ -79,7 +78,6 @@ final class ClientSession
     private FinalDelivery finalDelivery;
     private boolean hasMissedFinalMessages;
     private boolean isPublished;
-    private long claimTimeoutNs;
     private State state = State.ATTACHED;
     private int detachReason;
     private int closeReason = OPEN;
@@ -109,7 +107,6 @@ final class ClientSession
         counters = env.counters();
         errorHandler = env.errorHandler();
         this.port = port;
-        claimTimeoutNs = env.settings().get(EngineOption.CLIENT_LIVENESS_TIMEOUT);
         stall = new StallDetector(log.capacity());
         broadcast = publisher.streams().broadcast();
         port.publications().forEach((publication) -> publications.add(
@@ -167,7 +164,7 @@ final class ClientSession
         {
             final int count = publications.get(next).drain();
             final int skipped =
-                count >= 0 && isDetaching() ? publications.get(next).skipExpiredClaim(claimTimeoutNs) : 0;
+                count >= 0 && isDetaching() ? publications.get(next).skipExpiredClaim(SHUTDOWN_CLAIM_TIMEOUT_NS) : 0;
             if (count == RingReader.CORRUPT || skipped == RingReader.CORRUPT)
             {
                 onCorrupt();
@@ -276,15 +273,13 @@ final class ClientSession
 
     /**
      * Starts detaching the client, and stops delivering messages to it. The engine still publishes every message that
-     * the client has finished writing, even under prolonged back pressure. A partly written message is skipped after a
-     * timeout.
+     * the client has finished writing, even under prolonged back pressure.
      */
-    void detach(final int reason)
+    private void detach(final int reason)
     {
         if (state == State.ATTACHED)
         {
             detachReason = reason;
-            publications.forEach(ClientPublication::restartClaimTimeout);
         }
         if (finalDelivery != null && reason == ClientPort.CLOSED_BY_ENGINE)
         {
@@ -335,7 +330,6 @@ final class ClientSession
                 delivery.omitBroadcasts();
             }
         }
-        claimTimeoutNs = SHUTDOWN_CLAIM_TIMEOUT_NS;
         publications.forEach(ClientPublication::restartClaimTimeout);
     }
 
@@ -371,17 +365,14 @@ final class ClientSession
         return finalDelivery != null && finalDelivery.hasBacklog();
     }
 
-    /**
-     * Detaches a dead client. Ring buffer records that the client never finished writing are skipped without waiting.
-     * Increments {@code client-timeouts} unless the client had already detached.
-     */
-    void abandon()
+    /** Detaches a client that has closed or died, and skips the records that it has not committed. */
+    void onEnded(final int reason)
     {
-        if (!isDetaching())
+        if (!isDetaching() && reason == ClientPort.CLOSED_TIMED_OUT)
         {
             counters.increment(CounterDescriptor.CLIENT_TIMEOUTS);
         }
-        detach(ClientPort.CLOSED_TIMED_OUT);
+        detach(reason);
         publications.forEach(ClientPublication::abandon);
     }
 

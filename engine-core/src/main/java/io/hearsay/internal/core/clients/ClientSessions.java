@@ -120,7 +120,7 @@ public final class ClientSessions
         final ClientSession session = find(clientId);
         if (session != null)
         {
-            session.detach(ClientPort.CLOSED_BY_CLIENT);
+            session.onEnded(ClientPort.CLOSED_BY_CLIENT);
         }
 
         return session != null;
@@ -131,7 +131,7 @@ public final class ClientSessions
         final ClientSession session = find(clientId);
         if (session != null)
         {
-            session.abandon();
+            session.onEnded(ClientPort.CLOSED_TIMED_OUT);
         }
 
         return session != null;

@@ -216,7 +216,7 @@ public enum CounterDescriptor
     JOURNAL_FAILED(GAUGE, 168, "journal-failed", "boolean",
         "1 if the journal thread has failed, otherwise 0. Journaling resumes only after a restart."),
     DIRECTORY_LOST(GAUGE, 190, "directory-lost", "boolean",
-        "1 if the engine directory or a file in it was deleted or replaced, which requires a restart, otherwise 0."),
+        "1 if other processes cannot attach, because the engine directory was deleted or is unusable, otherwise 0."),
     KEY_FILE_REFUSED(GAUGE, 250, "key-file-refused", "boolean",
         "1 while the key or passphrase files are unreadable or their latest contents were refused, otherwise 0."),
     THREADS_FAILED(109, "threads-failed", "threads",

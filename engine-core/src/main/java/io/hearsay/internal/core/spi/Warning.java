@@ -52,6 +52,8 @@ public final class Warning extends IllegalStateException
         CACHE_CONFLICT(Level.WARNING),
 
         // Clients
+        CLIENT_DISCONNECTED(Level.ERROR),
+        CLAIM_ABANDONED(Level.ERROR),
         CLIENT_STALLED(Level.ERROR),
         CLIENT_REATTACHED(Level.ERROR),
         ATTACH_FAILED(Level.ERROR),
@@ -71,7 +73,8 @@ public final class Warning extends IllegalStateException
         DISK_WRITE_FAILED(Level.ERROR),
         DISK_NEARLY_FULL(Level.ERROR),
         DISK_HUNG(Level.ERROR),
-        ENGINE_FILE_LOST(Level.ERROR),
+        ENGINE_FILE_LOST(Level.WARNING),
+        NO_ENGINE_DIRECTORY(Level.WARNING),
         JOURNAL_OUT_OF_MEMORY(Level.ERROR),
         REPLAY_FAILED(Level.ERROR),
         POSITION_DISCARDED(Level.ERROR),

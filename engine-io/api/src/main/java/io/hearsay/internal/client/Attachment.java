@@ -1,10 +1,12 @@
 package io.hearsay.internal.client;
 
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 import io.hearsay.GapCause;
 import io.hearsay.Member;
 import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.CloseReason;
 import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.internal.core.counters.EngineField;
@@ -13,6 +15,8 @@ import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.shm.ClientEvents;
+import io.hearsay.internal.shm.ClientFileDescriptor;
+import io.hearsay.internal.shm.LocalEngine;
 import org.agrona.DirectBuffer;
 
 /**
@@ -37,7 +41,7 @@ public final class Attachment implements AutoCloseable
      * connection until all of its messages have been read.
      */
     private volatile ClientConnection polled;
-    private volatile boolean isClosed;
+    private volatile State state = State.CONNECTING;
 
     /**
      * True if the application sends heartbeats by calling {@link #keepAlive()} instead of using a background thread.
@@ -56,22 +60,36 @@ public final class Attachment implements AutoCloseable
      */
     private ClientConnection gapReportedFor;
 
+    /** The client's side of an attachment. The diagram is in ENGINE.md. */
+    private enum State
+    {
+        /** The engine has not responded to the first attach command. */
+        CONNECTING,
+        CONNECTED,
+        /** The engine has ended, is silent, or has evicted the client. A silent engine may resume. */
+        DISCONNECTED,
+        /** The client was closed for a {@link CloseReason} or was rejected, and will not reattach. */
+        FAILED,
+        /** The application has closed the client. */
+        CLOSED
+    }
+
     /**
      * Attaches to the running engine, and throws an {@link IllegalStateException} if that fails.
      *
-     * @param members               the map that the client updates. It calls the membership handler.
-     * @param followsEngineRestarts false to reattach only to the engine that is running now.
-     * @param hasThreeRings         true for separate publication rings for topics and point-to-point messages.
+     * @param preferred the engine to use while it runs, or null to find the engine by its directory.
+     * @param members the map that the client updates. It calls the membership handler.
+     * @param isNode true for the client of a node.
      */
     public Attachment(
         final Path directory,
+        final LocalEngine preferred,
         final ClientContext context,
         final MemberMap members,
         final Host host,
-        final boolean followsEngineRestarts,
-        final boolean hasThreeRings)
+        final boolean isNode)
     {
-        connector = new Connector(directory, context, members, host, followsEngineRestarts, hasThreeRings);
+        connector = new Connector(directory, preferred, context, members, host, isNode);
         reconnector = context.reattaches() ? new Reconnector(connector) : null;
         isPublishOnly = context.isPublishOnly();
         isManualKeepAlive = context.isManualKeepAlive();
@@ -79,6 +97,7 @@ public final class Attachment implements AutoCloseable
         heartbeatDeadlineNs = host.nanoTime();
         current = connector.connect();
         polled = current;
+        transition(current.isConnected() ? State.CONNECTED : State.CONNECTING);
         connector.requests.bind(this::offerTo, () -> current.view.field(EngineField.REQUEST_HANDLERS));
     }
 
@@ -90,11 +109,6 @@ public final class Attachment implements AutoCloseable
     JournalMark mark()
     {
         return connector.mark;
-    }
-
-    Path directory()
-    {
-        return connector.directory;
     }
 
     ClientConnection current()
@@ -216,6 +230,7 @@ public final class Attachment implements AutoCloseable
     /** Claims space in the publication ring. The ring stays mapped until the claim is committed or aborted. */
     long tryClaim(final int length, final int topic, final int flags, final RingClaim claim)
     {
+        claim.prepareReuse();
         final ClientConnection connection = enter();
         if (connection == null)
         {
@@ -229,8 +244,12 @@ public final class Attachment implements AutoCloseable
             return index;
         }
 
-        final long position = connection.main.positionAfter((int)index, length);
-        connection.main.wrap(claim, (int)index, length);
+        final long position = claim.open(connection, (int)index, length);
+        if (connection.isClosed())
+        {
+            claim.abort(); // The closing thread may not have seen this claim.
+            return GossipClient.CLOSED;
+        }
         return position;
     }
 
@@ -248,7 +267,7 @@ public final class Attachment implements AutoCloseable
             // A message count of 0 does not prove that the connection is drained, because the poll may have read only
             // notifications of lost messages. Also check that the read position did not move.
             connection.deliveryPosition() == position;
-        if (!isDrained || isClosed)
+        if (!isDrained || state == State.CLOSED)
         {
             return count;
         }
@@ -311,7 +330,7 @@ public final class Attachment implements AutoCloseable
      */
     int doWork()
     {
-        return isClosed ? Host.TERMINATED : maintainIfDue();
+        return state == State.CLOSED ? Host.TERMINATED : maintainIfDue();
     }
 
     /**
@@ -332,7 +351,7 @@ public final class Attachment implements AutoCloseable
     private int maintainIfDue()
     {
         final long nowNs = host.nanoTime();
-        if (heartbeatDeadlineNs - nowNs > 0)
+        if (heartbeatDeadlineNs - nowNs > 0 && !(state == State.CONNECTED && current.hasEngineEnded()))
         {
             return 0;
         }
@@ -347,12 +366,13 @@ public final class Attachment implements AutoCloseable
     {
         final ClientConnection connection = current;
         connection.heartbeat(nowNs);
+        transition(stateOf(connection));
         if (reconnector == null)
         {
             return;
         }
 
-        if (!connection.isLost())
+        if (state != State.DISCONNECTED)
         {
             reconnector.drop();
         }
@@ -362,8 +382,62 @@ public final class Attachment implements AutoCloseable
             if (next != null)
             {
                 replace(connection, next);
+                transition(State.CONNECTED);
             }
         }
+    }
+
+    private static State stateOf(final ClientConnection connection)
+    {
+        return connection.closeReason() != CloseReason.NONE || connection.isRejected() ? State.FAILED :
+            connection.isLost() ? State.DISCONNECTED :
+            connection.state() == ClientFileDescriptor.STATE_NEW ? State.CONNECTING : State.CONNECTED;
+    }
+
+    /** Enters a state, wakes the waiting threads, and reports a lost connection. Returns false if nothing changes. */
+    private boolean transition(final State next)
+    {
+        final Warning loss;
+        synchronized (this)
+        {
+            if (next == state || state == State.CLOSED || state == State.FAILED && next != State.CLOSED)
+            {
+                return false;
+            }
+
+            final boolean isLoss = state != State.DISCONNECTED && (next == State.DISCONNECTED || next == State.FAILED);
+            loss = isLoss ? describeLoss(current) : null;
+            state = next;
+        }
+
+        connector.signal.signal();
+        if (loss != null)
+        {
+            connector.context.errorHandler().onError(loss);
+        }
+        return true;
+    }
+
+    /** Returns null if the loss has its own report, or is part of an ordinary shutdown or restart. */
+    private Warning describeLoss(final ClientConnection connection)
+    {
+        if (connection.isRejected())
+        {
+            return new Warning(Warning.Code.ATTACH_FAILED, connector.rejectionMessage(connection));
+        }
+        if (connection.closeReason() == CloseReason.CLAIM_TIMEOUT ||
+            connection.isEngineClosed() && (reconnector != null || connection.handle.local() != null))
+        {
+            return null;
+        }
+
+        final String cause = connection.state() == ClientFileDescriptor.STATE_CLOSED ?
+            ClientConnection.toCloseReason(connection.reason()).explanation() :
+            connection.hasEngineEnded() ? "the engine has died, so unconfirmed messages may be lost" :
+            "the engine has not run for hearsay.clientLivenessTimeout";
+        return new Warning(Warning.Code.CLIENT_DISCONNECTED,
+            "Lost the connection to the engine in " + connector.directory + ": " + cause + (reconnector == null ?
+            ". Connect a new client, or set reattach(true)." : ". The client reattaches when an engine runs there."));
     }
 
     /**
@@ -375,7 +449,7 @@ public final class Attachment implements AutoCloseable
         final ClientConnection unused;
         synchronized (this)
         {
-            if (isClosed)
+            if (state == State.CLOSED)
             {
                 unused = next;
             }
@@ -399,40 +473,46 @@ public final class Attachment implements AutoCloseable
     /** Returns true if the application or the engine has closed the client. */
     boolean isClosed()
     {
-        if (isClosed)
-        {
-            return true;
-        }
-
-        final ClientConnection connection = current;
-        return connection.closeReason() != 0 || connection.isRejected();
+        return state == State.CLOSED || stateOf(current) == State.FAILED;
     }
 
     /** Returns true if the client is closed, or is disconnected and will not reattach. */
     boolean isTerminated()
     {
-        return isClosed() || reconnector == null && !current.isConnected();
+        return isClosed() || reconnector == null && current.isLost();
     }
 
     /** Closes the current and the previous connection. Repeated calls have no effect. */
     @Override
     public void close()
     {
-        synchronized (this)
+        try
         {
-            if (isClosed)
-            {
-                return;
-            }
-            isClosed = true;
+            transition(stateOf(current)); // The application can notice a loss before the next heartbeat reports it.
         }
+        finally
+        {
+            release(ClientConnection::close);
+        }
+    }
 
-        if (reconnector != null)
+    /** Ends the client as the death of its process would. */
+    public void abort()
+    {
+        release(ClientConnection::abort);
+    }
+
+    private void release(final Consumer<ClientConnection> action)
+    {
+        if (transition(State.CLOSED))
         {
-            reconnector.close();
+            if (reconnector != null)
+            {
+                reconnector.close();
+            }
+            action.accept(current);
+            action.accept(polled);
+            connector.signal.signal();
         }
-        current.close();
-        polled.close();
-        connector.signal.signal();
     }
 }

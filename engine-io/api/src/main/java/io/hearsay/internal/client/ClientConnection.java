@@ -13,11 +13,12 @@ import io.hearsay.internal.host.Host;
 import io.hearsay.internal.shm.ClientEvents;
 import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.ClientFileDescriptor;
-import io.hearsay.internal.shm.CommandDescriptor;
 import io.hearsay.internal.shm.DoorbellLink;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineFileDescriptor;
+import io.hearsay.internal.shm.EngineHandle;
 import io.hearsay.internal.shm.HeartbeatMonitor;
+import io.hearsay.internal.status.EngineState;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
@@ -28,11 +29,13 @@ import org.agrona.DirectBuffer;
  * send heartbeats. After the connection is closed, the files are unmapped as soon as all calls in progress have
  * returned.
  */
-final class ClientConnection implements Publication.Connection
+final class ClientConnection implements Publication.Connection, AutoCloseable
 {
     private final Host host;
     private final ClientFile file;
     private final EngineFile engine;
+    final EngineHandle handle;
+    final OpenClaims claims;
     final EngineLink link;
     final EngineView view;
     final ClientRules rules;
@@ -48,34 +51,60 @@ final class ClientConnection implements Publication.Connection
     final long heartbeatIntervalNs;
     final long heartbeatSlackNs;
     private final UseCount uses = new UseCount(this::free);
-    private volatile boolean isEngineAlive = true;
+    /** The result of the latest check of the engine's heartbeat. */
+    private volatile EngineState engineState = EngineState.RUNNING;
+    private volatile Detachment detachment = Detachment.NONE;
     private volatile int lastReason;
     private volatile long nodeId;
     private int engineGeneration;
 
+    /** How this side has ended the connection. */
+    private enum Detachment
+    {
+        NONE, REQUESTED, CLAIM_TIMEOUT, KILLED
+    }
+
     ClientConnection(
-        final Connector connector, final ClientFile file, final EngineFile engine, final JournalReplay replay)
+        final Connector connector,
+        final ClientFile file,
+        final EngineHandle handle,
+        final DoorbellLink doorbell,
+        final JournalReplay replay)
     {
         host = connector.host;
         this.file = file;
-        this.engine = engine;
-        link = new EngineLink(
-            host, engine, new DoorbellLink(connector.directory, file.id(), connector.signal), file.id());
+        this.handle = handle;
+        engine = handle.file();
+        link = new EngineLink(engine, doorbell, file.id());
         link.doorbell().handler(connector.wakeUpHandler);
         publications = file.publications().stream().map(memory -> new Publication(this, link, file, memory)).toList();
         main = publications.get(ClientFileDescriptor.MAIN_RING);
         pointToPoint = publications.size() == 1 ? main : publications.get(ClientFileDescriptor.POINT_TO_POINT_RING);
         pendingWrites = new PendingWrites(main::consumerPosition, host);
-        view = new EngineView(connector.directory, engine, uses, this::isConnected, host);
-        rules = new ClientRules(connector.directory, engine);
+        view = new EngineView(handle, uses, this::isConnected, host);
+        rules = new ClientRules(handle);
         reader = new MessageReader(connector, file, view, replay);
         reattaches = connector.context.reattaches();
         nodeId = engine.nodeId();
         final long timeoutNs = engine.info().livenessTimeoutNs();
+        claims = new OpenClaims(main, timeoutNs, connector.context.errorHandler());
         heartbeatIntervalNs = HeartbeatTiming.intervalNs(timeoutNs);
         heartbeatSlackNs = HeartbeatTiming.slackNs(timeoutNs);
         engineHeartbeat =
             new HeartbeatMonitor(HeartbeatTiming.engineTimeoutNs(timeoutNs), engine.activityMs(), host.nanoTime());
+    }
+
+    /** Asks the engine to attach this connection. Returns false if it cannot take the request now. */
+    boolean requestAttach()
+    {
+        heartbeat(host.nanoTime());
+        if (handle.local() == null)
+        {
+            return link.tryAttach();
+        }
+
+        handle.local().admit(file);
+        return file.state() != ClientFileDescriptor.STATE_NEW;
     }
 
     long id()
@@ -114,13 +143,19 @@ final class ClientConnection implements Publication.Connection
     @Override
     public boolean isAttached()
     {
-        return file.state() == ClientFileDescriptor.STATE_ATTACHED && isEngineAlive;
+        return file.state() == ClientFileDescriptor.STATE_ATTACHED && isUsable();
+    }
+
+    @Override
+    public boolean isOpen()
+    {
+        return file.state() == ClientFileDescriptor.STATE_ATTACHED && detachment == Detachment.NONE;
     }
 
     @Override
     public long disconnectedResult()
     {
-        return isRejected() || closeReason() != 0 ? GossipClient.CLOSED : GossipClient.NOT_CONNECTED;
+        return isRejected() || closeReason() != CloseReason.NONE ? GossipClient.CLOSED : GossipClient.NOT_CONNECTED;
     }
 
     /**
@@ -324,18 +359,23 @@ final class ClientConnection implements Publication.Connection
         try
         {
             file.heartbeatMs(host.time());
-            if (isAttached())
-            {
-                link.doorbell().onAttached();
-            }
+            link.doorbell().probe();
             if (reattaches && reader.isCorrupt() && isAttached())
             {
-                link.tryCommand(CommandDescriptor.DETACH_TYPE_ID);
+                detach(Detachment.REQUESTED);
             }
             nodeId = engine.nodeId();
             final long activityMs = engine.activityMs();
-            isEngineAlive =
-                engineHeartbeat.isAlive(activityMs, nowNs) && activityMs != EngineFileDescriptor.ACTIVITY_CLOSED;
+            engineState = activityMs == EngineFileDescriptor.ACTIVITY_CLOSED ? EngineState.CLOSED :
+                file.isPrivate() || engineHeartbeat.isAlive(activityMs, nowNs) ? EngineState.RUNNING :
+                EngineState.STALLED;
+
+            final Thread overdue = claims.check(nowNs);
+            if (overdue != null && detachment == Detachment.NONE)
+            {
+                detach(Detachment.CLAIM_TIMEOUT);
+                claims.reportTimeout(overdue);
+            }
         }
         finally
         {
@@ -377,35 +417,52 @@ final class ClientConnection implements Publication.Connection
         return state() == ClientFileDescriptor.STATE_REJECTED;
     }
 
-    /** Returns the engine's reason for closing this client, or 0 if the client is open or will reattach. */
-    int closeReason()
+    /** Returns the reason why this client has been closed, which is none if it is open or will reattach. */
+    CloseReason closeReason()
     {
         final boolean isClosedByEngine = uses.isClosed() || state() == ClientFileDescriptor.STATE_CLOSED;
-        return isClosedByEngine && !reattaches ? reason() : 0;
+        return detachment == Detachment.CLAIM_TIMEOUT ?
+            CloseReason.CLAIM_TIMEOUT : toCloseReason(isClosedByEngine && !reattaches ? reason() : 0);
+    }
+
+    private boolean isUsable()
+    {
+        return detachment == Detachment.NONE && isEngineAlive();
+    }
+
+    private boolean isEngineAlive()
+    {
+        return engineState == EngineState.RUNNING && !link.doorbell().isDisconnected();
+    }
+
+    /** Returns true if the engine is known to have closed or died, unlike one that is only silent. */
+    boolean hasEngineEnded()
+    {
+        return engineState == EngineState.CLOSED || link.doorbell().isDisconnected();
     }
 
     @Override
     public boolean isConnected()
     {
-        return isEngineAlive && state() == ClientFileDescriptor.STATE_ATTACHED;
+        return isUsable() && state() == ClientFileDescriptor.STATE_ATTACHED;
     }
 
-    /** Returns true if the engine has finished a graceful shutdown. */
+    /** Returns true if the engine has closed this connection because of its graceful shutdown. */
     boolean isEngineClosed()
     {
-        return readField(mapped -> engine.activityMs() == EngineFileDescriptor.ACTIVITY_CLOSED ? 1 : 0, 0) != 0;
+        return state() == ClientFileDescriptor.STATE_CLOSED && !isEvicted();
     }
 
     /** Returns true if the engine is shutting down and may still deliver messages. */
     boolean isDraining()
     {
-        return isEngineAlive && readField(mapped -> mapped.isDraining() ? 1 : 0, 0) != 0;
+        return isEngineAlive() && readField(mapped -> mapped.isDraining() ? 1 : 0, 0) != 0;
     }
 
     /** Returns true if the engine has crashed, has shut down, or has disconnected this client. */
     boolean isLost()
     {
-        return state() == ClientFileDescriptor.STATE_CLOSED || !isEngineAlive && !isRejected();
+        return state() == ClientFileDescriptor.STATE_CLOSED || !isEngineAlive() && !isRejected();
     }
 
     /** Returns true if a running engine disconnected this client. */
@@ -424,15 +481,57 @@ final class ClientConnection implements Publication.Connection
         return readField(mapped -> DeliveryWalker.hasOnlyMemberEvents(mapped.delivery()) ? 0 : 1, 0) == 0;
     }
 
-    /** Detaches from the engine. Any thread may call this method, and repeated calls have no effect. */
-    void close()
+    boolean isClosed()
     {
-        uses.close();
+        return uses.isClosed();
+    }
+
+    /** Detaches from the engine. Any thread may call this method, and repeated calls have no effect. */
+    @Override
+    public void close()
+    {
+        if (!enter())
+        {
+            return;
+        }
+
+        try
+        {
+            uses.close();
+            claims.check(host.nanoTime());
+            if (claims.hasOpen())
+            {
+                // The claim keeps the memory, but must not keep the engine waiting.
+                detach(Detachment.REQUESTED);
+                link.doorbell().close();
+            }
+        }
+        finally
+        {
+            exit();
+        }
+    }
+
+    /** Releases the connection as the death of its process would. */
+    void abort()
+    {
+        detachment = Detachment.KILLED;
+        close();
+    }
+
+    private synchronized void detach(final Detachment cause)
+    {
+        if (detachment == Detachment.NONE)
+        {
+            detachment = cause;
+            file.detach();
+            link.wakeEngine();
+        }
     }
 
     /**
-     * Sends the detach command and unmaps the shared-memory files. The engine then publishes the messages left in the
-     * client's file and deletes that file. If the command cannot be sent, this method deletes the file itself.
+     * Detaches, and releases the memory. An engine that serves the client publishes its remaining messages, and then
+     * deletes its file.
      */
     private void free()
     {
@@ -440,12 +539,8 @@ final class ClientConnection implements Publication.Connection
         {
             final int state = file.state();
             lastReason = state == ClientFileDescriptor.STATE_CLOSED ? file.reason() : 0;
-            final boolean isAttached =
-                state == ClientFileDescriptor.STATE_ATTACHED || state == ClientFileDescriptor.STATE_NEW;
-            // A closing engine still delivers to the client, and would wait for it to read.
-            final boolean isDetached = (isAttached || lastReason == ClientPort.CLOSED_BY_ENGINE) && isEngineAlive &&
-                link.command(CommandDescriptor.DETACH_TYPE_ID, null);
-            if (!isAttached || !isDetached)
+            detach(Detachment.REQUESTED);
+            if (state != ClientFileDescriptor.STATE_ATTACHED || !isEngineAlive())
             {
                 file.delete();
             }
@@ -457,8 +552,7 @@ final class ClientConnection implements Publication.Connection
         finally
         {
             file.close();
-            engine.close();
-            CloseHelper.closeAll(link.doorbell(), reader, view);
+            CloseHelper.closeAll(link.doorbell(), reader, handle);
         }
     }
 }

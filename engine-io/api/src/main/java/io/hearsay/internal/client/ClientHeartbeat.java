@@ -148,7 +148,7 @@ final class ClientHeartbeat implements Service
         for (final Attachment client : clients)
         {
             remove(host, client);
-            client.close();
+            client.abort();
         }
     }
 

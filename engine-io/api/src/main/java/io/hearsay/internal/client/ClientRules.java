@@ -1,15 +1,13 @@
 package io.hearsay.internal.client;
 
 import java.io.IOException;
-import java.nio.file.Path;
 
 import io.hearsay.NotAuthorizedException;
 import io.hearsay.internal.authorization.Rules;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.Permissions;
 import io.hearsay.internal.core.wire.BatchFlyweight;
-import io.hearsay.internal.shm.EngineDirectory;
-import io.hearsay.internal.shm.EngineFile;
+import io.hearsay.internal.shm.EngineHandle;
 import org.agrona.DirectBuffer;
 
 /**
@@ -18,20 +16,17 @@ import org.agrona.DirectBuffer;
  */
 final class ClientRules
 {
-    private final Path directory;
-
     /** Is null if the engine has no rules. */
-    private final EngineFile engine;
+    private final EngineHandle engine;
     private volatile Version current;
 
     private record Version(long number, String identity, Rules rules, Permissions permissions)
     {
     }
 
-    ClientRules(final Path directory, final EngineFile engine)
+    ClientRules(final EngineHandle engine)
     {
-        this.directory = directory;
-        this.engine = EngineDirectory.hasRules(directory) ? engine : null;
+        this.engine = engine.hasRules() ? engine : null;
     }
 
     boolean isEmpty()
@@ -84,7 +79,7 @@ final class ClientRules
             return null;
         }
 
-        final long number = engine.get(EngineField.AUTHORIZATION_VERSION);
+        final long number = engine.file().get(EngineField.AUTHORIZATION_VERSION);
         final Version known = current;
         return known != null && known.number == number ? known : load(number);
     }
@@ -93,7 +88,7 @@ final class ClientRules
     {
         try
         {
-            final String[] parts = EngineDirectory.rulesOf(directory, Rules.MAX_LENGTH).split("\n", 2);
+            final String[] parts = engine.rules(Rules.MAX_LENGTH).split("\n", 2);
             final Rules rules = Rules.parse(parts[parts.length - 1]);
             current = new Version(number, parts[0], rules, rules.permissionsOf(parts[0]));
         }

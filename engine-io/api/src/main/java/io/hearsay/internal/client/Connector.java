@@ -3,6 +3,7 @@ package io.hearsay.internal.client;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -14,20 +15,22 @@ import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.ClientInfo;
-import io.hearsay.internal.shm.CommandDescriptor;
-import io.hearsay.internal.shm.EngineDirectory;
+import io.hearsay.internal.shm.DoorbellLink;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineFileDescriptor;
-import io.hearsay.internal.shm.EngineInfo;
+import io.hearsay.internal.shm.EngineHandle;
 import io.hearsay.internal.shm.FileFailure;
+import io.hearsay.internal.shm.LocalEngine;
 import org.agrona.CloseHelper;
 
 /**
- * Attaches a client to an engine by creating a shared-memory file in the engine directory and sending an attach
- * command. This class is not thread-safe.
+ * Creates the connections of one client. An engine in another process gets a file in its directory and an attach
+ * command. An engine in this process admits the client directly. This class is not thread-safe.
  */
 final class Connector
 {
+    private static final long RETRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long MAX_ADOPTION_NS = TimeUnit.SECONDS.toNanos(1);
     private static final String NO_JOURNAL =
         "the engine has no journal to replay. Start the engine with hearsay.journal (--journal).";
 
@@ -36,6 +39,7 @@ final class Connector
     final ClientContext context;
     final Requests requests;
     private final boolean followsEngineRestarts;
+    private final LocalEngine preferred;
     private final int flags;
 
     /** Wakes the threads that wait for any connection of the client. */
@@ -52,19 +56,20 @@ final class Connector
     /**
      * Creates a connector.
      *
-     * @param followsEngineRestarts false to reattach only when an engine that is still running has disconnected the
-     *     client.
+     * @param preferred the engine to use while it runs, or null to find the engine by its directory.
+     * @param isNode true for the client of a node, which has three publication rings and ends with its own engine.
      */
     Connector(
         final Path directory,
+        final LocalEngine preferred,
         final ClientContext context,
         final MemberMap members,
         final Host host,
-        final boolean followsEngineRestarts,
-        final boolean hasThreeRings)
+        final boolean isNode)
     {
-        flags = AttachOptions.flags(context) | (hasThreeRings ? ClientFileDescriptor.FLAG_THREE_RINGS : 0);
-        this.followsEngineRestarts = followsEngineRestarts;
+        flags = AttachOptions.flags(context) | (isNode ? ClientFileDescriptor.FLAG_THREE_RINGS : 0);
+        this.preferred = preferred;
+        followsEngineRestarts = preferred == null || !isNode;
         this.directory = directory;
         this.context = context;
         this.host = host;
@@ -75,69 +80,58 @@ final class Connector
     }
 
     /**
-     * Sends an attach command to the running engine and waits for the response. If the connect timeout is 0, returns
-     * without waiting.
+     * Attaches to the engine, and waits within the connect timeout until it has started and responded.
      *
      * @throws IllegalStateException if the engine is not running, does not respond or rejects the client.
      */
     ClientConnection connect()
     {
-        final EngineFile engine = openEngine();
-        if (!isAlive(engine))
+        final long startNs = host.nanoTime();
+        // Waiting for the doorbell would start a thread, which a client that never blocks does not need.
+        final Wait wait = new Wait(host, context.engineInvoker(), null);
+        while (true)
         {
-            final long pid = engine.info().pid();
-            engine.close();
-            throw new IllegalStateException(
-                "The engine in " + directory + " (process ID " + pid + ") is no longer running. Restart it.");
-        }
-
-        final ClientConnection connection = create(engine, flags);
-        try
-        {
-            if (!connection.link.command(CommandDescriptor.ATTACH_TYPE_ID, context.engineInvoker()))
+            ClientConnection connection = null;
+            try
             {
-                throw new IllegalStateException(
-                    "The engine in " + directory + " is not accepting commands. Check whether it is stalled.");
+                connection = create(preferred == null ? openEngine() : openPreferred(), flags);
+                awaitResponse(connection, wait);
+                return connection;
             }
-
-            awaitResponse(connection);
-            return connection;
-        }
-        catch (final RuntimeException ex)
-        {
-            connection.close();
-            throw ex;
+            catch (final RuntimeException ex)
+            {
+                CloseHelper.close(connection);
+                if (!(ex instanceof EngineUnavailableException) || Thread.currentThread().isInterrupted() ||
+                    host.nanoTime() - startNs >= context.connectTimeoutNs())
+                {
+                    throw ex;
+                }
+                wait.awaitUninterruptibly(() -> false, RETRY_INTERVAL_NS);
+            }
         }
     }
 
     /** Starts to replace a lost connection. Returns null if no engine is ready, and throws if attaching fails. */
     ClientConnection tryReconnect(final ClientConnection old)
     {
-        final EngineFile engine = followsEngineRestarts || old.isEvicted() ? openEngineIfPresent() : null;
-        if (engine == null)
+        try
+        {
+            final EngineHandle own = preferred == null ? null : preferred.open();
+            final EngineHandle engine = own == null && followsEngineRestarts ? openEngine() : own;
+            final boolean isSameEngine = engine != null && engine.file().nodeId() == old.nodeId();
+            if (engine == null || isSameEngine && !isReleased(old))
+            {
+                CloseHelper.close(engine);
+                return null;
+            }
+
+            // The in-memory history of the same engine would contain duplicates.
+            return create(engine, isSameEngine ? flags & ~ClientFileDescriptor.FLAG_RETAINED : flags);
+        }
+        catch (final EngineUnavailableException ignore)
         {
             return null;
         }
-
-        final boolean isSameEngine = engine.nodeId() == old.nodeId();
-        if (isSameEngine && !isReleased(old) || !isAlive(engine))
-        {
-            engine.close();
-            return null;
-        }
-
-        // When reattaching to the same engine, do not request its in-memory history again, because the client would
-        // receive duplicates.
-        final ClientConnection connection =
-            create(engine, isSameEngine ? flags & ~ClientFileDescriptor.FLAG_RETAINED : flags);
-        if (!connection.link.tryCommand(CommandDescriptor.ATTACH_TYPE_ID))
-        {
-            connection.close();
-            throw new IllegalStateException(
-                "The engine in " + directory + " is not accepting commands. Check whether it is stalled.");
-        }
-
-        return connection;
     }
 
     /**
@@ -150,84 +144,116 @@ final class Connector
         return old.isEvicted() && !Files.exists(directory.resolve(ClientFileDescriptor.fileName(old.id())));
     }
 
-    /** A closing engine can delete its file at any moment. */
-    private EngineFile openEngineIfPresent()
+    private EngineHandle openPreferred()
     {
-        final Path file = directory.resolve(EngineFileDescriptor.FILE_NAME);
-        try
+        final EngineHandle engine = preferred.open();
+        if (engine == null)
         {
-            return Files.exists(file) ? openEngine() : null;
+            throw new IllegalStateException("Cannot attach a client, because the engine is closed.");
         }
-        catch (final IllegalStateException ex)
-        {
-            if (Files.exists(file))
-            {
-                throw ex;
-            }
-            return null;
-        }
+        return engine;
     }
 
-    private EngineFile openEngine()
+    private EngineHandle openEngine()
     {
+        final LocalEngine local = LocalEngine.find(directory);
+        final EngineHandle engine = local != null && local.host() == host ? local.open() : null;
         try
         {
-            return EngineDirectory.openEngine(directory);
+            return engine == null ? EngineHandle.open(directory) : engine;
         }
         catch (final IOException ex)
         {
-            throw new IllegalStateException(
-                "Cannot open the engine in " + directory + ": " + FileFailure.describe(ex), ex);
+            // A closing engine can delete its files at any moment.
+            final String message = "Cannot open the engine in " + directory + ": " + FileFailure.describe(ex);
+            throw ex instanceof NoSuchFileException ?
+                new EngineUnavailableException(message + ". Start the engine, or check its directory.", ex) :
+                new IllegalStateException(message, ex);
         }
     }
 
-    private boolean isAlive(final EngineFile engine)
+    /** Connects the doorbell of an engine that is running. */
+    private DoorbellLink openDoorbell(final EngineHandle engine)
+    {
+        final EngineFile file = engine.file();
+        if (engine.local() == null && !file.isStarted())
+        {
+            throw unavailable("has not finished starting. Check its log.", null);
+        }
+
+        final LocalEngine local = engine.local() == null ? LocalEngine.find(directory) : engine.local();
+        final DoorbellLink doorbell = new DoorbellLink(directory, local == null ? null : local.doorbell());
+        // A new engine marks the previous one's file as closed before it listens, so this check must come second.
+        if (doorbell.isDisconnected() || file.activityMs() == EngineFileDescriptor.ACTIVITY_CLOSED ||
+            !doorbell.isAvailable() && !hasRecentHeartbeat(file))
+        {
+            doorbell.close();
+            throw unavailable("(process ID " + file.info().pid() + ") is no longer running. Restart it.", null);
+        }
+        return doorbell;
+    }
+
+    private boolean hasRecentHeartbeat(final EngineFile engine)
     {
         // Decide whether the engine is alive by comparing its last heartbeat timestamp with the system clock. This
         // client is only just connecting, so it has not yet been able to watch the timestamp advance.
         final long activityMs = engine.activityMs();
         final long timeoutNs =
             Math.max(HeartbeatTiming.MIN_ENGINE_TIMEOUT_NS, engine.info().livenessTimeoutNs());
-        return activityMs != EngineFileDescriptor.ACTIVITY_CLOSED &&
-            host.time() - activityMs <= TimeUnit.NANOSECONDS.toMillis(timeoutNs);
+        return host.time() - activityMs <= TimeUnit.NANOSECONDS.toMillis(timeoutNs);
     }
 
-    private ClientConnection create(final EngineFile engine, final int flags)
+    /** Takes the ownership of the handle, and asks the engine to attach a new connection. */
+    private ClientConnection create(final EngineHandle engine, final int flags)
     {
+        final ClientConnection connection = allocate(engine, flags);
+        if (!connection.requestAttach())
+        {
+            connection.close();
+            throw unavailable(engine.local() == null ? "is not accepting commands. Check whether it is stalled." :
+                "has not released its closed clients yet. Run its agent, or increase hearsay.maxClients.", null);
+        }
+        return connection;
+    }
+
+    private ClientConnection allocate(final EngineHandle engine, final int flags)
+    {
+        DoorbellLink doorbell = null;
         JournalReplay replay = null;
         try
         {
-            replay = replay();
-            final ClientConnection connection = new ClientConnection(this, createFile(engine, flags), engine, replay);
-            connection.heartbeat(host.nanoTime());
-            return connection;
+            doorbell = openDoorbell(engine);
+            replay = replay(engine);
+            final ClientInfo info = newClientInfo(engine.file(), flags);
+            doorbell.identify(info.id()); // The engine deletes the file even if this process dies while creating it.
+            final ClientFile file = engine.local() == null ?
+                ClientFile.create(host.disk(directory), directory, info) : ClientFile.createPrivate(host, info);
+            return new ClientConnection(this, file, engine, doorbell, replay);
         }
         catch (final IOException ex)
         {
-            CloseHelper.close(replay);
-            engine.close();
+            CloseHelper.closeAll(replay, doorbell, engine);
             // A closing engine deletes the client files and its directory.
-            final boolean isClosing =
+            final boolean isRestarting = ex instanceof FileAlreadyExistsException ||
                 ex instanceof NoSuchFileException missing && directory.equals(Path.of(missing.getFile()).getParent());
-            throw isClosing ? closing(ex) : new IllegalStateException(
+            throw isRestarting ? closing(ex) : new IllegalStateException(
                 "Cannot attach to the engine in " + directory + ": " + FileFailure.describe(ex), ex);
         }
         catch (final RuntimeException | Error ex)
         {
-            CloseHelper.close(replay);
-            engine.close();
+            CloseHelper.closeAll(replay, doorbell, engine);
             throw ex;
         }
     }
 
-    private JournalReplay replay() throws IOException
+    private JournalReplay replay(final EngineHandle engine) throws IOException
     {
         if (!AttachOptions.replays(context))
         {
             return null;
         }
 
-        final Path journal = EngineDirectory.journalOf(directory);
+        final Path journal = engine.journal();
         if (journal == null)
         {
             throw new IOException(NO_JOURNAL);
@@ -249,41 +275,39 @@ final class Connector
         return sharedReplay.retain();
     }
 
-    private ClientFile createFile(final EngineFile engine, final int flags) throws IOException
+    private ClientInfo newClientInfo(final EngineFile engine, final int flags)
     {
-        final EngineInfo info = engine.info();
-        while (true)
+        long id = engine.commands().nextCorrelationId() + 1;
+        while (Files.exists(directory.resolve(ClientFileDescriptor.fileName(id)), LinkOption.NOFOLLOW_LINKS))
         {
-            try
-            {
-                return ClientFile.create(host.disk(directory), directory, new ClientInfo(
-                    engine.commands().nextCorrelationId() + 1,
-                    ProcessHandle.current().pid(),
-                    AttachOptions.publicationRingLengthOr(context, info.publicationRingLength()),
-                    AttachOptions.deliveryRingLengthOr(context, info.deliveryRingLength()),
-                    flags,
-                    AttachOptions.topicsToDeliver(context)));
-            }
-            catch (final FileAlreadyExistsException ignore)
-            {
-                // A leftover file already uses this client ID, so retry with the next ID.
-            }
+            id = engine.commands().nextCorrelationId() + 1;
         }
+
+        return new ClientInfo(
+            id,
+            ProcessHandle.current().pid(),
+            AttachOptions.publicationRingLengthOr(context, engine.info().publicationRingLength()),
+            AttachOptions.deliveryRingLengthOr(context, engine.info().deliveryRingLength()),
+            flags,
+            AttachOptions.topicsToDeliver(context));
     }
 
-    private void awaitResponse(final ClientConnection connection)
+    private void awaitResponse(final ClientConnection connection, final Wait wait)
     {
-        // Waiting for the doorbell would start a thread, which a client that never blocks does not need.
         final long timeoutNs = context.connectTimeoutNs();
-        if (timeoutNs > 0 && !new Wait(host, context.engineInvoker(), null).awaitUninterruptibly(() ->
+        final LocalEngine local = connection.handle.local();
+        if (local != null)
         {
-            connection.heartbeat(host.nanoTime());
-            return connection.state() != ClientFileDescriptor.STATE_NEW || connection.isEngineClosed();
-        }, timeoutNs))
+            // The client must receive every message that is published after its creation.
+            wait.awaitUninterruptibly(() -> !local.isAdopting(connection.id()), Math.min(timeoutNs, MAX_ADOPTION_NS));
+        }
+        else if (timeoutNs > 0 && !wait.awaitUninterruptibly(() -> hasResponse(connection), timeoutNs))
         {
             throw new IllegalStateException(timeoutMessage());
         }
-        if (connection.state() == ClientFileDescriptor.STATE_NEW && connection.isEngineClosed())
+
+        if (connection.state() == ClientFileDescriptor.STATE_NEW && connection.hasEngineEnded() ||
+            connection.isRejected() && connection.reason() == ClientFileDescriptor.REJECTED_CLOSING)
         {
             throw closing(null);
         }
@@ -293,16 +317,27 @@ final class Connector
         }
     }
 
+    private boolean hasResponse(final ClientConnection connection)
+    {
+        connection.heartbeat(host.nanoTime());
+        return connection.state() != ClientFileDescriptor.STATE_NEW || connection.hasEngineEnded();
+    }
+
     private IllegalStateException closing(final Throwable cause)
     {
-        return new IllegalStateException(
-            "The engine in " + directory + " is closing. Connect again after it restarts.", cause);
+        return unavailable("is closing. Connect again after it restarts.", cause);
+    }
+
+    private IllegalStateException unavailable(final String predicate, final Throwable cause)
+    {
+        return new EngineUnavailableException("The engine in " + directory + " " + predicate, cause);
     }
 
     String timeoutMessage()
     {
         return "The engine in " + directory + " did not respond within " +
-            TimeUnit.NANOSECONDS.toMillis(context.connectTimeoutNs()) + " ms. Check whether it is stalled.";
+            TimeUnit.NANOSECONDS.toMillis(context.connectTimeoutNs()) + " ms. Check whether it is stalled, or " +
+            "whether its application runs its agent.";
     }
 
     String rejectionMessage(final ClientConnection connection)

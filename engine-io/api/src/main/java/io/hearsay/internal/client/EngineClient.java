@@ -21,6 +21,7 @@ import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.shm.ClientEvents;
 import io.hearsay.internal.shm.JvmFlags;
+import io.hearsay.internal.shm.LocalEngine;
 import io.hearsay.internal.shm.ReceiptOutcome;
 import org.agrona.DirectBuffer;
 
@@ -50,12 +51,13 @@ public final class EngineClient implements GossipClient
     }
 
     /** Creates a client, whose heartbeats are sent in the background unless the context disables that. */
-    public static EngineClient connect(final Path directory, final ClientContext context, final Host host)
+    public static EngineClient connect(
+        final Path directory, final LocalEngine engine, final ClientContext context, final Host host)
     {
         JvmFlags.require();
         AttachOptions.validate(context);
         final Attachment attachment =
-            new Attachment(directory, context, new MemberMap(context.memberHandler()), host, true, false);
+            new Attachment(directory, engine, context, new MemberMap(context.memberHandler()), host, false);
         final EngineClient client = new EngineClient(attachment);
         if (!context.isManualKeepAlive())
         {
@@ -431,7 +433,7 @@ public final class EngineClient implements GossipClient
     @Override
     public CloseReason closeReason()
     {
-        return ClientConnection.toCloseReason(attachment().current().closeReason());
+        return attachment().current().closeReason();
     }
 
     @Override

@@ -1,32 +1,26 @@
 package io.hearsay.internal.client;
 
 import java.lang.invoke.VarHandle;
-import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
-import io.hearsay.internal.host.Host;
-import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.shm.CommandDescriptor;
 import io.hearsay.internal.shm.DoorbellLink;
 import io.hearsay.internal.shm.EngineFile;
-import io.hearsay.internal.shm.EngineFileDescriptor;
-import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
 /**
  * Sends a client's commands and wake-ups to its engine. Thread-safe.
  */
-record EngineLink(Host host, EngineFile engine, DoorbellLink doorbell, long clientId)
+record EngineLink(EngineFile engine, DoorbellLink doorbell, long clientId)
 {
-    private static final long COMMAND_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(500);
-
-    /** Sends a command without waiting. Returns false if the command ring is full. */
-    boolean tryCommand(final int typeId)
+    /** Sends the attach command without waiting. Returns false if the command ring is full. */
+    boolean tryAttach()
     {
         final UnsafeBuffer command = new UnsafeBuffer(new byte[CommandDescriptor.LENGTH]);
         command.putLong(CommandDescriptor.CLIENT_ID_OFFSET, clientId);
-        final boolean isWritten = engine.commands().write(typeId, command, 0, CommandDescriptor.LENGTH);
+        final boolean isWritten =
+            engine.commands().write(CommandDescriptor.ATTACH_TYPE_ID, command, 0, CommandDescriptor.LENGTH);
         wakeEngine();
         return isWritten;
     }
@@ -49,18 +43,5 @@ record EngineLink(Host host, EngineFile engine, DoorbellLink doorbell, long clie
         {
             wakeEngine();
         }
-    }
-
-    /** Sends a command, retrying while the command ring is full. Returns false on timeout or if the engine closes. */
-    boolean command(final int typeId, final AgentInvoker invoker)
-    {
-        final boolean[] isWritten = new boolean[1];
-        new Wait(host, invoker, null).awaitUninterruptibly(() ->
-        {
-            isWritten[0] = tryCommand(typeId);
-            return isWritten[0] || engine.activityMs() == EngineFileDescriptor.ACTIVITY_CLOSED;
-        }, COMMAND_TIMEOUT_NS);
-
-        return isWritten[0];
     }
 }

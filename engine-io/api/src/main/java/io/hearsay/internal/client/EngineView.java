@@ -1,7 +1,5 @@
 package io.hearsay.internal.client;
 
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -12,63 +10,43 @@ import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.member.MemberSnapshot;
-import io.hearsay.internal.shm.EngineFile;
-import io.hearsay.internal.shm.FileFailure;
-import io.hearsay.internal.shm.TableFile;
+import io.hearsay.internal.shm.EngineHandle;
 import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.HealthLine;
 import io.hearsay.internal.status.Limit;
-import org.agrona.CloseHelper;
 
 /**
  * Gives a client read access to the counters, members and replicated table in the engine's shared memory. Thread-safe.
  */
-final class EngineView implements AutoCloseable
+final class EngineView
 {
     /** A wildcard node ID that selects all members. */
     static final long ALL_MEMBERS = 0;
 
-    private final Path directory;
-    private final EngineFile engine;
+    private final EngineHandle engine;
     private final UseCount uses;
     private final Host host;
     private final BooleanSupplier isConnected;
     /** The reader of the engine's counters, which is created on first use and guarded by this object. */
     private EngineStatus status;
-    /** The engine's table file, which is mapped on first use and guarded by this object. */
-    private TableFile table;
     private TableReader stampReader;
 
     EngineView(
-        final Path directory,
-        final EngineFile engine,
+        final EngineHandle engine,
         final UseCount uses,
         final BooleanSupplier isConnected,
         final Host host)
     {
         this.host = host;
-        this.directory = directory;
         this.engine = engine;
         this.uses = uses;
         this.isConnected = isConnected;
     }
 
     /** Creates a reader for the engine's replicated table. The caller must keep the shared memory mapped. */
-    synchronized TableReader newTableReader()
+    TableReader newTableReader()
     {
-        try
-        {
-            if (table == null)
-            {
-                table = TableFile.openReadOnly(directory);
-            }
-            return table.newReader(host, host);
-        }
-        catch (final IOException ex)
-        {
-            throw new IllegalStateException(
-                "Cannot read the table of the engine in " + directory + ": " + FileFailure.describe(ex), ex);
-        }
+        return engine.table().newReader(host, host);
     }
 
     /** Returns the reader that checks all record stamps. It never copies a value, so its buffer stays small. */
@@ -94,7 +72,7 @@ final class EngineView implements AutoCloseable
 
         try
         {
-            return engine.get(field);
+            return engine.file().get(field);
         }
         finally
         {
@@ -131,19 +109,12 @@ final class EngineView implements AutoCloseable
 
         try
         {
-            status = status == null ? EngineStatus.of(engine) : status;
+            status = status == null ? EngineStatus.of(engine.file()) : status;
             return query.apply(status, argument);
         }
         finally
         {
             uses.exit();
         }
-    }
-
-    /** Unmaps the table file. The connection calls this method once no thread is using its shared memory. */
-    @Override
-    public void close()
-    {
-        CloseHelper.close(table);
     }
 }

@@ -13,7 +13,6 @@ import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.host.EventSource;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.shm.ClientEvents;
-import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.status.Limit;
 import org.agrona.CloseHelper;
 
@@ -152,7 +151,7 @@ public final class NodeClient implements AutoCloseable
     /** Returns the directory of the engine's journal, or null if it has none. Accesses the file system. */
     public Path journalDirectory() throws IOException
     {
-        return EngineDirectory.journalOf(attachment().directory());
+        return attachment().current().handle.journal();
     }
 
     /** Sends a heartbeat if one is due, and reattaches if necessary. */
@@ -276,5 +275,12 @@ public final class NodeClient implements AutoCloseable
         isCloseCalled = true;
         tableGeneration = null;
         CloseHelper.close(api);
+    }
+
+    /** Ends the client as the death of its process would. */
+    public void abort()
+    {
+        attachment().abort();
+        close();
     }
 }

@@ -6,7 +6,6 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.internal.core.rings.Fragmenter;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.shm.ClientFile;
-import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.PublicationMemory;
 import io.hearsay.internal.shm.ReceiptHistory;
 import io.hearsay.internal.shm.ReceiptOutcome;
@@ -45,6 +44,9 @@ final class Publication
         void exit(long threadId);
 
         boolean isAttached();
+
+        /** Returns true until either side has ended the connection, even if the engine is silent. */
+        boolean isOpen();
 
         boolean isConnected();
 
@@ -136,7 +138,7 @@ final class Publication
         }
 
         link.wakeEngine();
-        return file.state() == ClientFileDescriptor.STATE_ATTACHED ?
+        return connection.isOpen() ?
             firstPosition + end : connection.disconnectedResult();
     }
 
@@ -287,7 +289,7 @@ final class Publication
                 ring.abort(index);
             }
             link.wakeEngine();
-            return file.state() == ClientFileDescriptor.STATE_ATTACHED;
+            return connection.isOpen();
         }
         catch (final IllegalStateException ignore)
         {
@@ -297,16 +299,16 @@ final class Publication
         }
     }
 
-    void wrap(final RingClaim claim, final int index, final int length)
+    void wrapPayload(final DirectBuffer buffer, final int index, final int length)
     {
-        claim.wrap(this, ring.buffer(), index, PublicationDescriptor.PAYLOAD_OFFSET, length);
+        buffer.wrap(ring.buffer(), index + PublicationDescriptor.PAYLOAD_OFFSET, length);
     }
 
     /**
      * Commits a message that was written into reserved ring buffer space. Then releases the reference that kept the
      * ring buffer mapped during the write.
      */
-    boolean commit(final int index, final int length, final long claimant)
+    boolean commit(final int index, final int length)
     {
         try
         {
@@ -316,12 +318,12 @@ final class Publication
         }
         catch (final RuntimeException ex)
         {
-            abort(index, claimant);
+            abort(index, Thread.currentThread().getId());
             throw ex;
         }
 
         final boolean isPublished = release(index, true);
-        connection.exit(claimant);
+        connection.exit();
         return isPublished;
     }
 

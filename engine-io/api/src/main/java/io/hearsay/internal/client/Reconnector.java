@@ -82,7 +82,11 @@ final class Reconnector
             }
             case ClientFileDescriptor.STATE_NEW ->
             {
-                if (responseDeadlineNs - nowNs < 0)
+                if (candidate.hasEngineEnded())
+                {
+                    drop();
+                }
+                else if (responseDeadlineNs - nowNs < 0)
                 {
                     drop();
                     report(new Warning(Warning.Code.ATTACH_FAILED, connector.timeoutMessage()));

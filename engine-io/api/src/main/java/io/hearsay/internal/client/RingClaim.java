@@ -8,22 +8,35 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class RingClaim implements MessageClaim
 {
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
-    private Publication publication;
-    private int index;
-    private long claimant;
+    private OpenClaims.Slot slot;
 
-    void wrap(final Publication owner, final MutableDirectBuffer ring, final int claimIndex, final int offset,
-        final int length)
+    /** Aborts a claim that the application has left open. */
+    void prepareReuse()
     {
-        publication = owner;
-        index = claimIndex;
-        claimant = Thread.currentThread().getId();
-        buffer.wrap(ring, claimIndex + offset, length);
+        if (slot != null && slot.isOpen())
+        {
+            slot.prepareReuse();
+            buffer.wrap(0, 0);
+        }
+    }
+
+    /** Takes over a record that the calling thread has claimed, and returns the position after it. */
+    long open(final ClientConnection connection, final int index, final int length)
+    {
+        final long position = connection.main.positionAfter(index, length);
+        slot = slot != null && slot.belongsTo(connection.claims) ? slot : connection.claims.newSlot();
+        slot.open(index, position);
+        connection.main.wrapPayload(buffer, index, length);
+        return position;
     }
 
     @Override
     public MutableDirectBuffer buffer()
     {
+        if (buffer.capacity() > 0)
+        {
+            slot.requireOwner(); // The space is reused when the claiming thread ends.
+        }
         return buffer;
     }
 
@@ -31,27 +44,25 @@ final class RingClaim implements MessageClaim
     public boolean commit()
     {
         final int length = buffer.capacity();
-        return release().commit(index, length, claimant);
+        return release().commit(length);
     }
 
     @Override
     public void abort()
     {
-        final Publication owner = release();
-        owner.abort(index, claimant);
+        release().abort();
     }
 
-    private Publication release()
+    private OpenClaims.Slot release()
     {
-        final Publication owner = publication;
-        if (owner == null)
+        if (slot == null || !slot.isOpen())
         {
             throw new IllegalStateException(
-                "No claim is open. Commit or abort only once after each successful tryClaim.");
+                "No claim is open. Commit or abort only once after each successful tryClaim, on the same thread.");
         }
 
-        publication = null;
+        slot.requireOwner();
         buffer.wrap(0, 0);
-        return owner;
+        return slot;
     }
 }

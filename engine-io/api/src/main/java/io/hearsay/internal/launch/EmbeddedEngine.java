@@ -87,7 +87,7 @@ public final class EmbeddedEngine implements GossipEngine
         {
             throw new IllegalStateException("Cannot attach a client, because the engine is closed.");
         }
-        return EngineClient.connect(directory, context, host);
+        return EngineClient.connect(directory, agent.local(), context, host);
     }
 
     @Override
@@ -192,10 +192,10 @@ public final class EmbeddedEngine implements GossipEngine
             return;
         }
 
-        CloseHelper.close(thread);
+        CloseHelper.close(thread == null ? agent::onClose : thread);
     }
 
-    /** Asks the engine to close, without waiting. */
+    @Override
     public void requestClose()
     {
         isClosing = true;

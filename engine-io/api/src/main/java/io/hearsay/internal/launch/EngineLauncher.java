@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 import io.hearsay.engine.GossipEngine;
@@ -20,6 +21,7 @@ import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.spi.PairwiseProtection;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.core.wire.MemberTags;
 import io.hearsay.internal.crypto.protection.Keyring;
@@ -31,7 +33,6 @@ import io.hearsay.internal.engine.EngineResources;
 import io.hearsay.internal.engine.LogMemory;
 import io.hearsay.internal.engine.Wakeups;
 import io.hearsay.internal.host.ChannelSelector;
-import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.keys.KeyRotation;
@@ -40,11 +41,11 @@ import io.hearsay.internal.net.AdvertisedAddress;
 import io.hearsay.internal.net.LocalAddress;
 import io.hearsay.internal.net.UdpTransport;
 import io.hearsay.internal.shm.DirectMemory;
-import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.shm.EngineFile;
+import io.hearsay.internal.shm.EngineFiles;
 import io.hearsay.internal.shm.EngineInfo;
 import io.hearsay.internal.shm.FileFailure;
-import io.hearsay.internal.shm.TableFile;
+import io.hearsay.internal.shm.LocalEngine;
 import io.hearsay.internal.status.EngineStatus;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
@@ -59,7 +60,7 @@ public final class EngineLauncher
     private final Deque<AutoCloseable> undo = new ArrayDeque<>();
     private final EngineInputs inputs;
     private final ErrorHandler errorQueue;
-    private final Consumer<EngineResources> beforeFirstCycle;
+    private final BiConsumer<EngineResources, LocalEngine> beforeFirstCycle;
 
     /** The selector of the sockets, or null if the network is simulated. */
     private ChannelSelector selector;
@@ -69,11 +70,13 @@ public final class EngineLauncher
      *
      * @param errorQueue passes errors to the error handler or logger on a separate thread. If it is null, each error is
      *     reported on the thread that detects it.
-     * @param beforeFirstCycle a hook that may enqueue commands, which the engine executes before it receives any
+     * @param beforeFirstCycle a hook that may attach clients, which the engine adopts before it receives any
      *     packet.
      */
     public EngineLauncher(
-        final EngineInputs inputs, final ErrorHandler errorQueue, final Consumer<EngineResources> beforeFirstCycle)
+        final EngineInputs inputs,
+        final ErrorHandler errorQueue,
+        final BiConsumer<EngineResources, LocalEngine> beforeFirstCycle)
     {
         this.inputs = inputs;
         this.errorQueue = errorQueue;
@@ -191,7 +194,7 @@ public final class EngineLauncher
         // Refresh the engine's heartbeat timestamp. After a slow startup, the timestamp could be so old that clients
         // would consider the engine dead.
         resources.file().activityMs(inputs.host.time());
-        beforeFirstCycle.accept(resources);
+        beforeFirstCycle.accept(resources, agent.local());
         return new EmbeddedEngine(
             inputs.host,
             agent,
@@ -308,15 +311,7 @@ public final class EngineLauncher
 
     private EngineResources resources(final long nodeId) throws IOException
     {
-        final EngineDirectory directory = undoable(EngineDirectory.claim(inputs.directory));
-        if (inputs.journal != null)
-        {
-            // Record the journal's path before creating the engine file. Clients can attach as soon as the engine file
-            // exists, and they need the path to replay the journal.
-            directory.journal(inputs.journal.directory());
-        }
-        final Disk disk = inputs.host.disk(directory.path());
-        final EngineFile file = undoable(EngineFile.create(disk, directory.path(), new EngineInfo(
+        final EngineInfo info = new EngineInfo(
             ProcessHandle.current().pid(),
             inputs.host.time(),
             nodeId,
@@ -324,7 +319,15 @@ public final class EngineLauncher
             inputs.settings.getInt(EngineOption.PUBLICATION_RING_LENGTH),
             inputs.settings.getInt(EngineOption.DELIVERY_RING_LENGTH),
             inputs.settings.getInt(EngineOption.STATUS_ROWS),
-            inputs.settings.getInt(EngineOption.MAX_CLIENTS))));
+            inputs.settings.getInt(EngineOption.MAX_CLIENTS));
+        final EngineFiles files = undoable(
+            EngineFiles.create(inputs.host, inputs.directory, info, inputs.settings.getInt(EngineOption.TABLE_LENGTH)));
+        final EngineFile file = files.file();
+        if (inputs.journal != null)
+        {
+            files.directory().journal(inputs.journal.directory());
+        }
+
         final EngineCounters counters = new EngineCounters(
             new CountersManager(file.metadata(), file.values()),
             file.fields(),
@@ -336,17 +339,24 @@ public final class EngineLauncher
             new EngineErrors(file.errorLog(), counterReader, inputs.errorHandler) :
             new EngineErrors(file.errorLog(), counterReader, errorQueue, inputs.errorHandler == null));
         final Journal journal = inputs.journal == null ? null : undoable(journal(errors));
-        final TableFile table = undoable(TableFile.create(
-            disk, directory.path(), inputs.settings.getInt(EngineOption.TABLE_LENGTH), inputs.host.random()));
+        if (files.failure() != null)
+        {
+            counterReader.set(CounterDescriptor.DIRECTORY_LOST, 1);
+            errors.onError(new Warning(Warning.Code.NO_ENGINE_DIRECTORY,
+                "Running without the engine directory " + inputs.directory + " (" +
+                FileFailure.describe(files.failure()) + "), so other processes and tools cannot attach. If they " +
+                "need to, enlarge the file system or set " + EngineProperty.DIRECTORY.key() + "."));
+        }
+
         return new EngineResources(
-            directory,
+            files.directory(),
             file,
             counters,
             counterReader,
             errors,
             new EngineClock(inputs.host::nanoTime, inputs.host::time),
             undoable(new LogMemory(inputs.settings.getInt(EngineOption.LOG_LENGTH))),
-            table,
+            files.table(),
             journal,
             inputs.settings.get(EngineOption.CLOSE_TIMEOUT),
             inputs.settings.getInt(EngineOption.MIN_MEMBERS));

@@ -79,8 +79,8 @@ final class EngineMonitor
             {
                 resources.errors().onError(new Warning(Warning.Code.ENGINE_FILE_LOST,
                     "Engine file " + lost + " was deleted or replaced. " +
-                    "New clients and tools may be unable to attach. Restart the node, and exclude its directory " +
-                    "from automatic cleanup." + Warning.KEEP_TABLES));
+                    "The node keeps running, but other processes and tools cannot attach until it restarts. " +
+                    "Exclude its directory from automatic cleanup." + Warning.KEEP_TABLES));
             }
         }
     }

@@ -32,6 +32,7 @@ final class EngineThread implements Service, AutoCloseable
     private final ThreadFactory threadFactory;
     /** The runner of the engine thread, or null if a simulated host runs the engine. */
     private volatile AgentRunner runner;
+    private volatile Thread thread;
 
     EngineThread(
         final EngineAgent agent,
@@ -41,6 +42,7 @@ final class EngineThread implements Service, AutoCloseable
         final Host host)
     {
         this.host = host;
+        agent.onOwnThread();
         this.agent = agent;
         this.errorHandler = errorHandler;
         this.idleStrategy = idleStrategy;
@@ -95,11 +97,12 @@ final class EngineThread implements Service, AutoCloseable
     /** Returns true if the caller is running on the engine thread. */
     boolean isCurrent()
     {
-        return runner != null && agent.isCurrentThread();
+        return thread == Thread.currentThread();
     }
 
-    private static void run(final Runnable task)
+    private void run(final Runnable task)
     {
+        thread = Thread.currentThread();
         TimerSlack.minimize();
         task.run();
     }
@@ -140,6 +143,6 @@ final class EngineThread implements Service, AutoCloseable
             return;
         }
 
-        runner.close((int)agent.closeTimeoutMs(), thread -> {});
+        runner.close((int)agent.closeTimeoutMs(), ignore -> {});
     }
 }

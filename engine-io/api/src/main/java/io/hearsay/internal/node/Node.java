@@ -360,7 +360,7 @@ public final class Node implements Hearsay
     {
         operations.stopAccepting();
         callbacks.abort();
-        client.close();
+        client.abort();
     }
 
     public Phase phase()

@@ -54,7 +54,7 @@ final class NodeEngine implements Component
         final Host host = options.host();
         if (options.engine() == null)
         {
-            client.start(new Attachment(options.attachedDirectory(), context, members, host, true, true), null);
+            client.start(new Attachment(options.attachedDirectory(), null, context, members, host, true), null);
             errors.onEvent("Attached to the engine of node " + Amounts.nodeId(client.nodeId()) + ".");
             return null;
         }
@@ -63,11 +63,11 @@ final class NodeEngine implements Component
         final EngineResources[] launched = new EngineResources[1];
         try
         {
-            owned = new EngineLauncher(options.engine(), errors, resources ->
+            owned = new EngineLauncher(options.engine(), errors, (resources, local) ->
             {
                 resources.counterReader().set(EngineField.NODE_STATE, NodeState.SYNCING.ordinal());
                 attachment[0] = new Attachment(
-                    resources.directory().path(), context.connectTimeoutNs(0), members, host, false, true);
+                    resources.directory().path(), local, context, members, host, true);
                 launched[0] = resources;
             }).launch();
         }

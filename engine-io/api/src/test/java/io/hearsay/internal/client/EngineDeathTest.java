@@ -37,12 +37,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Timeout(120)
 class EngineDeathTest
 {
-    private static final String LIVENESS_TIMEOUT_NS = "1500000000";
+    /** The clients must notice a killed engine without this timeout. */
+    private static final String LIVENESS_TIMEOUT_NS = "600000000000";
 
     @TempDir
     Path parent;
 
     private final List<Throwable> errors = new CopyOnWriteArrayList<>();
+    private final List<Throwable> clientErrors = new CopyOnWriteArrayList<>();
     private final List<AutoCloseable> closeables = new ArrayList<>();
     private final Map<String, LongHashSet> received = new HashMap<>();
     private final List<String> duplicates = new ArrayList<>();
@@ -125,7 +127,7 @@ class EngineDeathTest
 
     private ClientContext context()
     {
-        return new ClientContext().errorHandler(errors::add);
+        return new ClientContext().errorHandler(clientErrors::add);
     }
 
     private <T extends AutoCloseable> T closeable(final T subject)
@@ -184,6 +186,8 @@ class EngineDeathTest
         engine.kill();
         await(() -> offering.offer(message, 0, 64) == GossipClient.NOT_CONNECTED, "NOT_CONNECTED");
         await(() -> !polling.isConnected() && !nonReattaching.isConnected(), "all clients to detect the crash");
+        await(() -> clientErrors.size() >= 3, "the reports");
+        clientErrors.forEach(error -> assertTrue(error.getMessage().contains("the engine has died"), error::toString));
         assertFalse(offering.isClosed() || polling.isClosed() || nonReattaching.isClosed());
         assertEquals(List.of(), duplicates);
     }

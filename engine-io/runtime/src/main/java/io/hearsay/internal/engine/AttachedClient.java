@@ -25,9 +25,7 @@ final class AttachedClient implements ClientPort
     private final List<PublicationPort> publications;
     private final HeartbeatMonitor heartbeat;
     private long lastDroppedCount;
-    private boolean isLeaving;
-    private boolean isAbandoned;
-    private boolean isClosed;
+    private State state = State.ATTACHED;
     private boolean hasDoorbell;
 
     // The state about which the client has been notified.
@@ -37,6 +35,20 @@ final class AttachedClient implements ClientPort
     private long tableVersion;
     private long memberCount;
     private int pendingEvents;
+
+    /** The engine's side of an attachment. States only advance, and the diagram is in ENGINE.md. */
+    enum State
+    {
+        ATTACHED,
+        /** The engine is closing. The client cannot publish, but may still receive. */
+        DRAINING,
+        /** The client has closed, and the engine publishes its remaining messages. */
+        DETACHED,
+        /** The client has died or timed out, and the engine publishes its remaining messages. */
+        EVICTED,
+        /** The engine no longer accesses the client's rings. */
+        CLOSED
+    }
 
     private final class Port implements PublicationPort
     {
@@ -234,8 +246,7 @@ final class AttachedClient implements ClientPort
     @Override
     public void onClosing(final int reason)
     {
-        file.draining(reason == ClientPort.CLOSED_BY_ENGINE);
-        setClosed(isAbandoned ? ClientPort.CLOSED_TIMED_OUT : reason);
+        transition(State.DRAINING, reason);
         // This fence prevents a message from being lost unnoticed when the engine closes the connection. The engine
         // marks the connection as closed and then reads the client's remaining messages. The client commits a message
         // and then checks whether the connection is closed. With the fence, either the engine sees the message or the
@@ -246,50 +257,61 @@ final class AttachedClient implements ClientPort
     @Override
     public void onClosed(final int reason)
     {
-        isClosed = true;
-        announceJournal();
-        // The final reason must be visible to a client that sees the end of the draining.
-        file.state(ClientFileDescriptor.STATE_CLOSED, isAbandoned ? ClientPort.CLOSED_TIMED_OUT : reason);
-        file.draining(false);
-        wake(ClientEvents.ALL);
-    }
-
-    private void setClosed(final int reason)
-    {
-        file.state(ClientFileDescriptor.STATE_CLOSED, reason);
-        wake(ClientEvents.ALL);
-    }
-
-    /** Returns true if the client is still attached and its heartbeat has timed out. */
-    boolean hasTimedOut(final long nowNs)
-    {
-        return !isClosed && !isLeaving && !heartbeat.isAlive(file.heartbeatMs(), nowNs);
-    }
-
-    /** Records that the client has requested to detach, so its heartbeat is no longer monitored. */
-    void onLeaving()
-    {
-        isLeaving = true;
+        transition(State.CLOSED, reason);
     }
 
     /**
-     * Marks a client as closed after its heartbeat has timed out. The client process may only be paused. If the process
-     * resumes, it sees the closed state and stops offering messages, which the engine would never read.
+     * Enters a later state, and notifies the client. An evicted client may only be paused, and must then stop offering.
+     * A detached client is notified last, so that it cannot reattach before its messages have been published.
      */
-    void onAbandoned()
+    void transition(final State next, final int reason)
     {
-        isLeaving = true;
-        isAbandoned = true;
-        setClosed(ClientPort.CLOSED_TIMED_OUT);
+        if (next.compareTo(state) <= 0)
+        {
+            return;
+        }
+
+        final int closeReason = state == State.EVICTED ? ClientPort.CLOSED_TIMED_OUT : reason;
+        state = next;
+        if (next != State.DETACHED)
+        {
+            // A client that finds itself closed and not draining must also find the final reason.
+            final boolean isDraining = next == State.DRAINING && reason == ClientPort.CLOSED_BY_ENGINE;
+            announceJournal();
+            file.draining(isDraining || file.isDraining());
+            file.state(ClientFileDescriptor.STATE_CLOSED, closeReason);
+            file.draining(isDraining);
+            wake(ClientEvents.ALL);
+        }
     }
 
-    /**
-     * Returns true once the engine has stopped using the client's ring buffers. The client's shared-memory file can
-     * then be unmapped.
-     */
+    /** Ends the attachment without notifying the client, as a crash of the engine does. */
+    void abort()
+    {
+        state = State.CLOSED;
+    }
+
+    /** Returns true until the client has closed, died or timed out. */
+    boolean isPresent()
+    {
+        return state == State.ATTACHED || state == State.DRAINING;
+    }
+
     boolean isClosed()
     {
-        return isClosed;
+        return state == State.CLOSED;
+    }
+
+    /** Returns true if the client has closed, but the engine has not reacted yet. */
+    boolean hasDetached()
+    {
+        return isPresent() && file.isDetached();
+    }
+
+    /** A client in the engine's process cannot die separately, so it has no timeout. */
+    boolean hasTimedOut(final long nowNs)
+    {
+        return isPresent() && !file.isPrivate() && !heartbeat.isAlive(file.heartbeatMs(), nowNs);
     }
 
     /**

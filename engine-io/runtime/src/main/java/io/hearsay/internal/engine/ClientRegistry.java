@@ -1,29 +1,28 @@
 package io.hearsay.internal.engine;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.function.Consumer;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.ClientPort;
+import io.hearsay.internal.core.spi.EventLog;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.Signal;
-import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.shm.ClientEvents;
 import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.CommandDescriptor;
+import io.hearsay.internal.shm.EngineDirectory;
 import org.agrona.CloseHelper;
-import org.agrona.ErrorHandler;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.MessageHandler;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Executes the commands with which clients attach to and detach from the engine, and owns the mapping of each client's
- * shared-memory file. The limit on the number of clients is enforced by the protocol agent, not here.
+ * Attaches clients to the protocol agent, detaches those that have closed, died or timed out, and owns their memory.
  */
 final class ClientRegistry implements MessageHandler
 {
@@ -40,60 +39,56 @@ final class ClientRegistry implements MessageHandler
         " are logged individually. See the clients-rejected counter for the total.";
 
     private final ArrayList<AttachedClient> clients = new ArrayList<>();
-    private final Path directory;
+    private final EngineDirectory directory;
     private final ProtocolAgent protocol;
     private final Wakeups wakeups;
     private final EngineCounters counters;
-    private final ErrorHandler errorHandler;
+    private final EventLog errorHandler;
     private final NanoClock clock;
     private final long livenessTimeoutNs;
-    private final int minMembers;
-    /** The engine's journal, or null if journaling is disabled. */
-    private final Journal journal;
+    private final ClientAdmission admission;
+    private final Consumer<ClientFile> adopter = this::adopt;
     private int detailedCount;
-    private boolean isLeaving;
 
-    ClientRegistry(final EngineResources resources, final ProtocolAgent protocol, final Wakeups wakeups)
+    ClientRegistry(
+        final EngineResources resources,
+        final ProtocolAgent protocol,
+        final Wakeups wakeups,
+        final ClientAdmission admission)
     {
         this.wakeups = wakeups;
         this.protocol = protocol;
-        directory = resources.directory().path();
+        directory = resources.directory();
         counters = resources.counters();
         errorHandler = resources.errors();
         clock = resources.clock();
         livenessTimeoutNs = resources.file().info().livenessTimeoutNs();
-        minMembers = resources.minMembers();
-        journal = resources.journal();
+        this.admission = admission;
     }
 
     @Override
     public void onMessage(final int typeId, final MutableDirectBuffer buffer, final int index, final int length)
     {
-        if (length < CommandDescriptor.LENGTH)
+        if (length < CommandDescriptor.LENGTH || typeId != CommandDescriptor.ATTACH_TYPE_ID)
         {
             reject(UNKNOWN_COMMAND);
             return;
         }
 
-        final long clientId = buffer.getLong(index + CommandDescriptor.CLIENT_ID_OFFSET);
-        switch (typeId)
-        {
-            case CommandDescriptor.ATTACH_TYPE_ID -> attach(clientId);
-            case CommandDescriptor.DETACH_TYPE_ID -> detach(clientId);
-            default -> reject(UNKNOWN_COMMAND);
-        }
+        attach(buffer.getLong(index + CommandDescriptor.CLIENT_ID_OFFSET));
     }
 
     /** Starts a graceful shutdown, which notifies the attached clients and rejects new clients. */
     void leave()
     {
-        isLeaving = true;
+        admission.close();
+        admission.adopt(adopter);
         protocol.leave().run();
     }
 
     boolean isLeaving()
     {
-        return isLeaving;
+        return admission.isClosed();
     }
 
     private void reject(final String cause)
@@ -111,30 +106,41 @@ final class ClientRegistry implements MessageHandler
         }
 
         final ClientFile file = open(clientId);
-        if (file == null)
+        if (file != null && !(admission.tryReserve(file) && tryAdd(file)))
         {
-            return;
+            refuse(file);
+        }
+    }
+
+    private void adopt(final ClientFile file)
+    {
+        if (!tryAdd(file))
+        {
+            refuse(file); // The journal has failed since the client was admitted.
+        }
+    }
+
+    private boolean tryAdd(final ClientFile file)
+    {
+        final AttachedClient client = new AttachedClient(file, wakeups, livenessTimeoutNs, clock.nanoTime());
+        if (!protocol.attach().test(client))
+        {
+            return false;
         }
 
-        final AttachedClient client = new AttachedClient(file, wakeups, livenessTimeoutNs, clock.nanoTime());
-        if (protocol.attach().test(client))
-        {
-            clients.add(client);
-            countRequestHandler(client, 1);
-            file.minMembers(minMembers);
-            file.state(ClientFileDescriptor.STATE_ATTACHED, 0);
-            client.wake(ClientEvents.ALL);
-        }
-        else
-        {
-            counters.increment(CounterDescriptor.CLIENTS_REJECTED);
-            final boolean isReadable = journal != null && !journal.isFailed();
-            file.state(ClientFileDescriptor.STATE_REJECTED, isLeaving ? ClientFileDescriptor.REJECTED_CLOSING :
-                client.replays() && !isReadable ? ClientFileDescriptor.REJECTED_NO_JOURNAL :
-                ClientFileDescriptor.REJECTED_TOO_MANY);
-            client.wake(ClientEvents.ALL);
-            release(client);
-        }
+        clients.add(client);
+        countRequestHandler(client, 1);
+        file.state(ClientFileDescriptor.STATE_ATTACHED, 0);
+        client.wake(ClientEvents.ALL);
+        return true;
+    }
+
+    private void refuse(final ClientFile file)
+    {
+        counters.increment(CounterDescriptor.CLIENTS_REJECTED);
+        admission.reject(file);
+        wakeups.doorbell().wakeClient(file.id());
+        release(file);
     }
 
     private void countRequestHandler(final AttachedClient client, final int delta)
@@ -149,7 +155,7 @@ final class ClientRegistry implements MessageHandler
     {
         try
         {
-            return ClientFile.open(directory, clientId);
+            return ClientFile.open(directory.path(), clientId);
         }
         catch (final IOException ex)
         {
@@ -165,7 +171,7 @@ final class ClientRegistry implements MessageHandler
     {
         try
         {
-            ClientFile.reject(directory, clientId);
+            ClientFile.reject(directory.path(), clientId);
         }
         catch (final IOException ignore)
         {
@@ -174,19 +180,45 @@ final class ClientRegistry implements MessageHandler
         }
     }
 
-    private void detach(final long clientId)
+    private void detach(final AttachedClient client)
     {
-        final AttachedClient client = find(clientId);
-        if (client == null || client.isClosed())
-        {
-            return;
-        }
-
-        client.onLeaving();
-        if (!protocol.detach().test(clientId))
+        client.transition(AttachedClient.State.DETACHED, ClientPort.CLOSED_BY_CLIENT);
+        if (!protocol.detach().test(client.id()))
         {
             client.onClosed(ClientPort.CLOSED_BY_CLIENT);
         }
+    }
+
+    private void evict(final AttachedClient client, final String cause)
+    {
+        client.transition(AttachedClient.State.EVICTED, ClientPort.CLOSED_TIMED_OUT);
+        if (!protocol.abandon().test(client.id()))
+        {
+            client.onClosed(ClientPort.CLOSED_TIMED_OUT);
+        }
+        errorHandler.onEvent("Detached client " + client.id() + " (" + client.label() + "), which " + cause + ".");
+    }
+
+    /** Removes a client whose doorbell has disconnected, and returns the work done. Read the commands first. */
+    int pollDisconnected()
+    {
+        if (!wakeups.doorbell().hasDisconnected())
+        {
+            return 0;
+        }
+
+        final long clientId = wakeups.doorbell().takeDisconnected();
+        final AttachedClient client = find(clientId);
+        if (client == null && directory.isOwned())
+        {
+            // The process may have died between the creation of its file and its attach command.
+            directory.path().resolve(ClientFileDescriptor.fileName(clientId)).toFile().delete();
+        }
+        else if (client != null && client.isPresent() && !client.hasDetached())
+        {
+            evict(client, "has ended without closing");
+        }
+        return 1;
     }
 
     private AttachedClient find(final long clientId)
@@ -202,13 +234,18 @@ final class ClientRegistry implements MessageHandler
         return null;
     }
 
-    /** Unmaps and deletes the files of closed clients. Returns the number of clients removed. */
+    /** Adopts the new clients of this process, and removes the clients that have closed. Returns the work done. */
     int sweep()
     {
-        int count = 0;
+        int count = admission.adopt(adopter);
         for (int i = clients.size() - 1; i >= 0; i--)
         {
             final AttachedClient client = clients.get(i);
+            if (client.hasDetached())
+            {
+                detach(client);
+                count++;
+            }
             if (client.isClosed())
             {
                 clients.remove(i);
@@ -220,7 +257,7 @@ final class ClientRegistry implements MessageHandler
                 }
                 finally
                 {
-                    release(client);
+                    release(client.file);
                 }
             }
         }
@@ -231,11 +268,12 @@ final class ClientRegistry implements MessageHandler
     /** Returns the nanoseconds for which the clients allow the engine to sleep. */
     long idleNs()
     {
-        long idleNs = Long.MAX_VALUE;
+        long idleNs = admission.hasUnadopted() || wakeups.doorbell().hasDisconnected() ? 0 : Long.MAX_VALUE;
         for (int i = 0; i < clients.size(); i++)
         {
             final AttachedClient client = clients.get(i);
-            idleNs = Math.min(idleNs, client.isClosed() ? 0 : client.hasDoorbell() ? idleNs : Signal.POLL_INTERVAL_NS);
+            idleNs = Math.min(idleNs, client.isClosed() || client.hasDetached() ? 0 :
+                client.hasDoorbell() ? idleNs : Signal.POLL_INTERVAL_NS);
         }
         return idleNs;
     }
@@ -247,11 +285,7 @@ final class ClientRegistry implements MessageHandler
             final AttachedClient client = clients.get(i);
             if (client.hasTimedOut(nowNs))
             {
-                client.onAbandoned();
-                if (!protocol.abandon().test(client.id()))
-                {
-                    client.onClosed(ClientPort.CLOSED_TIMED_OUT);
-                }
+                evict(client, "has sent no heartbeat for hearsay.clientLivenessTimeout");
             }
         }
     }
@@ -259,6 +293,7 @@ final class ClientRegistry implements MessageHandler
     /** Adds each client's count of dropped messages to the engine's counter. */
     void collectCounters()
     {
+        counters.add(CounterDescriptor.CLIENTS_REJECTED, admission.takeRejectedCount());
         for (int i = 0; i < clients.size(); i++)
         {
             collectDropped(clients.get(i));
@@ -274,21 +309,24 @@ final class ClientRegistry implements MessageHandler
         }
     }
 
+    /** Keeps the clients from being notified of the engine's end, as in a crash. */
+    void abort()
+    {
+        clients.forEach(AttachedClient::abort);
+    }
+
     /** Closes all clients. Must be called after the protocol agent has been closed. */
     void close()
     {
-        for (int i = 0; i < clients.size(); i++)
-        {
-            if (!clients.get(i).isClosed())
-            {
-                clients.get(i).onClosed(ClientPort.CLOSED_BY_ENGINE);
-            }
-        }
+        admission.close();
+        admission.adopt(this::refuse);
+        clients.forEach(client -> client.onClosed(ClientPort.CLOSED_BY_ENGINE));
         sweep();
     }
 
-    private void release(final AttachedClient client)
+    private void release(final ClientFile file)
     {
-        CloseHelper.closeAll(errorHandler, client.file, client.file::delete);
+        admission.release(file);
+        CloseHelper.closeAll(errorHandler, file, file::delete);
     }
 }

@@ -2,6 +2,7 @@ package io.hearsay.internal.engine;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 
 import io.hearsay.internal.core.agent.GossipAgent;
@@ -9,11 +10,15 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
+import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.keys.KeyRotation;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineFileDescriptor;
+import io.hearsay.internal.shm.EngineFiles;
+import io.hearsay.internal.shm.LocalEngine;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.MessageHandler;
@@ -54,17 +59,25 @@ public final class EngineAgent implements Agent
     private final MessageHandler onCommand;
     private final String roleName;
     private final CountDownLatch released = new CountDownLatch(1);
+    private final LocalEngine local;
+    /** The thread that is running a cycle, sleeping or closing the engine, or null. It excludes all other threads. */
+    private final AtomicReference<Thread> runner = new AtomicReference<>();
     private AutoCloseable monitoring;
     private long heartbeatDeadlineNs;
-    private boolean isReleased;
-    /**
-     * Set when a duty cycle throws an {@link Error}, so that shutdown runs no further cycles. The interrupted cycle may
-     * have left the protocol state half updated, and resuming from that state could deliver a message twice.
-     */
-    private boolean isBroken;
+    private volatile State state = State.RUNNING;
+    private volatile boolean hasOwnThread;
     private volatile boolean isCloseRequested;
-    private volatile Thread thread;
     private volatile long nodeId;
+
+    private enum State
+    {
+        RUNNING,
+        /** A cycle has thrown an {@link Error}. Resuming from its half-updated state could deliver a message twice. */
+        BROKEN,
+        /** A simulated process has been killed. */
+        ABORTED,
+        RELEASED
+    }
 
     /**
      * Creates the agent that runs an engine. The agent is responsible for closing {@code resources} and {@code keys}.
@@ -99,10 +112,13 @@ public final class EngineAgent implements Agent
         heartbeatSlackNs = Math.max(0, Math.min(
             CycleClock.HOUSEKEEPING_NS, resources.file().info().livenessTimeoutNs() / 10) - HEARTBEAT_INTERVAL_NS);
         this.roleName = roleName;
-        clients = new ClientRegistry(resources, protocol, wakeups);
+        final ClientAdmission admission = new ClientAdmission(resources, this::isRunningElsewhere);
+        clients = new ClientRegistry(resources, protocol, wakeups, admission);
         onCommand = clients::onMessage;
         commands = new CommandRing(file.commands(), errors);
         dutyCycle = new DutyCycle(counters);
+        final EngineFiles files = new EngineFiles(resources.directory(), file, resources.table(), null);
+        local = new LocalEngine(wakeups.host(), files, wakeups.doorbell(), admission);
     }
 
     @Override
@@ -114,22 +130,46 @@ public final class EngineAgent implements Agent
     @Override
     public int doWork() throws Exception
     {
-        if (isReleased)
+        if (!tryEnter())
         {
             return 0;
         }
-        if (thread != Thread.currentThread())
+
+        try
         {
-            thread = Thread.currentThread();
+            return step();
         }
-        if (isCloseRequested)
+        finally
+        {
+            exit();
+        }
+    }
+
+    private boolean tryEnter()
+    {
+        return runner.compareAndSet(null, Thread.currentThread());
+    }
+
+    private void exit()
+    {
+        runner.lazySet(null);
+    }
+
+    private boolean isReleased()
+    {
+        return state == State.RELEASED;
+    }
+
+    private int step() throws Exception
+    {
+        if (isCloseRequested && state == State.RUNNING)
         {
             clients.leave();
-            if (protocol.hasLeft().getAsBoolean())
-            {
-                release();
-                return 0;
-            }
+        }
+        if (state != State.RUNNING || isCloseRequested && protocol.hasLeft().getAsBoolean())
+        {
+            release();
+            return 0;
         }
 
         try
@@ -138,7 +178,7 @@ public final class EngineAgent implements Agent
         }
         catch (final Error ex)
         {
-            isBroken = true;
+            state = isReleased() ? state : State.BROKEN;
             throw ex;
         }
     }
@@ -148,7 +188,8 @@ public final class EngineAgent implements Agent
         final long nowNs = resources.clock().update();
         dutyCycle.onCycle(nowNs);
         int work = clients.sweep();
-        work += commands.read(onCommand, COMMAND_LIMIT);
+        final int commandCount = commands.read(onCommand, COMMAND_LIMIT);
+        work += commandCount < COMMAND_LIMIT ? commandCount + clients.pollDisconnected() : commandCount;
         if (nowNs - heartbeatDeadlineNs >= 0)
         {
             heartbeatDeadlineNs = nowNs + HEARTBEAT_INTERVAL_NS;
@@ -171,24 +212,31 @@ public final class EngineAgent implements Agent
     /** Blocks until the engine has input or a deadline. */
     public void sleep()
     {
-        if (isReleased)
+        if (isReleased() || !tryEnter())
         {
             LockSupport.parkNanos(Signal.POLL_INTERVAL_NS);
             return;
         }
 
-        final long idleNs = prepareSleep();
-        if (idleNs >= MIN_SLEEP_NS)
+        try
         {
-            wakeups.select(idleNs);
+            final long idleNs = prepareSleep();
+            if (idleNs >= MIN_SLEEP_NS)
+            {
+                wakeups.select(idleNs);
+            }
+            onAwake();
         }
-        onAwake();
+        finally
+        {
+            exit();
+        }
     }
 
     /** Asks the clients to wake the engine when they add input, and returns {@link #idleNs()}. */
     public long prepareSleep()
     {
-        if (!isReleased)
+        if (!isReleased())
         {
             file.onSleep();
         }
@@ -198,7 +246,7 @@ public final class EngineAgent implements Agent
     /** Withdraws the request of {@link #prepareSleep()}. */
     public void onAwake()
     {
-        if (!isReleased)
+        if (!isReleased())
         {
             file.onAwake();
         }
@@ -207,7 +255,7 @@ public final class EngineAgent implements Agent
     /** Returns the nanoseconds until the next cycle must run unless input arrives, or 0 if input has arrived. */
     public long idleNs()
     {
-        if (isReleased)
+        if (isReleased())
         {
             return 0;
         }
@@ -247,24 +295,31 @@ public final class EngineAgent implements Agent
     }
 
     /**
-     * Leaves the cluster gracefully within <code>closeTimeout</code>, and then releases all resources. An interrupt
-     * does not shorten the wait.
+     * Leaves the cluster gracefully within <code>closeTimeout</code>, and then releases all resources. Any thread may
+     * call this method, and runs the remaining cycles itself. A call from within a cycle only requests the shutdown. An
+     * interrupt does not shorten the wait.
      */
     @Override
     public void onClose()
     {
-        isCloseRequested = true;
-        boolean isInterrupted = false;
-        final long startNs = System.nanoTime();
+        requestClose();
+        final Host host = wakeups.host();
+        final Wait wait = new Wait(host, null, null);
         final long timeoutNs = resources.closeTimeoutNs() + CLOSE_MARGIN_NS;
+        if (isCurrentThread() || !wait.awaitUninterruptibly(this::tryEnter, closeTimeoutMs() * CycleClock.MS_NS))
+        {
+            return;
+        }
+
+        boolean isInterrupted = false;
         try
         {
-            while (!isReleased && !isBroken && System.nanoTime() - startNs < timeoutNs)
+            for (final long startNs = host.nanoTime(); !isReleased() && host.nanoTime() - startNs < timeoutNs;)
             {
                 isInterrupted |= Thread.interrupted();
-                if (doWork() == 0 && !isReleased)
+                if (step() == 0 && !isReleased())
                 {
-                    sleep();
+                    host.pause(MIN_SLEEP_NS);
                 }
             }
         }
@@ -275,6 +330,7 @@ public final class EngineAgent implements Agent
         finally
         {
             release();
+            exit();
             if (isInterrupted)
             {
                 Thread.currentThread().interrupt();
@@ -285,27 +341,33 @@ public final class EngineAgent implements Agent
     /** Releases all resources without leaving the cluster, as in a crash. Must be called on the agent thread. */
     public void abort()
     {
-        isBroken = true;
-        onClose();
+        if (!isReleased())
+        {
+            state = State.ABORTED;
+            clients.abort();
+            release();
+        }
     }
 
     private void release()
     {
-        if (isReleased)
+        if (isReleased())
         {
             return;
         }
 
-        isReleased = true;
+        final boolean isAborted = state == State.ABORTED;
+        state = State.RELEASED;
         try
         {
             close(monitoring);
+            close(local);
             close(protocol.agent()::onClose);
             close(journal);
             close(clients::close);
             close(keys);
+            close(isAborted ? null : () -> file.activityMs(EngineFileDescriptor.ACTIVITY_CLOSED));
             close(wakeups);
-            close(() -> file.activityMs(EngineFileDescriptor.ACTIVITY_CLOSED));
             close(resources.counterReader());
             close(counters);
             close(errors);
@@ -342,10 +404,26 @@ public final class EngineAgent implements Agent
         wakeups.stateSignal().signal();
     }
 
-    /** Returns true if the calling thread ran the most recent duty cycle. */
+    /** Returns true if the caller is inside a duty cycle. */
     public boolean isCurrentThread()
     {
-        return thread == Thread.currentThread();
+        return runner.get() == Thread.currentThread();
+    }
+
+    /** Records that a dedicated thread runs the engine, so that other threads can wait for its next cycle. */
+    public void onOwnThread()
+    {
+        hasOwnThread = true;
+    }
+
+    private boolean isRunningElsewhere()
+    {
+        return (hasOwnThread || runner.get() != null) && !isCurrentThread();
+    }
+
+    public LocalEngine local()
+    {
+        return local;
     }
 
     /** Returns an upper bound for the duration of {@link #onClose()}, including a safety margin. */

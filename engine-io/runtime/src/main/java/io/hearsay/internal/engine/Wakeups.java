@@ -17,6 +17,7 @@ public final class Wakeups implements AutoCloseable
     private static final int MAX_CONTROLS = 8;
 
     private final ChannelSelector selector;
+    private final Host host;
     private final Doorbell doorbell;
     private final LongSupplier tableVersion;
     private final EngineCounters counters;
@@ -37,12 +38,13 @@ public final class Wakeups implements AutoCloseable
         final Host host)
     {
         this.selector = selector;
+        this.host = host;
         this.tableVersion = tableVersion;
         counters = resources.counters();
         journal = resources.journal();
         stateSignal = new Signal(host);
         doorbell = new Doorbell(resources.directory().path(), selector == null ? host::wake : selector::wakeUp);
-        if (selector != null)
+        if (selector != null && resources.directory().isOwned())
         {
             // A client that reattaches has two connections for a while.
             doorbell.listen(selector, 2 * resources.file().info().clientRows() + MAX_CONTROLS);
@@ -64,6 +66,11 @@ public final class Wakeups implements AutoCloseable
     Doorbell doorbell()
     {
         return doorbell;
+    }
+
+    Host host()
+    {
+        return host;
     }
 
     void select(final long timeoutNs)

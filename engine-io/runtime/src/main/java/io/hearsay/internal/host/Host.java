@@ -188,6 +188,14 @@ public interface Host extends NanoClock, EpochClock
         return Disk.REAL;
     }
 
+    /** Allocates zeroed memory that only this process can access. */
+    default Memory allocate(final int length)
+    {
+        final Memory memory = Memory.allocate(length);
+        memory.buffer().setMemory(0, length, (byte)0);
+        return memory;
+    }
+
     /** Opens a simulated endpoint for a bind address. Returns null if the caller must bind a real socket. */
     default Endpoint open(final String bind)
     {

@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Objects;
 
 import io.hearsay.internal.host.Disk;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Memory;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
@@ -44,7 +46,8 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 /**
  * A mapping of <code>client-&lt;id&gt;.dat</code>, whose layout is defined by {@link ClientFileDescriptor}. The client
- * and the engine open and close their mappings independently.
+ * and the engine open and close their mappings independently. A client in the engine's process uses the same layout in
+ * private memory.
  */
 public final class ClientFile implements AutoCloseable
 {
@@ -52,26 +55,26 @@ public final class ClientFile implements AutoCloseable
     private final ClientInfo info;
     private final Object key;
 
-    /** A mapping of each publication ring with its header page, followed by a mapping of the delivery ring. */
-    private final List<MappedByteBuffer> mappings;
+    /** Each publication ring with its header page, followed by the delivery ring. */
+    private final List<Memory> regions;
     private final UnsafeBuffer header;
     private final List<PublicationMemory> publications;
     private final ManyToOneRingBuffer delivery;
     private final WakeUpFlags awaited;
     private boolean isClosed;
 
-    private ClientFile(final Path path, final ClientInfo info, final Object key, final List<MappedByteBuffer> mappings)
+    private ClientFile(final Path path, final ClientInfo info, final Object key, final List<Memory> regions)
     {
         this.path = path;
         this.key = key;
-        this.mappings = mappings;
+        this.regions = regions;
         this.info = info;
-        header = new UnsafeBuffer(mappings.get(0), 0, PageAlignment.PAGE_SIZE);
+        header = new UnsafeBuffer(regions.get(0).buffer(), 0, PageAlignment.PAGE_SIZE);
         awaited = new WakeUpFlags(header, ClientFileDescriptor.AWAITED_EVENTS_OFFSET);
-        publications = mappings.stream().limit(ringCount(info))
-            .map(mapped -> new PublicationMemory(mapped, info.publicationRingLength())).toList();
+        publications = regions.stream().limit(ringCount(info))
+            .map(region -> new PublicationMemory(region.buffer(), info.publicationRingLength())).toList();
         delivery = new ManyToOneRingBuffer(new UnsafeBuffer(
-            mappings.get(ringCount(info)), 0, info.deliveryRingLength() + RingBufferDescriptor.TRAILER_LENGTH));
+            regions.get(ringCount(info)).buffer(), 0, info.deliveryRingLength() + RingBufferDescriptor.TRAILER_LENGTH));
     }
 
     public static ClientFile create(final Path directory, final ClientInfo info) throws IOException
@@ -115,6 +118,41 @@ public final class ClientFile implements AutoCloseable
 
             return file;
         }
+    }
+
+    /** Creates the memory of a client in the engine's process. */
+    public static ClientFile createPrivate(final Host host, final ClientInfo info)
+    {
+        final List<Memory> regions = new ArrayList<>();
+        try
+        {
+            for (int i = 0; i < ringCount(info); i++)
+            {
+                regions.add(host.allocate((int)publicationLength(info)));
+            }
+            regions.add(host.allocate((int)paddedLength(info.deliveryRingLength())));
+        }
+        catch (final RuntimeException ex)
+        {
+            regions.forEach(Memory::release);
+            throw ex;
+        }
+
+        final ClientFile file = new ClientFile(null, info, null, regions);
+        ClientFileDescriptor.initialize(file.header, info);
+        return file;
+    }
+
+    /** Returns another view of this open file, which must be closed separately. */
+    ClientFile share()
+    {
+        return new ClientFile(path, info, key, regions.stream().map(Memory::retain).toList());
+    }
+
+    /** Returns true if the client and the engine are in the same process. */
+    public boolean isPrivate()
+    {
+        return path == null;
     }
 
     private static boolean isUsed(final ManyToOneRingBuffer ring)
@@ -205,20 +243,20 @@ public final class ClientFile implements AutoCloseable
     private static ClientFile map(final Path path, final FileChannel channel, final ClientInfo info)
         throws IOException
     {
-        final List<MappedByteBuffer> mappings = new ArrayList<>();
+        final List<Memory> regions = new ArrayList<>();
         final long deliveryOffset = ringCount(info) * publicationLength(info);
         try
         {
             for (long offset = 0; offset < deliveryOffset; offset += publicationLength(info))
             {
-                mappings.add(channel.map(READ_WRITE, offset, publicationLength(info)));
+                regions.add(Memory.of(channel.map(READ_WRITE, offset, publicationLength(info))));
             }
-            mappings.add(channel.map(READ_WRITE, deliveryOffset, paddedLength(info.deliveryRingLength())));
-            return new ClientFile(path, info, keyOf(path), mappings);
+            regions.add(Memory.of(channel.map(READ_WRITE, deliveryOffset, paddedLength(info.deliveryRingLength()))));
+            return new ClientFile(path, info, keyOf(path), regions);
         }
         catch (final IOException ex)
         {
-            mappings.forEach(IoUtil::unmap);
+            regions.forEach(Memory::release);
             throw ex;
         }
     }
@@ -325,6 +363,18 @@ public final class ClientFile implements AutoCloseable
         header.putLongRelease(HEARTBEAT_OFFSET, nowMs);
     }
 
+    /** Returns true if the client will commit no further message. */
+    public boolean isDetached()
+    {
+        return header.getIntVolatile(ClientFileDescriptor.DETACHED_OFFSET) != 0;
+    }
+
+    /** Asks the engine to publish the committed messages, to skip any open claims, and to release the file. */
+    public void detach()
+    {
+        header.putIntVolatile(ClientFileDescriptor.DETACHED_OFFSET, 1);
+    }
+
     /** Returns the end of the engine's journal if the client reads the journal, or else 0. */
     public long journalPosition()
     {
@@ -416,7 +466,7 @@ public final class ClientFile implements AutoCloseable
     {
         try
         {
-            if (Objects.equals(key, keyOf(path)))
+            if (!isPrivate() && Objects.equals(key, keyOf(path)))
             {
                 Files.deleteIfExists(path);
             }
@@ -433,13 +483,13 @@ public final class ClientFile implements AutoCloseable
         if (!isClosed)
         {
             isClosed = true;
-            mappings.forEach(IoUtil::unmap);
+            regions.forEach(Memory::release);
         }
     }
 
     @Override
     public String toString()
     {
-        return path.toString();
+        return isPrivate() ? "client " + id() : path.toString();
     }
 }

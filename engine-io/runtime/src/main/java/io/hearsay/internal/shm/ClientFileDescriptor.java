@@ -48,6 +48,8 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  |              client heartbeat, ms since the epoch             |
  *  |                                                               |
  *  +---------------------------------------------------------------+
+ *  |                  1 = the client has detached                  |
+ *  +---------------------------------------------------------------+
  *  |                              ...  to offset 384               |
  *  +---------------------------------------------------------------+
  *  |     best-effort messages dropped because the ring was full    |
@@ -126,6 +128,7 @@ public final class ClientFileDescriptor
     public static final int JOURNAL_POSITION_OFFSET = REASON_OFFSET + Integer.BYTES;
     public static final int DRAINING_OFFSET = JOURNAL_POSITION_OFFSET + Long.BYTES;
     public static final int HEARTBEAT_OFFSET = 4 * BitUtil.CACHE_LINE_LENGTH;
+    public static final int DETACHED_OFFSET = HEARTBEAT_OFFSET + Long.BYTES;
     public static final int DROPPED_OFFSET = 6 * BitUtil.CACHE_LINE_LENGTH;
     public static final int QUEUED_COUNT_OFFSET = DROPPED_OFFSET + Long.BYTES;
     public static final int UNDELIVERED_COUNT_OFFSET = QUEUED_COUNT_OFFSET + Integer.BYTES;

@@ -2,7 +2,7 @@ package io.hearsay.internal.shm;
 
 /**
  * Defines the layout of the commands that are sent to the engine through the ring buffer in <code>engine.dat</code>.
- * Fields use native byte order. A command to attach or detach a client contains only the client ID:
+ * Fields use native byte order. A command to attach a client contains only the client ID:
  * <pre>
  *   0                   1                   2                   3
  *   0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1 2 3 4 5 6 7 8 9 0 1
@@ -19,12 +19,6 @@ public final class CommandDescriptor
      * that client.
      */
     public static final int ATTACH_TYPE_ID = 1;
-
-    /**
-     * The type ID of the command that detaches a client. The engine publishes the client's remaining messages and then
-     * releases the client's shared-memory file.
-     */
-    public static final int DETACH_TYPE_ID = 2;
 
     public static final int CLIENT_ID_OFFSET = 0;
     public static final int LENGTH = CLIENT_ID_OFFSET + Long.BYTES;

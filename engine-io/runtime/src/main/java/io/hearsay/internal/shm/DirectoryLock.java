@@ -1,7 +1,6 @@
 package io.hearsay.internal.shm;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -237,7 +236,7 @@ public final class DirectoryLock implements AutoCloseable
         // that the path reports that length. Opening the path again would be unsafe, because closing any descriptor of
         // a file releases the process's POSIX lock on the file.
         final long mark = 1 + (System.nanoTime() + ProcessHandle.current().pid() * 7_919 & 0xF_FFFF);
-        channel.write(ByteBuffer.allocate(1), mark - 1);
+        channel.map(FileChannel.MapMode.READ_WRITE, mark, 0); // Unlike a write, this needs no free space.
         final boolean isLinked = Files.size(file) == mark;
         channel.truncate(0);
         return isLinked;

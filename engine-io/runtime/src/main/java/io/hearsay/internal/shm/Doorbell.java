@@ -13,8 +13,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 import io.hearsay.internal.host.ChannelSelector;
 import org.agrona.CloseHelper;
@@ -22,13 +22,15 @@ import org.agrona.CloseHelper;
 /**
  * Carries the wake-ups between an engine and its clients. The flags in shared memory decide whether one is needed.
  * <p>
- * A client in the engine's process finds this object by its directory, and calls it directly. Any other client connects
+ * A client in the engine's process calls this object directly. Any other client connects
  * to a Unix domain socket in that directory and sends its ID as 8 big-endian bytes. After that, any byte in either
  * direction is a wake-up. A client that can do neither polls, and so does its engine.
+ * <p>
+ * The operating system closes the socket of a process that dies, so a disconnection means that the other side has
+ * ended.
  */
 public final class Doorbell implements AutoCloseable
 {
-    private static final Map<Path, Doorbell> BY_DIRECTORY = new ConcurrentHashMap<>();
     private static final int BUFFER_LENGTH = 64;
 
     private final Path directory;
@@ -37,6 +39,9 @@ public final class Doorbell implements AutoCloseable
 
     /** Is replaced on every change, so that the engine's thread can read it without a lock. */
     private volatile Listener[] listeners = new Listener[0];
+    /** The IDs of the clients that have disconnected. */
+    private final Queue<Long> disconnected = new ConcurrentLinkedQueue<>();
+    private volatile boolean isClosed;
     private ServerSocketChannel server;
     private ByteBuffer buffer;
 
@@ -98,23 +103,10 @@ public final class Doorbell implements AutoCloseable
         }
     }
 
-    /** Makes an engine's doorbell available to the clients in this process. */
     public Doorbell(final Path directory, final Runnable engineWaker)
     {
         this.directory = directory;
         this.engineWaker = engineWaker;
-        BY_DIRECTORY.put(key(directory), this);
-    }
-
-    /** Returns the doorbell of the engine in a directory, or null if that engine does not run in this process. */
-    static Doorbell find(final Path directory)
-    {
-        return BY_DIRECTORY.get(key(directory));
-    }
-
-    private static Path key(final Path directory)
-    {
-        return directory.toAbsolutePath().normalize();
     }
 
     /**
@@ -138,7 +130,7 @@ public final class Doorbell implements AutoCloseable
         }
         catch (final IOException | UnsupportedOperationException ignore)
         {
-            CloseHelper.quietClose(server);
+            stopListening();
         }
     }
 
@@ -159,9 +151,35 @@ public final class Doorbell implements AutoCloseable
         catch (final IOException ignore)
         {
             // The process may be out of file descriptors. The selector would then report the connection forever.
-            CloseHelper.quietClose(channel == null ? server : null);
+            if (channel == null)
+            {
+                stopListening();
+            }
         }
         CloseHelper.quietClose(channel);
+    }
+
+    /** Deletes the socket too, because a refused connection would mean that the engine has died. */
+    private void stopListening()
+    {
+        directory.resolve(EngineFileDescriptor.SOCKET_NAME).toFile().delete();
+        CloseHelper.quietClose(server);
+    }
+
+    public boolean hasDisconnected()
+    {
+        return !disconnected.isEmpty();
+    }
+
+    /** Returns the ID of the next client that has disconnected. Only the engine's thread may call this method. */
+    public long takeDisconnected()
+    {
+        return disconnected.remove();
+    }
+
+    boolean isClosed()
+    {
+        return isClosed;
     }
 
     /** Wakes the engine, whether or not it is asleep. Any thread may call this method. */
@@ -204,14 +222,18 @@ public final class Doorbell implements AutoCloseable
 
     synchronized void removeListener(final Runnable waker)
     {
-        listeners = Arrays.stream(listeners).filter(listener -> listener.waker != waker).toArray(Listener[]::new);
+        final Listener[] previous = listeners;
+        listeners = Arrays.stream(previous).filter(listener -> listener.waker != waker).toArray(Listener[]::new);
+        Arrays.stream(previous).filter(listener -> listener.waker == waker && !isConnected(listener.clientId))
+            .forEach(listener -> disconnected.add(listener.clientId));
     }
 
     @Override
     public void close()
     {
-        BY_DIRECTORY.remove(key(directory), this);
+        isClosed = true;
         List.copyOf(sockets).forEach(SocketClient::close);
+        Arrays.stream(listeners).forEach(listener -> listener.waker.run());
         CloseHelper.quietClose(server);
     }
 }

@@ -1,6 +1,7 @@
 package io.hearsay.internal.shm;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
@@ -8,54 +9,83 @@ import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-import io.hearsay.internal.core.env.CycleClock;
-import io.hearsay.internal.host.EventSource;
-import io.hearsay.internal.host.Signal;
 import org.agrona.CloseHelper;
 
 /**
  * A client's end of a {@link Doorbell}. A client in another process has a socket, which a thread reads once the client
  * has started to wait for events. The socket is non-blocking, so an interrupt cannot close it. Thread-safe.
  */
-public final class DoorbellLink implements EventSource, AutoCloseable
+public final class DoorbellLink implements AutoCloseable
 {
     private static final int BUFFER_LENGTH = 64;
 
-    private final Path directory;
-    private final long clientId;
-    private final Signal signal;
-    private volatile Doorbell local;
-    private volatile SocketChannel channel;
-    private volatile ByteBuffer wakeUp;
+    private final Doorbell local;
+    /** Is null if the engine is in this JVM, or has no socket. */
+    private final SocketChannel channel;
+    private final ByteBuffer output = DirectMemory.allocate(Long.BYTES);
+    private final ByteBuffer input = DirectMemory.allocate(BUFFER_LENGTH);
     private final Runnable listener = this::onWakeUp;
-    private volatile Runnable handler;
+    private volatile Runnable handler = () -> {};
+    private volatile Reader reader = Reader.NOT_STARTED;
+    private volatile boolean isDisconnected;
+    private Selector selector;
 
-    /** Is created together with the thread that reads the socket. */
-    private volatile Selector selector;
-    private volatile boolean isBroken;
-
-    /** Is true once the engine has used the socket. If the socket then closes, the engine has stopped. */
-    private volatile boolean isAccepted;
-    private volatile boolean mayRetry = true;
-
-    /**
-     * Connects to the engine in a directory, if possible.
-     *
-     * @param signal receives the engine's wake-ups.
-     */
-    public DoorbellLink(final Path directory, final long clientId, final Signal signal)
+    private enum Reader
     {
-        this.signal = signal;
-        handler = signal::signal;
-        this.directory = directory;
-        this.clientId = clientId;
-        open();
+        NOT_STARTED, STARTED, UNAVAILABLE
     }
 
-    /** Passes the engine's wake-ups to a handler, which must raise the signal. */
+    /**
+     * Connects to an engine, if possible.
+     *
+     * @param local the engine's doorbell if it is in this JVM, or else null.
+     */
+    public DoorbellLink(final Path directory, final Doorbell local)
+    {
+        this.local = local;
+        channel = local == null ? connect(directory.resolve(EngineFileDescriptor.SOCKET_NAME)) : null;
+    }
+
+    private SocketChannel connect(final Path path)
+    {
+        SocketChannel socket = null;
+        try
+        {
+            socket = SocketChannel.open(StandardProtocolFamily.UNIX);
+            socket.configureBlocking(false);
+            if (socket.connect(UnixDomainSocketAddress.of(path)))
+            {
+                return socket;
+            }
+        }
+        catch (final IOException | UnsupportedOperationException ex)
+        {
+            // A socket without a listener remains after a crash. If there is no socket, both sides poll.
+            isDisconnected = ex instanceof ConnectException && Files.exists(path);
+        }
+
+        CloseHelper.quietClose(socket);
+        return null;
+    }
+
+    /** Sends the client's ID. From now on, the engine releases the client's file when this link disconnects. */
+    public void identify(final long clientId)
+    {
+        if (local != null)
+        {
+            local.addListener(clientId, listener);
+        }
+        else
+        {
+            write(clientId, Long.BYTES);
+        }
+    }
+
+    /** Sets the handler of the engine's wake-ups, which also runs when the engine ends. */
     public void handler(final Runnable newHandler)
     {
         handler = newHandler;
@@ -66,58 +96,25 @@ public final class DoorbellLink implements EventSource, AutoCloseable
         handler.run();
     }
 
-    /** Makes a second attempt to connect, because a starting engine opens its doorbell after its file. */
-    public void onAttached()
+    /** Returns false if only heartbeats can show whether the engine is alive. */
+    public boolean isAvailable()
     {
-        if (mayRetry)
-        {
-            retry();
-        }
+        return local != null || channel != null;
     }
 
-    private synchronized void retry()
+    /** Returns true if the engine has been found to have ended. */
+    public boolean isDisconnected()
     {
-        if (mayRetry && local == null && channel == null)
-        {
-            open();
-        }
-        mayRetry = false;
+        return local == null ? isDisconnected : local.isClosed();
     }
 
-    private void open()
+    /** Checks without blocking whether the engine has closed the socket, unless a thread is reading it. */
+    public synchronized void probe()
     {
-        local = Doorbell.find(directory);
-        if (local != null)
+        if (channel != null && reader != Reader.STARTED && !isDisconnected)
         {
-            local.addListener(clientId, listener);
+            drain();
         }
-        else
-        {
-            wakeUp = ByteBuffer.allocateDirect(1);
-            channel = connect(directory, clientId);
-        }
-        isBroken = local == null && channel == null;
-    }
-
-    private static SocketChannel connect(final Path directory, final long clientId)
-    {
-        SocketChannel channel = null;
-        try
-        {
-            channel = SocketChannel.open(StandardProtocolFamily.UNIX);
-            channel.configureBlocking(false);
-            if (channel.connect(UnixDomainSocketAddress.of(directory.resolve(EngineFileDescriptor.SOCKET_NAME))) &&
-                channel.write(ByteBuffer.allocate(Long.BYTES).putLong(0, clientId)) == Long.BYTES)
-            {
-                return channel;
-            }
-        }
-        catch (final IOException | UnsupportedOperationException ignore)
-        {
-            // The engine has no socket, so both sides poll.
-        }
-        CloseHelper.quietClose(channel);
-        return null;
     }
 
     /** Wakes the engine. The caller must have {@linkplain EngineFile#takeAsleep() taken} the engine's flag. */
@@ -127,60 +124,58 @@ public final class DoorbellLink implements EventSource, AutoCloseable
         {
             local.wakeEngine();
         }
-        else if (channel != null)
+        else
         {
-            try
+            write(0, 1);
+        }
+    }
+
+    private void write(final long value, final int length)
+    {
+        try
+        {
+            synchronized (output)
             {
-                synchronized (wakeUp)
+                if (channel != null)
                 {
-                    channel.write(wakeUp.clear());
+                    channel.write(output.clear().putLong(0, value).limit(length));
                 }
             }
-            catch (final IOException ignore)
-            {
-                isBroken = true; // The engine has stopped, which the client's heartbeat check reports.
-            }
+        }
+        catch (final IOException ignore)
+        {
+            isDisconnected = true;
         }
     }
 
     /** Starts receiving wake-ups if necessary. Returns false if the client must poll instead. */
     public boolean listen()
     {
-        if (channel != null && selector == null && !isBroken)
+        if (channel != null && reader == Reader.NOT_STARTED)
         {
             startReader();
         }
-        return !isBroken || isAccepted;
-    }
 
-    @Override
-    public long prepare()
-    {
-        return signal.prepare();
-    }
-
-    @Override
-    public void await(final long token, final long timeoutNs)
-    {
-        signal.await(token, Math.min(timeoutNs, listen() ? CycleClock.HOUSEKEEPING_NS : Signal.POLL_INTERVAL_NS));
+        return local != null || reader == Reader.STARTED;
     }
 
     private synchronized void startReader()
     {
         try
         {
-            if (selector == null && !isBroken)
+            if (reader == Reader.NOT_STARTED)
             {
                 selector = Selector.open();
                 channel.register(selector, SelectionKey.OP_READ);
                 final Thread thread = new Thread(this::read, "hearsay-doorbell");
                 thread.setDaemon(true);
                 thread.start();
+                reader = Reader.STARTED;
             }
         }
         catch (final IOException | OutOfMemoryError ignore)
         {
-            isBroken = true;
+            reader = Reader.UNAVAILABLE;
         }
     }
 
@@ -188,35 +183,65 @@ public final class DoorbellLink implements EventSource, AutoCloseable
     {
         try
         {
-            final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_LENGTH);
             final Consumer<SelectionKey> noAction = key -> {};
-            for (int count = 0; count >= 0; count = channel.read(buffer.clear()))
+            while (!isDisconnected)
             {
-                isAccepted |= count > 0;
                 listener.run();
                 Thread.interrupted();
                 selector.select(noAction);
+                readOnce();
             }
         }
         catch (final IOException | ClosedSelectorException ignore)
         {
-            // The client has closed, or the engine has stopped.
+            // The client has closed.
         }
         finally
         {
-            isBroken = true;
+            synchronized (this)
+            {
+                reader = Reader.UNAVAILABLE;
+            }
             listener.run();
         }
+    }
+
+    /** Reads twice, because the end of the stream can follow wake-ups that nobody has waited for. */
+    private void drain()
+    {
+        if (readOnce() > 0)
+        {
+            readOnce();
+        }
+    }
+
+    private int readOnce()
+    {
+        try
+        {
+            final int count = channel.read(input.clear());
+            if (count >= 0)
+            {
+                return count;
+            }
+        }
+        catch (final IOException ignore)
+        {
+            // The connection is reset if the engine has died with unread wake-ups.
+        }
+
+        isDisconnected = true;
+        return 0;
     }
 
     @Override
     public synchronized void close()
     {
-        isBroken = true;
-        mayRetry = false;
+        reader = Reader.UNAVAILABLE;
         if (local != null)
         {
             local.removeListener(listener);
+            local.wakeEngine();
         }
         CloseHelper.quietCloseAll(selector, channel);
     }

@@ -39,12 +39,16 @@ public final class EngineDirectory implements AutoCloseable
     private static final long RECLAIM_PAUSE_NS = 5_000_000;
 
     private final Path path;
+    /** Is null if the engine runs without its directory. */
     private final DirectoryLock lock;
     /**
      * The file key (inode) that each of the engine's files had at startup, used to detect deleted or replaced files. A
      * key is null if the file system does not provide keys. The map does not change after startup.
      */
     private final Map<Path, Object> trackedFiles = new LinkedHashMap<>();
+    // The clients in this process read these copies, so that they do not depend on the files.
+    private volatile Path journal;
+    private volatile String rules;
     private volatile boolean isClosed;
 
     private EngineDirectory(final Path path, final DirectoryLock lock)
@@ -66,11 +70,38 @@ public final class EngineDirectory implements AutoCloseable
         return base.resolve("hearsay-" + PathCheck.ofProcess().userName());
     }
 
+    static boolean isDefault(final Path path)
+    {
+        return defaultParent().equals(path.toAbsolutePath().getParent());
+    }
+
+    /** Returns a directory that never accesses the file system. */
+    static EngineDirectory unused(final Path path)
+    {
+        return new EngineDirectory(path, null);
+    }
+
+    /** Returns true if the engine may write to the directory. After a deletion, it can belong to another engine. */
+    public boolean isOwned()
+    {
+        return lock != null && !isLost(path.resolve(LOCK_FILE_NAME));
+    }
+
+    Path journal()
+    {
+        return journal;
+    }
+
+    String rules()
+    {
+        return rules;
+    }
+
     /** Creates the directory if necessary, locks it exclusively, and deletes any files left by a crashed engine. */
     public static EngineDirectory claim(final Path path) throws IOException
     {
         PathCheck.ofProcess().createDirectory(path);
-        if (path.toAbsolutePath().getParent() != null && path.toAbsolutePath().getParent().equals(defaultParent()))
+        if (isDefault(path))
         {
             reclaimSiblings(path.toAbsolutePath());
         }
@@ -235,6 +266,12 @@ public final class EngineDirectory implements AutoCloseable
     /** Records the path of the engine's journal, so that clients can find it. */
     public void journal(final Path journal) throws IOException
     {
+        this.journal = journal.toAbsolutePath();
+        if (!isOwned())
+        {
+            return;
+        }
+
         final Path file = path.resolve(JOURNAL_PATH_FILE_NAME);
         Files.createFile(file, MappedFiles.ownerOnly(file, "rw-------"));
         Files.writeString(file, journal.toAbsolutePath().toString());
@@ -243,21 +280,27 @@ public final class EngineDirectory implements AutoCloseable
     /** Passes the engine's identity and the text of its authorization rules to the clients. */
     public void rules(final String identity, final String text) throws IOException
     {
+        rules = identity + "\n" + text;
+        if (!isOwned())
+        {
+            return;
+        }
+
         final Path temporary = path.resolve(RULES_FILE_NAME + ".new");
         Files.deleteIfExists(temporary);
         Files.createFile(temporary, MappedFiles.ownerOnly(temporary, "rw-------"));
-        Files.writeString(temporary, identity + "\n" + text);
+        Files.writeString(temporary, rules);
         Files.move(temporary, path.resolve(RULES_FILE_NAME), StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Returns true if the engine in a directory has authorization rules, which is fixed at its start. */
-    public static boolean hasRules(final Path directory)
+    static boolean hasRules(final Path directory)
     {
         return Files.exists(directory.resolve(RULES_FILE_NAME), NOFOLLOW_LINKS);
     }
 
     /** Returns the identity of the engine in a directory as one line, followed by up to a limit of its rules. */
-    public static String rulesOf(final Path directory, final int maxLength) throws IOException
+    static String rulesOf(final Path directory, final int maxLength) throws IOException
     {
         // Unlike a channel, this stream is not closed by an interrupt of the application's thread.
         try (InputStream in = new FileInputStream(directory.resolve(RULES_FILE_NAME).toFile()))
@@ -267,7 +310,7 @@ public final class EngineDirectory implements AutoCloseable
     }
 
     /** Returns the journal path that an engine has recorded in its directory, or null if the engine has no journal. */
-    public static Path journalOf(final Path directory) throws IOException
+    static Path journalOf(final Path directory) throws IOException
     {
         try (InputStream in = Files.newInputStream(directory.resolve(JOURNAL_PATH_FILE_NAME), NOFOLLOW_LINKS))
         {
@@ -299,7 +342,7 @@ public final class EngineDirectory implements AutoCloseable
             JOURNAL_PATH_FILE_NAME))
         {
             final Path file = path.resolve(name);
-            if (Files.exists(file, NOFOLLOW_LINKS))
+            if (lock != null && Files.exists(file, NOFOLLOW_LINKS))
             {
                 trackedFiles.put(file, fileKey(file));
             }
@@ -309,7 +352,10 @@ public final class EngineDirectory implements AutoCloseable
     /** See {@link DirectoryLock#renew()}. */
     public void renewLock()
     {
-        lock.renew();
+        if (lock != null)
+        {
+            lock.renew();
+        }
     }
 
     /** Returns a tracked file that was deleted or replaced, or null if there is none. Thread-safe; performs I/O. */
@@ -353,7 +399,7 @@ public final class EngineDirectory implements AutoCloseable
     @Override
     public void close() throws IOException
     {
-        if (isClosed)
+        if (isClosed || lock == null)
         {
             return;
         }

@@ -11,6 +11,7 @@ import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.StatusDescriptor;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.Disk;
+import io.hearsay.internal.host.Memory;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -50,7 +51,7 @@ public final class EngineFile implements AutoCloseable
 {
     private static final String TEMPORARY_SUFFIX = ".new";
 
-    private final MappedByteBuffer mapped;
+    private final Memory memory;
     private final UnsafeBuffer header;
     private final WakeUpFlags asleep;
     private final ManyToOneRingBuffer commands;
@@ -61,7 +62,7 @@ public final class EngineFile implements AutoCloseable
     private boolean isClosed;
 
     private EngineFile(
-        final MappedByteBuffer mapped,
+        final Memory memory,
         final int commandLength,
         final int metadataLength,
         final int valuesLength,
@@ -69,7 +70,8 @@ public final class EngineFile implements AutoCloseable
         final int statusLength)
     {
         final int metadataOffset = (int)metadataOffset(commandLength);
-        this.mapped = mapped;
+        this.memory = memory;
+        final UnsafeBuffer mapped = memory.buffer();
         header = new UnsafeBuffer(mapped, 0, PageAlignment.PAGE_SIZE);
         asleep = new WakeUpFlags(header, EngineFileDescriptor.ASLEEP_OFFSET);
         commands = new ManyToOneRingBuffer(
@@ -92,22 +94,13 @@ public final class EngineFile implements AutoCloseable
     {
         final Path temporary = directory.resolve(FILE_NAME + TEMPORARY_SUFFIX);
         Files.deleteIfExists(temporary);
-        final int statusLength = StatusDescriptor.length(info.statusRows(), info.clientRows());
-        final long length = metadataOffset(COMMAND_RING_LENGTH) +
-            METADATA_LENGTH + VALUES_LENGTH + ERROR_LOG_LENGTH + statusLength;
+        final int length = length(info);
         final EngineFile file;
         try (FileChannel channel = MappedFiles.create(disk, temporary, length))
         {
-            file = new EngineFile(
-                channel.map(READ_WRITE, 0, length),
-                COMMAND_RING_LENGTH,
-                METADATA_LENGTH,
-                VALUES_LENGTH,
-                ERROR_LOG_LENGTH,
-                statusLength);
+            file = initialize(Memory.of(channel.map(READ_WRITE, 0, length)), info);
         }
 
-        EngineFileDescriptor.initialize(file.header, info);
         try
         {
             Files.move(temporary, directory.resolve(FILE_NAME), ATOMIC_MOVE);
@@ -120,6 +113,28 @@ public final class EngineFile implements AutoCloseable
         }
 
         return file;
+    }
+
+    static int length(final EngineInfo info)
+    {
+        return (int)metadataOffset(COMMAND_RING_LENGTH) + METADATA_LENGTH + VALUES_LENGTH + ERROR_LOG_LENGTH +
+            StatusDescriptor.length(info.statusRows(), info.clientRows());
+    }
+
+    /** Takes the ownership of zeroed memory of the right {@link #length}, and writes the header. */
+    static EngineFile initialize(final Memory memory, final EngineInfo info)
+    {
+        final EngineFile file = new EngineFile(memory, COMMAND_RING_LENGTH, METADATA_LENGTH, VALUES_LENGTH,
+            ERROR_LOG_LENGTH, StatusDescriptor.length(info.statusRows(), info.clientRows()));
+        EngineFileDescriptor.initialize(file.header, info);
+        return file;
+    }
+
+    /** Returns another view of this open file, which must be closed separately. */
+    EngineFile share()
+    {
+        return new EngineFile(memory.retain(), commands.capacity(), metadata.capacity(), values.capacity(),
+            errorLog.capacity(), status.capacity());
     }
 
     /**
@@ -190,7 +205,7 @@ public final class EngineFile implements AutoCloseable
         }
 
         return new EngineFile(
-            mapped, commandLength, metadataLength, valuesLength, errorLogLength, (int)statusLength);
+            Memory.of(mapped), commandLength, metadataLength, valuesLength, errorLogLength, (int)statusLength);
     }
 
     private static boolean isPowerOfTwo(final int length)
@@ -243,6 +258,17 @@ public final class EngineFile implements AutoCloseable
         header.putLongRelease(ACTIVITY_OFFSET, activityMs);
     }
 
+    /** Returns true once the engine's other files and its doorbell exist. */
+    public boolean isStarted()
+    {
+        return header.getIntVolatile(EngineFileDescriptor.STARTED_OFFSET) != 0;
+    }
+
+    void onStarted()
+    {
+        header.putIntRelease(EngineFileDescriptor.STARTED_OFFSET, 1);
+    }
+
     /** Sets the flag that asks producers to wake the engine. The engine must then check for input before it sleeps. */
     public void onSleep()
     {
@@ -285,7 +311,7 @@ public final class EngineFile implements AutoCloseable
     /** Returns the region that lists the IDs of the engine's keys. */
     public AtomicBuffer keyTable()
     {
-        return new UnsafeBuffer(mapped, EngineFileDescriptor.KEY_TABLE_OFFSET, EngineFileDescriptor.KEY_TABLE_LENGTH);
+        return new UnsafeBuffer(header, EngineFileDescriptor.KEY_TABLE_OFFSET, EngineFileDescriptor.KEY_TABLE_LENGTH);
     }
 
     /** Returns the region in which the engine's process writes the {@link EngineField}s. */
@@ -326,7 +352,7 @@ public final class EngineFile implements AutoCloseable
         if (!isClosed)
         {
             isClosed = true;
-            IoUtil.unmap(mapped);
+            memory.release();
         }
     }
 }

@@ -51,6 +51,8 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  |   last activity, milliseconds since the epoch; -1 = closed    |
  *  |                                                               |
  *  +---------------------------------------------------------------+
+ *  |       1 = the engine has started, so clients may attach       |
+ *  +---------------------------------------------------------------+
  *  |                              ...  to offset 256               |
  *  +---------------------------------------------------------------+
  *  |                      node address length                      |
@@ -106,6 +108,7 @@ public final class EngineFileDescriptor
     public static final int ADDRESS_OFFSET = ADDRESS_LENGTH_OFFSET + Integer.BYTES;
     public static final int MAX_ADDRESS_LENGTH = 256;
     public static final int ACTIVITY_OFFSET = 2 * BitUtil.CACHE_LINE_LENGTH;
+    public static final int STARTED_OFFSET = ACTIVITY_OFFSET + Long.BYTES;
 
     /** Value of the activity timestamp after the engine has closed. */
     public static final long ACTIVITY_CLOSED = -1;

@@ -1,7 +1,5 @@
 package io.hearsay.internal.shm;
 
-import java.nio.MappedByteBuffer;
-
 import io.hearsay.internal.core.spi.PublicationPort;
 import org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -18,12 +16,12 @@ public final class PublicationMemory
     private final ManyToOneRingBuffer ring;
     private final ReceiptHistory receipts;
 
-    PublicationMemory(final MappedByteBuffer mapped, final int ringLength)
+    PublicationMemory(final UnsafeBuffer memory, final int ringLength)
     {
-        header = new UnsafeBuffer(mapped, 0, PageAlignment.PAGE_SIZE);
+        header = new UnsafeBuffer(memory, 0, PageAlignment.PAGE_SIZE);
         receipts = new ReceiptHistory(header);
         ring = new ManyToOneRingBuffer(new UnsafeBuffer(
-            mapped, ClientFileDescriptor.PUBLICATION_RING_OFFSET, ringLength + RingBufferDescriptor.TRAILER_LENGTH));
+            memory, ClientFileDescriptor.PUBLICATION_RING_OFFSET, ringLength + RingBufferDescriptor.TRAILER_LENGTH));
     }
 
     public ManyToOneRingBuffer ring()

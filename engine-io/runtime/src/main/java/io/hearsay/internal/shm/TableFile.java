@@ -18,6 +18,7 @@ import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.table.TableLayout;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.host.Disk;
+import io.hearsay.internal.host.Memory;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.EpochClock;
@@ -64,28 +65,30 @@ public final class TableFile implements TableMemory, AutoCloseable
     private static final int CLIENT_HEADROOM = 8 * 1024 * 1024;
 
     private final AtomicLong generation = new AtomicLong();
-    private final MappedByteBuffer mapped;
+    private final Memory region;
     private final UnsafeBuffer memory;
     private final int tableLength;
 
     /** Null if the file is open for reading only. */
     private final Writing writing;
+    /** The length of the part of private memory that has been zeroed. */
+    private int zeroedLength;
     private boolean isClosed;
 
     /**
      * The state of a file that is open for writing. It uses a <code>RandomAccessFile</code>, because interrupting the
-     * agent thread would close a channel.
+     * agent thread would close a channel. A table in private memory has only the seed.
      */
     private record Writing(Disk disk, File path, RandomAccessFile file, byte[] block, long hashSeed)
     {
     }
 
-    private TableFile(final MappedByteBuffer mapped, final int tableLength, final Writing writing)
+    private TableFile(final Memory region, final int tableLength, final Writing writing)
     {
-        this.mapped = mapped;
+        this.region = region;
         this.tableLength = tableLength;
         this.writing = writing;
-        memory = new UnsafeBuffer(mapped, MEMORY_OFFSET, new TableLayout(tableLength).memoryLength());
+        memory = new UnsafeBuffer(region.buffer(), MEMORY_OFFSET, new TableLayout(tableLength).memoryLength());
     }
 
     /**
@@ -125,6 +128,27 @@ public final class TableFile implements TableMemory, AutoCloseable
         }
     }
 
+    /** Creates an empty table that only this process can read. */
+    static TableFile createPrivate(final int tableLength, final long hashSeed)
+    {
+        final TableFile table = new TableFile(
+            Memory.allocate((int)fileLength(tableLength)), tableLength, new Writing(null, null, null, null, hashSeed));
+        table.reserve(0, new TableLayout(tableLength).initialLength());
+        return table;
+    }
+
+    /** Returns the free space in bytes without which a new table file could hardly grow. */
+    static long requiredSpace(final int tableLength)
+    {
+        return MEMORY_OFFSET + new TableLayout(tableLength).initialLength() + CLIENT_HEADROOM;
+    }
+
+    /** Returns a view of this open file for a reader, which must be closed separately. */
+    TableFile share()
+    {
+        return new TableFile(region.retain(), tableLength, null);
+    }
+
     /** Opens the table file in the given directory in read-only mode. */
     public static TableFile openReadOnly(final Path directory) throws IOException
     {
@@ -162,7 +186,7 @@ public final class TableFile implements TableMemory, AutoCloseable
                     Warning.KEEP_TABLES);
             }
 
-            return new TableFile(mapped, length, writing);
+            return new TableFile(Memory.of(mapped), length, writing);
         }
         catch (final InvalidFileException ex)
         {
@@ -201,8 +225,16 @@ public final class TableFile implements TableMemory, AutoCloseable
     @Override
     public boolean reserve(final int offset, final int length)
     {
+        if (writing.file == null)
+        {
+            final int count = Math.max(0, offset + length - zeroedLength);
+            memory.setMemory(zeroedLength, count, (byte)0);
+            zeroedLength += count;
+            return true;
+        }
+
         // Leave space for another client, such as the command-line tool with which an operator removes keys.
-        if (offset > 0 && writing.path.getUsableSpace() < Math.min(offset, CLIENT_HEADROOM))
+        if (offset > 0 && writing.path.getUsableSpace() < Math.min(offset, CLIENT_HEADROOM) && writing.path.exists())
         {
             return false;
         }
@@ -255,7 +287,7 @@ public final class TableFile implements TableMemory, AutoCloseable
         if (!isClosed)
         {
             isClosed = true;
-            IoUtil.unmap(mapped);
+            region.release();
             CloseHelper.quietClose(writing == null ? null : writing.file);
         }
     }

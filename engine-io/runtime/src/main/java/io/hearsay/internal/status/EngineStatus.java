@@ -23,6 +23,7 @@ import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 import io.hearsay.internal.shm.EngineInfo;
+import io.hearsay.internal.shm.LocalEngine;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.errors.ErrorLogReader;
 import org.agrona.concurrent.status.CountersReader;
@@ -76,7 +77,9 @@ public final class EngineStatus implements AutoCloseable
     /** Maps the status file in an engine directory. The engine does not have to be running. */
     public static EngineStatus open(final Path directory) throws IOException
     {
-        return new EngineStatus(EngineFile.openReadOnly(directory));
+        final LocalEngine local = LocalEngine.find(directory);
+        final EngineFile shared = local == null ? null : local.openFile();
+        return new EngineStatus(shared == null ? EngineFile.openReadOnly(directory) : shared);
     }
 
     /** Creates a view of a mapped engine file. The caller remains responsible for closing the file. */

@@ -24,7 +24,6 @@ public final class HealthLine
     private static final long UNKNOWN_COUNT = -1;
     private static final Map<CounterDescriptor, String> ENGINE_PROBLEMS = new EnumMap<>(Map.of(
         CounterDescriptor.CERTIFICATE_INVALID, "the node's certificate or its CA has expired or is revoked",
-        CounterDescriptor.DIRECTORY_LOST, "the engine directory was deleted or replaced",
         CounterDescriptor.TABLE_DEGRADED, "the table has no space for some entries",
         CounterDescriptor.JOURNAL_FAILED, "the journal has failed",
         CounterDescriptor.JOURNAL_DISK_FULL, "the journal's disk is full",
@@ -70,6 +69,16 @@ public final class HealthLine
 
     /** Lists the findings that need attention, but do not fail readiness. */
     public static List<String> notices(final EngineStatus status)
+    {
+        final List<String> notices = new ArrayList<>(contactNotices(status));
+        if (status.get(CounterDescriptor.DIRECTORY_LOST) != 0)
+        {
+            notices.add("the engine has no directory, so other processes and tools cannot attach");
+        }
+        return List.copyOf(notices);
+    }
+
+    private static List<String> contactNotices(final EngineStatus status)
     {
         final boolean isAlone = status.get(EngineField.SILENT_SEEDS) > 0;
         if (!isAlone && status.get(EngineField.SYNCED) != 0)

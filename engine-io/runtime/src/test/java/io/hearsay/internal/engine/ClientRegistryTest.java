@@ -47,7 +47,7 @@ class ClientRegistryTest
     {
         directory = parent.resolve("engine");
         engine = new FakeEngine(directory);
-        registry = new ClientRegistry(engine.resources, engine.protocol, engine.wakeups);
+        registry = engine.newRegistry(engine.protocol);
     }
 
     @AfterEach
@@ -143,7 +143,7 @@ class ClientRegistryTest
     @Test
     void shouldNotTimeOutDetachingClient() throws IOException
     {
-        final ClientRegistry other = new ClientRegistry(engine.resources, new ProtocolAgent(
+        final ClientRegistry other = engine.newRegistry(new ProtocolAgent(
             engine,
             () -> 1,
             port -> true,
@@ -154,12 +154,13 @@ class ClientRegistryTest
             },
             () -> {},
             () -> true,
-            () -> Long.MAX_VALUE), engine.wakeups);
+            () -> Long.MAX_VALUE));
         try (ClientFile leaving = create(2))
         {
             command.putLong(CommandDescriptor.CLIENT_ID_OFFSET, 2);
             other.onMessage(CommandDescriptor.ATTACH_TYPE_ID, command, 0, CommandDescriptor.LENGTH);
-            other.onMessage(CommandDescriptor.DETACH_TYPE_ID, command, 0, CommandDescriptor.LENGTH);
+            leaving.detach();
+            other.sweep();
             for (int i = 0; i < 1_000; i++)
             {
                 nowNs += STEP_NS;
@@ -181,7 +182,6 @@ class ClientRegistryTest
             command(CommandDescriptor.ATTACH_TYPE_ID, 1);
             command(77, 1);
             registry.onMessage(CommandDescriptor.ATTACH_TYPE_ID, command, 0, CommandDescriptor.LENGTH - 1);
-            command(CommandDescriptor.DETACH_TYPE_ID, 99);
 
             assertEquals(3, engine.counters.get(CounterDescriptor.CLIENTS_REJECTED));
             assertEquals(3, engine.errors.size());
@@ -264,7 +264,7 @@ class ClientRegistryTest
                 }
                 registry.checkHeartbeats(nowNs += STEP_NS);
                 registry.collectCounters();
-                command(CommandDescriptor.DETACH_TYPE_ID, id);
+                file.detach();
                 registry.sweep();
                 file.delete();
             }

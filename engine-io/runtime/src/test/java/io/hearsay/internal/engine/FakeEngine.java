@@ -14,12 +14,14 @@ import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.protection.ClusterProtection;
+import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.keys.KeyFiles;
 import io.hearsay.internal.keys.KeyRotation;
 import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineInfo;
+import io.hearsay.internal.shm.TableFile;
 import io.hearsay.internal.status.EngineStatus;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.Agent;
@@ -90,15 +92,20 @@ public final class FakeEngine implements Agent
             log,
             new EngineClock(Host.REAL::nanoTime, Host.REAL::time),
             null,
-            null,
+            TableFile.create(Disk.REAL, path, (int)EngineOption.TABLE_LENGTH.min(), 1),
             null,
             EngineOption.CLOSE_TIMEOUT.defaultValue(),
             (int)EngineOption.MIN_MEMBERS.defaultValue());
         protocol = new ProtocolAgent(
             this, () -> this.nodeId, this::attach, this::detach, this::abandon, () -> {}, () -> hasLeft,
             () -> Long.MAX_VALUE);
-        wakeups = new Wakeups(resources, null, () -> 0, Host.REAL);
+        wakeups = new Wakeups(resources, null, () -> 0, new Host() {}); // The clients are in another process.
         agent = new EngineAgent(resources, protocol, keys, wakeups, "fake");
+    }
+
+    ClientRegistry newRegistry(final ProtocolAgent served)
+    {
+        return new ClientRegistry(resources, served, wakeups, new ClientAdmission(resources, () -> false));
     }
 
     private boolean attach(final ClientPort port)

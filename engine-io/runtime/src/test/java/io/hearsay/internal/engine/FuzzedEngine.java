@@ -191,10 +191,9 @@ final class FuzzedEngine
                 step(LIVENESS_NS / 50);
             }
             assertEquals(ClientFileDescriptor.STATE_ATTACHED, next.state(), "A new client could not attach.");
-            command(CommandDescriptor.DETACH_TYPE_ID, id);
+            next.detach();
             for (int i = 0; i < 200 && (i < 3 || next.state() != ClientFileDescriptor.STATE_CLOSED); i++)
             {
-                // If a ring reset discards the detach command, the heartbeat timeout closes the client.
                 step(LIVENESS_NS / 50);
             }
             assertEquals(1, received, "The well-behaved client did not receive its message.");

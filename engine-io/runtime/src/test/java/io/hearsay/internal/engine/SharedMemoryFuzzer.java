@@ -78,7 +78,7 @@ class SharedMemoryFuzzer
             case 8 -> corruptCommands(choice >> 4);
             case 9, 10 -> publish(choice >> 4);
             case 11 -> truncate();
-            case 12 -> engine.command(CommandDescriptor.DETACH_TYPE_ID, client.id());
+            case 12 -> client.detach();
             case 14 -> leave();
             default -> engine.step(1L << 2 * (choice >> 4));
         }
@@ -190,7 +190,7 @@ class SharedMemoryFuzzer
     {
         if (client != null)
         {
-            engine.command(CommandDescriptor.DETACH_TYPE_ID, client.id());
+            client.detach();
             engine.step(1);
             engine.step(1);
             client.delete();

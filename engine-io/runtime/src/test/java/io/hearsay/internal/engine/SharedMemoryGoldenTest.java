@@ -87,7 +87,7 @@ class SharedMemoryGoldenTest
         final Map<String, byte[]> files = GoldenFiles.read(FORMAT);
         final Path path = directory.resolve("engine");
         final FakeEngine engine = new FakeEngine(path);
-        final ClientRegistry registry = new ClientRegistry(engine.resources, engine.protocol, engine.wakeups);
+        final ClientRegistry registry = engine.newRegistry(engine.protocol);
         Files.write(path.resolve(CLIENT_FILE), files.get(CLIENT_FILE));
         final UnsafeBuffer command = new UnsafeBuffer(new byte[CommandDescriptor.LENGTH]);
         command.putLong(CommandDescriptor.CLIENT_ID_OFFSET, 7);

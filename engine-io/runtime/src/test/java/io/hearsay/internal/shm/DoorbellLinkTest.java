@@ -1,14 +1,20 @@
 package io.hearsay.internal.shm;
 
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
 
-import io.hearsay.internal.host.Host;
-import io.hearsay.internal.host.Signal;
+import io.hearsay.internal.core.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,20 +24,49 @@ class DoorbellLinkTest
     Path directory;
 
     @Test
-    void shouldConnectToADoorbellThatOpenedAfterTheEngineFile()
+    void shouldPollIfTheEngineHasNoSocket()
     {
-        final AtomicInteger wakeUps = new AtomicInteger();
-        try (DoorbellLink link = new DoorbellLink(directory, 7, new Signal(Host.REAL));
-            Doorbell doorbell = new Doorbell(directory, wakeUps::incrementAndGet))
+        try (DoorbellLink link = new DoorbellLink(directory, null))
         {
-            assertFalse(link.listen());
-
-            link.onAttached();
-            link.wakeEngine();
-
-            assertTrue(link.listen());
-            assertTrue(doorbell.isConnected(7));
-            assertEquals(1, wakeUps.get());
+            assertFalse(link.isAvailable() || link.listen() || link.isDisconnected());
         }
+    }
+
+    @Test
+    void shouldRecognizeTheSocketOfADeadEngine() throws IOException
+    {
+        listen().close();
+
+        try (DoorbellLink link = new DoorbellLink(directory, null))
+        {
+            assertTrue(link.isDisconnected());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNoticeThatTheEngineHasClosedTheSocket(final boolean isListening) throws IOException
+    {
+        try (ServerSocketChannel server = listen(); DoorbellLink link = new DoorbellLink(directory, null))
+        {
+            final AtomicBoolean isNotified = new AtomicBoolean();
+            link.handler(() -> isNotified.set(link.isDisconnected()));
+            try (SocketChannel engine = server.accept())
+            {
+                assertTrue(!isListening || link.listen());
+                link.probe();
+                assertFalse(link.isDisconnected());
+                engine.write(ByteBuffer.allocate(3));
+            }
+
+            link.probe();
+            Await.until(isListening ? isNotified::get : link::isDisconnected, "the disconnection");
+        }
+    }
+
+    private ServerSocketChannel listen() throws IOException
+    {
+        return ServerSocketChannel.open(StandardProtocolFamily.UNIX)
+            .bind(UnixDomainSocketAddress.of(directory.resolve(EngineFileDescriptor.SOCKET_NAME)));
     }
 }

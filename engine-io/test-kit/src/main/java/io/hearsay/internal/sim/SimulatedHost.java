@@ -1,6 +1,11 @@
 package io.hearsay.internal.sim;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -22,6 +27,7 @@ import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Memory;
 import io.hearsay.internal.host.Service;
 import io.hearsay.internal.simnet.SimulatedClock;
 import io.hearsay.internal.simnet.SimulatedNetwork;
@@ -377,6 +383,21 @@ public final class SimulatedHost implements Host
     public Disk disk(final Path directory)
     {
         return mount != null && mount.contains(directory) ? mount : SimulatedDisk.FAULTLESS;
+    }
+
+    /** Maps a sparse file, so that the unused rings of hundreds of nodes need no memory. */
+    @Override
+    public Memory allocate(final int length)
+    {
+        try (FileChannel channel = FileChannel.open(Files.createTempFile("hearsay-", null),
+            StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE))
+        {
+            return Memory.of(channel.map(FileChannel.MapMode.PRIVATE, 0, length));
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
     }
 
     @Override
