@@ -396,8 +396,9 @@ public interface HearsayBuilder
 
     /**
      * Uses an engine that is already running, usually in another process on the same machine, instead of starting
-     * one. The node shares that engine's membership, tables and ephemeral entries, and reattaches if the engine
-     * restarts. Only {@link #onError} and {@link #maxBlockTime} can be combined with this option.
+     * one. The node shares that engine's membership and tables. If the engine restarts, the node reattaches, reads its
+     * last copy of the tables until the engine has synced, and restores its ephemeral entries and endpoints.
+     * Only {@link #onError} and {@link #maxBlockTime} can be combined with this option.
      *
      * @param directory the engine's directory.
      * @return this builder.

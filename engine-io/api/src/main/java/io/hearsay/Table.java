@@ -69,9 +69,10 @@ public interface Table<V>
     CompletableFuture<Receipt> put(String key, V value, Duration ttl);
 
     /**
-     * Sets a value that this member owns, for presence and service discovery. The entry disappears on the other members
-     * when this member leaves or fails, and returns if this member was only unreachable. If another member replaces it
-     * with an ephemeral value and then leaves, this member's value returns.
+     * Sets a value that this node owns, for presence and service discovery. The entry disappears when this node closes
+     * or fails, and returns if this node was only unreachable. If another node replaces it with an ephemeral value and
+     * then leaves, this node's value returns. An attached node restores the entry after its engine restarts, unless the
+     * key has been removed or overwritten.
      *
      * @param key   the key.
      * @param value the value.

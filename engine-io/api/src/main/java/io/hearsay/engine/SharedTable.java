@@ -75,9 +75,10 @@ public interface SharedTable
         long ttlNs);
 
     /**
-     * Sets a value that this node owns. Other nodes hide the entry while they do not consider this node a live member,
-     * and show it again if this node was only unreachable. The entry belongs to the engine, not to this client, and
-     * does not survive a restart of the engine.
+     * Sets a value that this client owns, and that the engine withdraws when the client closes, dies or times out.
+     * Other nodes hide the entry while they do not consider this node a live member. A client that reattaches keeps a
+     * copy on the heap, and restores the entry unless the key has been removed or overwritten. Such a client allocates
+     * while the number or the length of its entries grows.
      *
      * @param key the buffer that contains the key.
      * @param keyOffset the offset of the key in its buffer, in bytes.
@@ -171,6 +172,9 @@ public interface SharedTable
      * this node has no space for the entries. The first nodes of a cluster wait for twice
      * <code>hearsay.probeInterval</code>, but at most <code>hearsay.peerTimeout</code>, so that members can contact a
      * restarted seed. Until the sync has finished, {@link #get} may miss existing keys.
+     * <p>
+     * After a reattachment, this method waits until the engine has synced and the client has restored its ephemeral
+     * entries. Until then, a client whose engine has restarted reads the previous engine's replica.
      *
      * @param timeoutNs the maximum time to wait in nanoseconds, or 0 to check without waiting.
      * @return true if the initial sync has finished, or false on timeout, interrupt or close. The interrupt flag is

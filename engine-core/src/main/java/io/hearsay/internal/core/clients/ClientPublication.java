@@ -410,7 +410,7 @@ final class ClientPublication implements ControlledMessageHandler
 
     private Action storeEntry(final int length)
     {
-        if (!publisher.storeEntry(length))
+        if (!publisher.storeEntry(clientId, length))
         {
             publisher.removeLast(length);
             fragmented.end();

@@ -36,6 +36,7 @@ public final class ClientSessions
     private final int maxClients;
     private int first;
     private int statusIndex;
+    private boolean isLeaving;
 
     public ClientSessions(
         final Env env,
@@ -187,6 +188,11 @@ public final class ClientSessions
                 members.endpoints().withdraw(session.id());
                 session.closeFragments();
                 session.close(session.closeReason());
+                // The departure hides all entries of a leaving node, whose clients keep reading its replica.
+                if (!isLeaving)
+                {
+                    publisher.withdrawEntries(session.id());
+                }
             }
         }
         store.budget().readAhead(readAhead);
@@ -228,6 +234,7 @@ public final class ClientSessions
     /** Starts a graceful shutdown. Clients can no longer send, but their queued messages are published. */
     public void leave()
     {
+        isLeaving = true;
         for (int i = 0; i < sessions.size(); i++)
         {
             sessions.get(i).leave();

@@ -253,10 +253,16 @@ public final class Publisher
      * Applies the most recently appended message to this node's copy of the replicated table. The message must contain
      * a table entry or a fragment of a table entry. Returns false if the entry was rejected.
      */
-    public boolean storeEntry(final int length)
+    public boolean storeEntry(final long clientId, final int length)
     {
         final int at = batch.lastMessage(length) - BatchFlyweight.ENTRY_HEADER_LENGTH;
-        return tableWriter.write(store.log().buffer(), at, lastNumber(), localNode.id());
+        return tableWriter.write(store.log().buffer(), at, lastNumber(), localNode.id(), clientId);
+    }
+
+    /** Withdraws the ephemeral table entries of a client that has ended. */
+    public void withdrawEntries(final long clientId)
+    {
+        tableWriter.withdraw(clientId);
     }
 
     /** Removes the most recently appended message from the open batch. */

@@ -49,6 +49,9 @@ public final class EntryFlyweight
     /** Flag of a tombstone: the value has expired. */
     public static final int EXPIRED = 0x02;
 
+    /** Flag of a tombstone: the client that owned an ephemeral value has ended. Other owners of the key remain. */
+    public static final int WITHDRAWN = 0x04;
+
     /** Flag of a value: the entry has an expiry field. */
     public static final int HAS_EXPIRY = 0x10;
 
@@ -152,6 +155,17 @@ public final class EntryFlyweight
     public static boolean isEphemeral(final DirectBuffer buffer, final int offset)
     {
         return hasFlag(buffer, offset, EPHEMERAL);
+    }
+
+    public static boolean isWithdrawn(final DirectBuffer buffer, final int offset)
+    {
+        return isRemoved(buffer, offset) && hasFlag(buffer, offset, WITHDRAWN);
+    }
+
+    /** Returns true if the owners of earlier ephemeral values remain owners of the key after this entry. */
+    public static boolean keepsOwners(final DirectBuffer buffer, final int offset)
+    {
+        return isEphemeral(buffer, offset) || isWithdrawn(buffer, offset);
     }
 
     public static boolean hasExpiry(final DirectBuffer buffer, final int offset)

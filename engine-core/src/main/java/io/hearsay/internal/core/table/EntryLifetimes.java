@@ -16,7 +16,6 @@ final class EntryLifetimes
     private final TableClock clock;
     private final VersionVector vector;
     private final long[] dueUs;
-    private LongPredicate isLocal = id -> false;
     private LongPredicate isAlive = id -> false;
     private long earliestDueUs = Long.MAX_VALUE;
     private boolean hasEphemeralValues;
@@ -35,13 +34,7 @@ final class EntryLifetimes
     /** Sets the functions that recognize the IDs of this node and of its live peers, whose entries are visible. */
     void owners(final LongPredicate isLocalId, final LongPredicate isLivePeer)
     {
-        isLocal = isLocalId;
         isAlive = isLocalId.or(isLivePeer);
-    }
-
-    boolean isLocal(final long nodeId)
-    {
-        return isLocal.test(nodeId);
     }
 
     boolean isAlive(final long nodeId)

@@ -67,13 +67,11 @@ final class StagedEntry
     }
 
     /** Creates a tombstone with the key, the version and the dot of an entry. */
-    void copyAsTombstone(final DirectBuffer source, final int offset, final boolean isExpired)
+    void copyAsTombstone(final DirectBuffer source, final int offset, final int flags)
     {
         length = EntryFlyweight.keyEnd(source, offset);
         buffer.putBytes(ENTRY, source, offset, length);
-        buffer.putByte(
-            ENTRY + EntryFlyweight.FLAGS_OFFSET,
-            (byte)(EntryFlyweight.REMOVED | (isExpired ? EntryFlyweight.EXPIRED : 0)));
+        buffer.putByte(ENTRY + EntryFlyweight.FLAGS_OFFSET, (byte)(EntryFlyweight.REMOVED | flags));
         computeDigest();
     }
 

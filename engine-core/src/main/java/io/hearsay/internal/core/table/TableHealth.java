@@ -195,8 +195,8 @@ public final class TableHealth
         {
             hasReportedOverflow = true;
             report(Warning.Code.EPHEMERAL_ENTRIES_LOST,
-                "Other members have replaced so many of this node's ephemeral entries that it cannot keep them " +
-                "all, so some keys will not return when those members leave. Use a separate key for each member.");
+                "Other owners have replaced so many of this node's ephemeral entries that it cannot keep them " +
+                "all, so some keys will not return when those owners leave. Use a separate key for each owner.");
         }
     }
 

@@ -48,7 +48,7 @@ public final class TableMaintenance
      *
      * @param localId returns this node's current ID.
      * @param isLive returns true if the failure detector considers a peer live.
-     * @param rewrites receives each ephemeral entry that this node has written again, for broadcasting.
+     * @param rewrites receives each ephemeral entry that this node has written again or withdrawn, for broadcasting.
      */
     public TableMaintenance(
         final TableReplica replica, final LongSupplier localId, final LongPredicate isLive,
@@ -149,7 +149,9 @@ public final class TableMaintenance
         {
             final int record = log.recordAt(position);
             position = log.next(position);
-            if (TableRecord.isCurrent(memory, record) && EntryFlyweight.hasLifetime(memory, TableRecord.entry(record)))
+            final int entry = TableRecord.entry(record);
+            if (TableRecord.isCurrent(memory, record) &&
+                (EntryFlyweight.hasLifetime(memory, entry) || EntryFlyweight.isWithdrawn(memory, entry)))
             {
                 review(record);
             }
@@ -163,27 +165,28 @@ public final class TableMaintenance
         final WriterState writer = replica.vector().find(EntryFlyweight.writer(memory, entry));
         final boolean isEphemeral = EntryFlyweight.isEphemeral(memory, entry);
         final boolean isEvicted = isEphemeral && EntryFlyweight.counter(memory, entry) <= writer.evictedCounter();
-        final DisplacedEntries.Entry displaced =
-            isEphemeral && !writer.isPresent() ? replica.displaced().find(memory, entry) : null;
-        boolean isDone = true;
-        if (displaced != null && (displaced.dueUs() <= clock.nowUs() || isEvicted) &&
-            replica.rewrite(record, displaced.buffer(), 0, displaced.buffer().capacity(), currentId, rewrites))
+        final boolean isOrphan = replica.owners().isOrphan(record);
+        final boolean isVacant =
+            isOrphan || isEphemeral && !writer.isPresent() || EntryFlyweight.isWithdrawn(memory, entry);
+        replica.displaced().remove(null, memory, entry);
+        if (isVacant && restoreDisplaced(record, isEvicted || isOrphan))
         {
             return;
         }
-        if (displaced != null)
-        {
-            lifetimes.schedule(record, Math.max(displaced.dueUs(), clock.nowUs() + MAX_IDLE_US));
-        }
 
-        if (isExpired && (!clock.isProvisional() || writer.id() == currentId) || isEvicted && !writer.isPresent())
+        boolean isDone = true;
+        if (isOrphan)
+        {
+            isDone = replica.withdraw(record, currentId, rewrites);
+        }
+        else if (isExpired && (!clock.isProvisional() || writer.id() == currentId) || isEvicted && !writer.isPresent())
         {
             isDone = replica.discard(record, isExpired);
         }
         else if (isEvicted && writer.id() == currentId || isEphemeral && formerIds.contains(writer.id()))
         {
-            isDone =
-                replica.rewrite(record, memory, entry, TableRecord.entryLength(memory, record), currentId, rewrites);
+            final int length = TableRecord.entryLength(memory, record);
+            isDone = replica.rewrite(record, memory, entry, length, currentId, replica.owners().get(record), rewrites);
         }
         else if (lifetimes.isHidden(memory, entry) != TableRecord.isHidden(memory, record))
         {
@@ -197,5 +200,23 @@ public final class TableMaintenance
         {
             lifetimes.reviewAll();
         }
+    }
+
+    /** Replaces a record whose owner has gone with the value of a local client. Returns true if it has done so. */
+    private boolean restoreDisplaced(final int record, final boolean isUrgent)
+    {
+        final DisplacedEntries.Entry displaced = replica.displaced().find(memory, TableRecord.entry(record));
+        if (displaced == null)
+        {
+            return false;
+        }
+        if ((displaced.dueUs() <= clock.nowUs() || isUrgent) && replica.rewrite(
+            record, displaced.buffer(), 0, displaced.buffer().capacity(), currentId, displaced.owner(), rewrites))
+        {
+            return true;
+        }
+
+        lifetimes.schedule(record, Math.max(displaced.dueUs(), clock.nowUs() + MAX_IDLE_US));
+        return false;
     }
 }

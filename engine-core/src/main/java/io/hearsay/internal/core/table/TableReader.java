@@ -168,6 +168,31 @@ public final class TableReader
         return length;
     }
 
+    /**
+     * Copies the stored entry for a key, even if it is hidden or a tombstone.
+     *
+     * @return the length of the entry, or {@link #NO_VALUE} if there is none.
+     * @throws IllegalStateException if the table memory is corrupt.
+     */
+    public int copyEntry(final DirectBuffer key, final ExpandableArrayBuffer copy)
+    {
+        while (true)
+        {
+            final long epoch = epoch();
+            final int record = find(key, 0);
+            final int length = entryLength(record);
+            copy.putBytes(0, memory, length == 0 ? 0 : TableRecord.entry(record), length);
+            if (isUnchanged(epoch))
+            {
+                if (record != TableRecord.NONE && !EntryFlyweight.isValid(copy, 0, length))
+                {
+                    throw corrupt();
+                }
+                return record == TableRecord.NONE ? NO_VALUE : length;
+            }
+        }
+    }
+
     /** Returns the length of a key's value, which is copied to a private buffer, or else that of its whole entry. */
     private int lookup(final DirectBuffer key, final int offset, final boolean isForEntryLength)
     {

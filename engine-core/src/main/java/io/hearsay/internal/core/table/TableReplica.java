@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.table;
 
 import io.hearsay.internal.core.spi.TableMemory;
+import io.hearsay.internal.core.table.EntryOwners.Owner;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -28,6 +29,7 @@ public final class TableReplica
     private final StagedEntry staged = new StagedEntry();
     private final TableStore store;
     private final DisplacedEntries displaced;
+    private final EntryOwners owners;
 
     /** The mark of the latest sync session. A new record has this mark, so that the session does not delete it. */
     private short mark;
@@ -51,7 +53,8 @@ public final class TableReplica
         {
             throw new IllegalStateException("Cannot allocate " + layout.initialLength() + " bytes for the table.");
         }
-        displaced = new DisplacedEntries(layout.tableLength, lifetimes);
+        displaced = new DisplacedEntries(layout.tableLength);
+        owners = new EntryOwners(memory, layout);
         store = new TableStore(tableMemory, layout, clock, new StoreListener());
     }
 
@@ -59,7 +62,7 @@ public final class TableReplica
     MergeResult restoreEntry(final DirectBuffer buffer, final int offset, final int length)
     {
         staged.copyEntry(buffer, offset, length);
-        return mergeStaged();
+        return mergeStaged(null);
     }
 
     /** Adds the vector of a checkpoint, after all its entries have been stored. */
@@ -72,7 +75,7 @@ public final class TableReplica
     /** Applies a valid write from the journal, given table time minus the writer's clock. */
     void restoreWrite(final DirectBuffer buffer, final int offset, final int length, final long clockOffsetUs)
     {
-        if (!shiftAndMerge(buffer, offset, length, clockOffsetUs).isRejected())
+        if (!shiftAndMerge(buffer, offset, length, clockOffsetUs, null).isRejected())
         {
             cover(buffer, offset);
         }
@@ -182,7 +185,7 @@ public final class TableReplica
     }
 
     /**
-     * Merges a write that its writer has broadcast, or that this node has just stamped, and adds its dot to the vector.
+     * Merges a write that its writer has broadcast, and adds its dot to the vector.
      *
      * @param sourceUs the current time on the clock to which the entry's deadline refers.
      */
@@ -196,14 +199,40 @@ public final class TableReplica
         return result;
     }
 
+    /** Merges a client's write that this node has just stamped, and adds its dot to the vector. */
+    MergeResult applyLocal(final long clientId, final DirectBuffer buffer, final int offset, final int length)
+    {
+        final Owner owner = EntryFlyweight.isEphemeral(buffer, offset) ? owners.findOrAdd(clientId) : null;
+        final MergeResult result = shiftAndMerge(buffer, offset, length, clock.nowUs() - clock.wallUs(), owner);
+        // No node will ever have a rejected write, so its dot must not remain a hole in the vector either.
+        cover(buffer, offset);
+        final int winner =
+            owner != null && result == MergeResult.SUPERSEDED ? store.find(buffer, offset) : TableRecord.NONE;
+        if (winner != TableRecord.NONE && EntryFlyweight.keepsOwners(memory, TableRecord.entry(winner)))
+        {
+            displaced.add(owner, staged.buffer(), ENTRY, length, clock.nowUs());
+            lifetimes.schedule(winner, clock.nowUs());
+        }
+        return result;
+    }
+
+    /** Returns true if the stored entry for an entry's key was left behind by an owner that has gone. */
+    boolean isVacant(final DirectBuffer buffer, final int offset)
+    {
+        final int record = store.find(buffer, offset);
+        final int entry = TableRecord.entry(record);
+        return record != TableRecord.NONE && (EntryFlyweight.isWithdrawn(memory, entry) || owners.isOrphan(record) ||
+            EntryFlyweight.isEphemeral(memory, entry) && !lifetimes.isAlive(EntryFlyweight.writer(memory, entry)));
+    }
+
     /** Merges an entry without adding its dot to the vector, which a sync session does when it finishes. */
     MergeResult merge(final DirectBuffer buffer, final int offset, final int length, final long sourceUs)
     {
-        return shiftAndMerge(buffer, offset, length, clock.nowUs() - sourceUs);
+        return shiftAndMerge(buffer, offset, length, clock.nowUs() - sourceUs, null);
     }
 
     private MergeResult shiftAndMerge(
-        final DirectBuffer buffer, final int offset, final int length, final long clockOffsetUs)
+        final DirectBuffer buffer, final int offset, final int length, final long clockOffsetUs, final Owner owner)
     {
         if (!EntryFlyweight.isValid(buffer, offset, length) ||
             !EntryFlyweight.isPlausible(EntryFlyweight.version(buffer, offset), clock.wallUs()) ||
@@ -214,10 +243,10 @@ public final class TableReplica
 
         staged.copyEntry(buffer, offset, length);
         staged.shiftExpiry(clockOffsetUs);
-        return mergeStaged();
+        return mergeStaged(owner);
     }
 
-    private MergeResult mergeStaged()
+    private MergeResult mergeStaged(final Owner owner)
     {
         final DirectBuffer entry = staged.buffer();
         final int old = store.find(entry, ENTRY);
@@ -235,14 +264,14 @@ public final class TableReplica
         if (isCovered && !EntryFlyweight.isRemoved(entry, ENTRY))
         {
             // The entry is obsolete, but it shows that the older entry in the table is obsolete too.
-            staged.copyAsTombstone(entry, ENTRY, false);
+            staged.copyAsTombstone(entry, ENTRY, 0);
         }
         if (!store.admit(staged, old) ||
             vector.findOrAdd(EntryFlyweight.writer(entry, ENTRY)) == null && !EntryFlyweight.isRemoved(entry, ENTRY))
         {
             return MergeResult.FULL;
         }
-        return replace(old, mark) ? MergeResult.STORED : MergeResult.FULL;
+        return replace(old, mark, owner) ? MergeResult.STORED : MergeResult.FULL;
     }
 
     /** Marks a record for the current sync session if it has the given digest. Returns true if it has. */
@@ -264,15 +293,15 @@ public final class TableReplica
     }
 
     /** Stores the staged entry in the place of a record, if there is one, and adds that record's dot to the vector. */
-    private boolean replace(final int old, final short newMark)
+    private boolean replace(final int old, final short newMark, final Owner owner)
     {
         final WriterState loser =
             old == TableRecord.NONE ? null : vector.find(EntryFlyweight.writer(memory, TableRecord.entry(old)));
         final long counter = loser == null ? 0 : EntryFlyweight.counter(memory, TableRecord.entry(old));
         final int flags = lifetimes.isHidden(staged.buffer(), ENTRY) ? TableRecord.HIDDEN : 0;
-        if (old != TableRecord.NONE && EntryFlyweight.isEphemeral(memory, TableRecord.entry(old)))
+        if (old != TableRecord.NONE && EntryFlyweight.keepsOwners(memory, TableRecord.entry(old)))
         {
-            displaced.onReplacing(memory, old, staged.buffer(), ENTRY, clock.nowUs());
+            displace(old, owner, flags == TableRecord.HIDDEN);
         }
         if (!store.put(staged, flags, newMark))
         {
@@ -283,30 +312,53 @@ public final class TableReplica
         {
             vector.add(loser, counter);
         }
+        if (owner != null)
+        {
+            owners.set(store.find(staged.buffer(), ENTRY), owner);
+        }
         return true;
+    }
+
+    /** Updates the displaced entries of a key before the staged entry replaces its record. */
+    private void displace(final int old, final Owner newOwner, final boolean isHidden)
+    {
+        final int entry = TableRecord.entry(old);
+        if (!EntryFlyweight.keepsOwners(staged.buffer(), ENTRY))
+        {
+            displaced.removeAll(memory, entry, false);
+            return;
+        }
+
+        displaced.remove(newOwner, memory, entry);
+        final Owner owner = owners.get(old);
+        if (owner != null && owner != newOwner && !owner.hasEnded())
+        {
+            final long dueUs = clock.nowUs() + (isHidden ? DisplacedEntries.PAUSE_US : 0);
+            displaced.add(owner, memory, entry, TableRecord.entryLength(memory, old), dueUs);
+        }
     }
 
     /** Replaces a value with a tombstone that has the same version and dot. Invalidates all record offsets. */
     boolean discard(final int record, final boolean isExpired)
     {
-        staged.copyAsTombstone(memory, TableRecord.entry(record), isExpired);
-        return replace(record, mark);
+        staged.copyAsTombstone(memory, TableRecord.entry(record), isExpired ? EntryFlyweight.EXPIRED : 0);
+        return replace(record, mark, null);
     }
 
     /** Replaces a record with a tombstone that loses against every other write. Invalidates all record offsets. */
     boolean revert(final int record)
     {
         final int entry = TableRecord.entry(record);
-        staged.copyAsTombstone(memory, entry, false);
+        staged.copyAsTombstone(memory, entry, 0);
         staged.stamp(1, EntryFlyweight.writer(memory, entry), EntryFlyweight.counter(memory, entry));
-        return replace(record, mark);
+        return replace(record, mark, null);
     }
 
     /** Appends a value again, so that watchers see that it has been hidden or revealed. Invalidates record offsets. */
     boolean refresh(final int record)
     {
         staged.copyRecord(memory, record);
-        return replace(record, TableRecord.mark(memory, record));
+        return replace(record, TableRecord.mark(memory, record), owners.get(record));
     }
 
     /**
@@ -320,22 +372,38 @@ public final class TableReplica
         final int entry,
         final int length,
         final long writer,
+        final Owner owner,
         final EntryHandler handler)
     {
         staged.copyEntry(buffer, entry, length);
+        return writeStaged(record, writer, owner, handler);
+    }
+
+    /** Works like {@link #rewrite}, but writes a tombstone that lets other owners of the key write their values. */
+    boolean withdraw(final int record, final long writer, final EntryHandler handler)
+    {
+        staged.copyAsTombstone(memory, TableRecord.entry(record), EntryFlyweight.WITHDRAWN);
+        return writeStaged(record, writer, null, handler);
+    }
+
+    private boolean writeStaged(final int record, final long writer, final Owner owner, final EntryHandler handler)
+    {
         if (!store.admit(staged, record) || vector.findOrAdd(writer) == null)
         {
             return false;
         }
 
-        // The lowest possible version lets any later write win that this node has not received yet.
-        staged.stamp(EntryFlyweight.version(memory, TableRecord.entry(record)) + 1, writer, nextCounter(writer));
+        // The lowest possible version lets any later write win that this node has not received yet. The higher
+        // counter suffices to replace the value of a local client that has ended.
+        final int old = TableRecord.entry(record);
+        final int increment = owners.isOrphan(record) && EntryFlyweight.writer(memory, old) == writer ? 0 : 1;
+        staged.stamp(EntryFlyweight.version(memory, old) + increment, writer, nextCounter(writer));
         unjournaledCount++;
-        final boolean isStored = replace(record, mark);
+        final boolean isStored = replace(record, mark, owner);
         cover(staged.buffer(), ENTRY);
         if (isStored)
         {
-            handler.onEntry(staged.buffer(), ENTRY, length);
+            handler.onEntry(staged.buffer(), ENTRY, staged.length());
         }
         return isStored;
     }
@@ -438,6 +506,11 @@ public final class TableReplica
         return displaced;
     }
 
+    EntryOwners owners()
+    {
+        return owners;
+    }
+
     UnsafeBuffer memory()
     {
         return memory;
@@ -474,6 +547,11 @@ public final class TableReplica
         public void onCurrent(final int record, final boolean isCurrent)
         {
             final int entry = TableRecord.entry(record);
+            owners.onCurrent(record, isCurrent);
+            if (isCurrent && awaitsRewrite(entry))
+            {
+                lifetimes.schedule(record, clock.nowUs());
+            }
             if (!EntryFlyweight.isRemoved(memory, entry))
             {
                 final WriterState writer = vector.findOrAdd(EntryFlyweight.writer(memory, entry));
@@ -493,14 +571,23 @@ public final class TableReplica
             }
         }
 
+        private boolean awaitsRewrite(final int entry)
+        {
+            return EntryFlyweight.isWithdrawn(memory, entry) && displaced.find(memory, entry) != null;
+        }
+
         /** Keeps a tombstone that is dated in the future, because the next write to its key must exceed its version. */
         @Override
         public boolean purge(final int record, final boolean isWanted, final boolean isRequired)
         {
             final int entry = TableRecord.entry(record);
             final WriterState writer = vector.find(EntryFlyweight.writer(memory, entry));
-            final boolean isPurged = isRequired || writer == null ||
-                isWanted && isComplete && !isCatchingUp && EntryFlyweight.version(memory, entry) < clock.wallUs();
+            final boolean isPurged = isRequired || writer == null || isWanted && isComplete && !isCatchingUp &&
+                EntryFlyweight.version(memory, entry) < clock.wallUs() && !awaitsRewrite(entry);
+            if (isPurged && awaitsRewrite(entry))
+            {
+                displaced.removeAll(memory, entry, true);
+            }
             if (isPurged && writer != null)
             {
                 vector.add(writer, EntryFlyweight.counter(memory, entry));

@@ -38,13 +38,14 @@ public final class TableWriter
      *     reset when the node ID changes.
      * @return false if the entry is malformed or does not fit, in which case the message must not be sent.
      */
-    public boolean write(final MutableDirectBuffer buffer, final int at, final long number, final long nodeId)
+    public boolean write(
+        final MutableDirectBuffer buffer, final int at, final long number, final long nodeId, final long clientId)
     {
         final int length = BatchFlyweight.entryLength(buffer, at);
         final int payload = at + BatchFlyweight.ENTRY_HEADER_LENGTH;
         if (!BatchFlyweight.isFragment(buffer, at))
         {
-            return stamp(buffer, payload, length, nodeId) && store(buffer, payload, length);
+            return stamp(buffer, payload, length, nodeId) && store(clientId, buffer, payload, length);
         }
 
         if (FragmentFlyweight.offsetInMessage(buffer, payload) == 0)
@@ -64,9 +65,18 @@ public final class TableWriter
         }
 
         pendingVersion = 0;
-        final boolean isStored = store(assembler.message(), 0, assembler.length());
+        final boolean isStored = store(clientId, assembler.message(), 0, assembler.length());
         assembler.release();
         return isStored;
+    }
+
+    /** Schedules the withdrawal of the ephemeral entries of a client that has ended. */
+    public void withdraw(final long clientId)
+    {
+        if (replica.owners().end(clientId))
+        {
+            replica.lifetimes().reviewAll();
+        }
     }
 
     private boolean stamp(final MutableDirectBuffer buffer, final int entry, final int length, final long nodeId)
@@ -81,17 +91,21 @@ public final class TableWriter
         {
             version = pendingVersion + 1;
         }
+        // A client that restores an ephemeral entry supplies the previous version, so that later writes still win.
+        final long restored = EntryFlyweight.isEphemeral(buffer, entry) ? EntryFlyweight.version(buffer, entry) : 0;
+        if (restored > 0 && restored < version)
+        {
+            version = Math.max(restored, replica.isVacant(buffer, entry) ? replica.version(buffer, entry) : 0) + 1;
+        }
         EntryFlyweight.stamp(buffer, entry, version, nodeId, replica.nextCounter(nodeId));
         return true;
     }
 
-    private boolean store(final DirectBuffer buffer, final int entry, final int length)
+    private boolean store(final long clientId, final DirectBuffer buffer, final int entry, final int length)
     {
-        final MergeResult result = replica.apply(buffer, entry, length, replica.clock().wallUs());
+        final MergeResult result = replica.applyLocal(clientId, buffer, entry, length);
         if (result.isRejected())
         {
-            // No node will ever have this write, so its dot must not remain a hole in the vector.
-            replica.cover(EntryFlyweight.writer(buffer, entry), EntryFlyweight.counter(buffer, entry));
             health.onLocalWriteRejected(result);
         }
         return !result.isRejected();

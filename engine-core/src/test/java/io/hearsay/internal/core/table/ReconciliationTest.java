@@ -1,10 +1,10 @@
 package io.hearsay.internal.core.table;
 
-import io.hearsay.internal.core.testing.Seeded;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
+import io.hearsay.internal.core.testing.Seeded;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -264,6 +264,51 @@ class ReconciliationTest
 
         assertEquals("a", a.get("leader"));
         assertEquals("a", b.get("leader"));
+    }
+
+    @Test
+    void shouldWithdrawAClientsValuesAfterCompactionAndAChangeOfId()
+    {
+        a.putEphemeral("own", "first");
+        a.clientId++;
+        a.putEphemeral("other", "second");
+        a.purgeTombstones();
+        a.id += 100;
+        run(SECOND_US);
+
+        a.writer.withdraw(0);
+        run(SECOND_US);
+        assertEquals(Map.of("other", "second"), a.values());
+    }
+
+    @Test
+    void shouldKeepARestoredValueWhenThePreviousSessionEndsLater()
+    {
+        final UnsafeBuffer entry = a.putEphemeral("own", "up");
+        run(SECOND_US);
+        a.clientId++;
+        a.write(entry);
+
+        a.writer.withdraw(0);
+        run(SECOND_US);
+        assertEquals("up", a.get("own"));
+        assertEquals(List.of(), a.rewrites);
+    }
+
+    @Test
+    void shouldLetUnseenWritesWinAgainstAWithdrawalAndARestoredValue()
+    {
+        final UnsafeBuffer entry = a.putEphemeral("key", "a");
+        run(SECOND_US);
+        final UnsafeBuffer unseen = b.put("key", "b");
+        a.writer.withdraw(a.clientId++);
+        run(SECOND_US);
+        assertNull(a.get("key"));
+        a.write(entry);
+        assertEquals("a", a.get("key"));
+
+        a.receive(unseen);
+        assertEquals("b", a.get("key"));
     }
 
     @Test

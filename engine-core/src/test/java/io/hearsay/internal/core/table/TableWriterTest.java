@@ -63,14 +63,14 @@ class TableWriterTest
             BatchFlyweight.markFragment(message, 0);
             FragmentFlyweight.putHeader(message, payload, offset == 0 ? 0 : 2, offset, large.capacity());
             message.putBytes(payload + FragmentFlyweight.HEADER_LENGTH, large, offset, length);
-            assertTrue(writer.write(message, 0, offset == 0 ? 1 : 3, replica.id));
+            assertTrue(writer.write(message, 0, offset == 0 ? 1 : 3, replica.id, 0));
             if (offset == 0)
             {
                 replica.skewUs = 0;
                 replica.pass(0);
                 BatchFlyweight.entryLength(message, 0, small.capacity());
                 message.putBytes(payload, small, 0, small.capacity());
-                assertTrue(writer.write(message, 0, 2, replica.id));
+                assertTrue(writer.write(message, 0, 2, replica.id, 0));
             }
         }
 

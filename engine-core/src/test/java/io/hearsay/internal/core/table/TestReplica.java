@@ -38,12 +38,13 @@ final class TestReplica implements TableMemory
     final MemoryArchive archive = new MemoryArchive();
     private UnsafeBuffer memory;
     long id;
+    long clientId;
     long skewUs;
     int memoryLimit = Integer.MAX_VALUE;
     TableReplica table;
     TableHealth health;
     private TableClock clock;
-    private TableWriter writer;
+    TableWriter writer;
     private TableMaintenance maintenance;
     private long elapsedUs;
 
@@ -139,7 +140,7 @@ final class TestReplica implements TableMemory
         }
         BatchFlyweight.entryLength(message, 0, entry.capacity());
         message.putBytes(Short.BYTES, entry, 0, entry.capacity());
-        return writer.write(message, 0, 1, id) ?
+        return writer.write(message, 0, 1, id, clientId) ?
             new UnsafeBuffer(message, Short.BYTES, entry.capacity()) : null;
     }
 

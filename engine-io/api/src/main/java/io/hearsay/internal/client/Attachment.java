@@ -30,6 +30,7 @@ public final class Attachment implements AutoCloseable
     /** The helper that reconnects to the engine after the connection is lost, or null if reconnecting is disabled. */
     private final Reconnector reconnector;
     private final Connector connector;
+    final TableRecovery tables;
     private final boolean isPublishOnly;
     /**
      * The connection through which messages are published. Writing this field or {@link #polled} requires this object's
@@ -91,6 +92,7 @@ public final class Attachment implements AutoCloseable
     {
         connector = new Connector(directory, preferred, context, members, host, isNode);
         reconnector = context.reattaches() ? new Reconnector(connector) : null;
+        tables = new TableRecovery(host, context);
         isPublishOnly = context.isPublishOnly();
         isManualKeepAlive = context.isManualKeepAlive();
         this.host = host;
@@ -385,6 +387,10 @@ public final class Attachment implements AutoCloseable
                 transition(State.CONNECTED);
             }
         }
+        if (tables.maintain(current, nowNs))
+        {
+            connector.signal.signal();
+        }
     }
 
     private static State stateOf(final ClientConnection connection)
@@ -456,6 +462,7 @@ public final class Attachment implements AutoCloseable
             else
             {
                 next.continueFrom(old);
+                tables.onReplacing(old, next);
                 lastStaleRequestId = connector.requests.lastId();
                 current = next;
                 polled = isPublishOnly ? next : polled;
@@ -512,6 +519,7 @@ public final class Attachment implements AutoCloseable
             }
             action.accept(current);
             action.accept(polled);
+            tables.close();
             connector.signal.signal();
         }
     }

@@ -29,7 +29,7 @@ public final class ClientTable implements SharedTable
     private final LongSupplier syncState = () -> state(false);
     private final byte[] name;
 
-    /** Every member may write the rates of its listeners. */
+    /** Every member may write the rates of its listeners. They are rewritten regularly, and need no recovery. */
     private final boolean isRates;
     private final ExpandableArrayBuffer entry = new ExpandableArrayBuffer(1_024);
     private final ExpandableArrayBuffer pendingValue = new ExpandableArrayBuffer();
@@ -44,9 +44,17 @@ public final class ClientTable implements SharedTable
     private ClientConnection connection;
     private TableReader reader;
     private TableReader stampReader;
+
+    /** The previous engine's replica if the latest read has used it, and otherwise null. */
+    private LastReplica last;
+
+    /** The reader of the replica that the latest read has used. */
+    private TableReader source;
+    private TableReader watched;
+    private int watchedGeneration;
     private int pendingSlot;
 
-    /** The version of the latest read's slot of pending writes, or -1 if the read has returned a pending write. */
+    /** The version of the latest read's slot of pending writes, or -1 if its value must not be cached. */
     private long pendingVersion;
 
     ClientTable(final Attachment attachment, final String name, final Wait wait)
@@ -173,7 +181,7 @@ public final class ClientTable implements SharedTable
             {
                 return GossipClient.TOO_LONG;
             }
-            synchronized (connection.pendingWrites)
+            synchronized (attachment.tables)
             {
                 return offer(connection.pendingWrites, length);
             }
@@ -186,7 +194,9 @@ public final class ClientTable implements SharedTable
 
     private long offer(final PendingWrites pendingWrites, final int length)
     {
-        if (reader.mayOverflow(pendingWrites.update()) || !pendingWrites.hasCapacity(length))
+        final LastReplica replica = isRates ? null : attachment.tables.last();
+        if (reader.mayOverflow(pendingWrites.update()) || !pendingWrites.hasCapacity(length) ||
+            replica != null && !replica.writes.hasCapacity(length))
         {
             return connection.isConnected() ? GossipClient.BACK_PRESSURED : connection.disconnectedResult();
         }
@@ -200,6 +210,10 @@ public final class ClientTable implements SharedTable
         if (position > 0)
         {
             pendingWrites.add(entry, length, position);
+            if (!isRates)
+            {
+                attachment.tables.onWrite(connection, entry, length, position);
+            }
         }
         return position;
     }
@@ -212,7 +226,7 @@ public final class ClientTable implements SharedTable
         final MutableDirectBuffer value,
         final int valueOffset)
     {
-        if (keyLength > MAX_KEY_LENGTH || !enter())
+        if (keyLength > MAX_KEY_LENGTH || !enterForRead())
         {
             return NO_VALUE;
         }
@@ -222,17 +236,17 @@ public final class ClientTable implements SharedTable
             EntryFlyweight.put(entry, 0, 0, name, key, keyOffset, keyLength);
             pendingSlot = PendingWrites.slot(entry);
             final long version = connection.pendingWrites.version(pendingSlot);
-            final int length = connection.pendingWrites.get(entry, pendingValue);
-            pendingVersion = length == PendingWrites.NOT_PENDING ? version : -1;
+            final int length = unappliedWrites().get(entry, pendingValue);
+            pendingVersion = length == PendingWrites.NOT_PENDING && last == null ? version : -1;
             if (length > 0)
             {
                 value.putBytes(valueOffset, pendingValue, 0, length);
             }
-            return length == PendingWrites.NOT_PENDING ? reader.get(entry, 0, value, valueOffset) : length;
+            return length == PendingWrites.NOT_PENDING ? source.get(entry, 0, value, valueOffset) : length;
         }
         finally
         {
-            connection.exit();
+            exit(connection, last);
         }
     }
 
@@ -247,19 +261,20 @@ public final class ClientTable implements SharedTable
     @Override
     public int poll(final ChangeHandler changeHandler, final int limit)
     {
-        if (!enter())
+        if (!enterForRead())
         {
             return 0;
         }
 
         final ClientConnection entered = connection;
+        final LastReplica replica = last;
         try
         {
-            return watcher.poll(changes.to(changeHandler), limit);
+            return attachWatcher().poll(changes.to(changeHandler), limit);
         }
         finally
         {
-            entered.exit();
+            exit(entered, replica);
         }
     }
 
@@ -272,19 +287,20 @@ public final class ClientTable implements SharedTable
     @Override
     public int forEach(final ChangeHandler handler)
     {
-        if (!enter())
+        if (!enterForRead())
         {
             return 0;
         }
 
         final ClientConnection entered = connection;
+        final LastReplica replica = last;
         try
         {
-            return TableChanges.forEach(new TableIterator(reader, name), entered.pendingWrites, name, handler);
+            return TableChanges.forEach(new TableIterator(source, name), unappliedWrites(), name, handler);
         }
         finally
         {
-            entered.exit();
+            exit(entered, replica);
         }
     }
 
@@ -304,19 +320,20 @@ public final class ClientTable implements SharedTable
     private long state(final boolean isForChange)
     {
         attachment.keepAlive();
-        if (!enter())
+        if (!enterForRead())
         {
             return attachment.isTerminated() ? Wait.CLOSED : 0;
         }
 
         try
         {
-            final boolean isReady = isForChange ? watcher.hasChanges() : reader.isComplete();
+            final boolean isReady = isForChange ? attachWatcher().hasChanges() :
+                !attachment.tables.isRecovering() && reader.isComplete();
             return isReady ? 1 : attachment.isTerminated() ? Wait.CLOSED : 0;
         }
         finally
         {
-            connection.exit();
+            exit(connection, last);
         }
     }
 
@@ -350,6 +367,55 @@ public final class ClientTable implements SharedTable
     }
 
     /**
+     * Works like {@link #enter()}, but also selects the replica to read and keeps it mapped. If this method returns
+     * true, the caller must pass {@link #connection} and {@link #last} to {@link #exit}.
+     */
+    private boolean enterForRead()
+    {
+        while (enter())
+        {
+            final LastReplica replica = isRates ? null : attachment.tables.last();
+            // Without a last replica, only the newest connection is known to have synced.
+            if (replica == null ? attachment.current() == connection : replica.uses.enter())
+            {
+                source = replica == null ? reader : replica == last ? source : replica.newReader();
+                last = replica;
+                return true;
+            }
+            connection.exit();
+        }
+        return false;
+    }
+
+    private static void exit(final ClientConnection entered, final LastReplica replica)
+    {
+        if (replica != null)
+        {
+            replica.uses.exit();
+        }
+        entered.exit();
+    }
+
+    /** Returns the client's writes that the selected replica does not contain. */
+    private PendingWrites unappliedWrites()
+    {
+        return last == null ? connection.pendingWrites : last.writes;
+    }
+
+    /** Moves the watcher to the selected replica, and returns it. */
+    private TableWatcher attachWatcher()
+    {
+        if (watched != source)
+        {
+            final int generation = last == null ? connection.engineGeneration() : last.engineGeneration;
+            watcher.attach(source, watched != null && generation == watchedGeneration);
+            watched = source;
+            watchedGeneration = generation;
+        }
+        return watcher;
+    }
+
+    /**
      * Keeps the current connection's shared memory mapped, and creates a new table reader if the connection has
      * changed. If this method returns true, the caller must call {@link ClientConnection#exit()} afterwards.
      */
@@ -367,8 +433,6 @@ public final class ClientTable implements SharedTable
             {
                 reader = current.view.newTableReader();
                 stampReader = current.view.stampReader();
-                watcher.attach(
-                    reader, connection != null && connection.engineGeneration() == current.engineGeneration());
                 connection = current;
             }
         }

@@ -17,7 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Keeps a copy of each table write that a client has submitted and the engine has not applied yet, so that the client
  * reads its own writes.
  * <p>
- * The copies are stored in a circular buffer and chained by key hash, newest first. Writers hold this object's lock, so
+ * The copies are stored in a circular buffer and chained by key hash, newest first. Writers hold the write lock, so
  * that the copies have the same order as the writes in the publication ring. Readers take no lock and never retry. A
  * copy is overwritten only after the engine has applied its write, so a reader that loses a race reads the table.
  * <pre>
@@ -66,7 +66,7 @@ final class PendingWrites
 
     /**
      * Discards the writes that the engine has applied, and returns the table space in bytes that the remaining writes
-     * may need. The caller must hold this object's lock.
+     * may need. The caller must hold the write lock.
      */
     long update()
     {
@@ -88,13 +88,13 @@ final class PendingWrites
         return newestBySlot.get(slot);
     }
 
-    /** Returns true if an entry can be added. The caller must hold this object's lock. */
+    /** Returns true if an entry can be added. The caller must hold the write lock. */
     boolean hasCapacity(final int length)
     {
         return head - tail + footprint(length) <= CAPACITY;
     }
 
-    /** Adds a write after {@link #hasCapacity} has returned true. The caller must hold this object's lock. */
+    /** Adds a write after {@link #hasCapacity} has returned true. The caller must hold the write lock. */
     void add(final DirectBuffer entry, final int length, final long ringPosition)
     {
         if (buffer == null)

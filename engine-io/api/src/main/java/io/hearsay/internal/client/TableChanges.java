@@ -85,7 +85,7 @@ final class TableChanges implements TableWatcher.Handler
     {
         if (isHidden || EntryFlyweight.isRemoved(buffer, offset))
         {
-            final RemovalCause cause = EntryFlyweight.isEphemeral(buffer, offset) ? RemovalCause.OWNER_ABSENT :
+            final RemovalCause cause = EntryFlyweight.keepsOwners(buffer, offset) ? RemovalCause.OWNER_ABSENT :
                 isHidden || EntryFlyweight.hasFlag(buffer, offset, EntryFlyweight.EXPIRED) ?
                 RemovalCause.EXPIRED : RemovalCause.REMOVED;
             handler.onRemove(buffer, keyOffset(buffer, offset), EntryFlyweight.keyLength(buffer, offset), cause);

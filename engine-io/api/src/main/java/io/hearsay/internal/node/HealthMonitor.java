@@ -180,7 +180,7 @@ final class HealthMonitor implements Component
     /** Returns true if messages reach the listeners that are not blocked, and are not long delayed. */
     boolean isReceiving()
     {
-        return isReceiving && mailboxes.excess() < 0 && client.isConnected();
+        return isReceiving && mailboxes.excess() < 0 && client.isConnected() && !client.isRecovering();
     }
 
     Health health()
@@ -202,6 +202,10 @@ final class HealthMonitor implements Component
         if (problems.isEmpty() && !client.isConnected())
         {
             problems.add("the client is not attached to the engine");
+        }
+        if (problems.isEmpty() && client.isRecovering())
+        {
+            problems.add("the client has reattached, and its tables are not in sync yet");
         }
 
         return problems.isEmpty() ? problems : problems.stream().distinct().toList();

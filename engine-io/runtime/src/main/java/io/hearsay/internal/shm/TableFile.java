@@ -144,7 +144,7 @@ public final class TableFile implements TableMemory, AutoCloseable
     }
 
     /** Returns a view of this open file for a reader, which must be closed separately. */
-    TableFile share()
+    public TableFile share()
     {
         return new TableFile(region.retain(), tableLength, null);
     }

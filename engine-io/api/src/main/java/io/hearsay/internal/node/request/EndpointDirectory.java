@@ -179,7 +179,7 @@ public final class EndpointDirectory
         {
             synchronized (this)
             {
-                if (isOutdated && !isClosed && client.isConnected())
+                if (isOutdated && !isClosed && client.isConnected() && !client.isRecovering())
                 {
                     advertise();
                 }
@@ -192,7 +192,7 @@ public final class EndpointDirectory
     /** Returns true if {@link #doWork} has something to do. */
     public boolean isChanged()
     {
-        return isOutdated || hasWaiters;
+        return isOutdated && !client.isRecovering() || hasWaiters;
     }
 
     public synchronized void close()

@@ -89,16 +89,16 @@ public final class TopicRates implements ChangeHandler
         return pacers.values();
     }
 
-    /** Returns a key for the rates of one subscription. */
+    /** Returns a key for the rates of one subscription, without the node ID, which changes with the engine. */
     public String newKey(final TopicName topic)
     {
-        return HexFormat.of().toHexDigits(client.nodeId()) + HexFormat.of().toHexDigits(host.random()) + topic;
+        return HexFormat.of().toHexDigits(host.random()) + topic;
     }
 
     /** Limits each publisher of a topic. Returns false if the table cannot accept the write now. */
     public boolean advertise(final String key, final long bytesPerSecond)
     {
-        final DirectBuffer keyBytes = new UnsafeBuffer(key.getBytes(StandardCharsets.UTF_8));
+        final DirectBuffer keyBytes = new UnsafeBuffer(withNodeId(key).getBytes(StandardCharsets.UTF_8));
         final DirectBuffer value = new UnsafeBuffer(ByteBuffer.allocate(Long.BYTES).putLong(bytesPerSecond).array());
         return table().putEphemeral(keyBytes, 0, keyBytes.capacity(), value, 0, Long.BYTES) > 0;
     }
@@ -106,7 +106,7 @@ public final class TopicRates implements ChangeHandler
     /** Lifts a limit. Returns false if the caller should try again. */
     public boolean withdraw(final String key)
     {
-        return table().remove(key) != GossipClient.BACK_PRESSURED;
+        return table().remove(withNodeId(key)) != GossipClient.BACK_PRESSURED;
     }
 
     /** Reads the rates. A node that is publishing calls this method often, because it receives its own messages. */
@@ -150,6 +150,11 @@ public final class TopicRates implements ChangeHandler
         {
             rates.remove(key);
         }
+    }
+
+    private String withNodeId(final String key)
+    {
+        return HexFormat.of().toHexDigits(client.nodeId()) + key;
     }
 
     private SharedTable table()

@@ -1,0 +1,308 @@
+package io.hearsay.system.table;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+import io.hearsay.Hearsay;
+import io.hearsay.Table;
+import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.SharedTable;
+import io.hearsay.internal.core.testing.Allocation;
+import io.hearsay.internal.node.Node;
+import io.hearsay.internal.sim.SimulatedHost;
+import io.hearsay.system.fixture.PollingFixture;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Tests the tables, ephemeral entries and endpoints of attached processes while they and their engine come and go. */
+class AttachedTableTest extends PollingFixture
+{
+    private static final String TABLE = "services";
+
+    private final Path directory = simulation.directory().resolve("shared");
+    private Hearsay peer;
+    private Table<String> remote;
+    private Hearsay engine;
+    private int engineCount;
+
+    enum End
+    {
+        CLOSE, KILL, TIMEOUT
+    }
+
+    @BeforeEach
+    void startCluster()
+    {
+        peer = join("peer");
+        remote = peer.table(TABLE);
+        get(remote.put("fixed", "1"));
+        startEngine();
+        assertTrue(engine.awaitInitialSync(LONG));
+    }
+
+    private void startEngine()
+    {
+        engine = build("engine-" + ++engineCount, context -> context.directory(directory)).start();
+    }
+
+    /** Replaces the engine with an engine that cannot sync until the network is healed. */
+    private void restartInIsolation(final boolean isKilled)
+    {
+        if (isKilled)
+        {
+            kill(engine);
+        }
+        else
+        {
+            close(engine);
+        }
+        separate("peer", "engine-" + (engineCount + 1));
+        startEngine();
+        simulation.run(ofSeconds(2));
+    }
+
+    private Hearsay service(final String name)
+    {
+        final Hearsay node = create(name, builder -> builder.attach(directory).onError(errors::add)).start();
+        assertTrue(node.awaitInitialSync(LONG));
+        return node;
+    }
+
+    private GossipClient connect()
+    {
+        final ClientContext context = new ClientContext().reattach(true).publishOnly(true).errorHandler(errors::add);
+        return host("client").call(() -> GossipClient.connect(directory, context));
+    }
+
+    private void putEphemeral(final SharedTable table, final String key, final String value)
+    {
+        final UnsafeBuffer bytes = new UnsafeBuffer((key + value).getBytes(StandardCharsets.UTF_8));
+        await(() -> table.putEphemeral(bytes, 0, key.length(), bytes, key.length(), value.length()) > 0, "space");
+    }
+
+    private void recover(final Hearsay service)
+    {
+        simulation.network().heal();
+        await(() -> service.state() == Hearsay.State.RUNNING, "the recovery");
+        simulation.run(ofSeconds(1));
+    }
+
+    private void recordChanges(final Table<String> table)
+    {
+        get(table.watch(change ->
+            events.add(change.key() + "=" + (change.newValue() == null ? change.cause() : change.newValue()))).ready());
+        events.clear();
+    }
+
+    private void assertChanges(final String... expected)
+    {
+        assertEquals(List.of(expected), events.stream().sorted().toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReadLastReplicaUntilNewEngineHasSynced(final boolean isKilled)
+    {
+        final Hearsay service = service("service");
+        final Table<String> table = service.table(TABLE);
+        service.endpoint("quote").serveSync(request -> "1.09");
+        get(table.putEphemeral("own", "up"));
+        get(service("sibling").table(TABLE).putEphemeral("sibling", "up"));
+        get(remote.putEphemeral("peer", "up"));
+        get(peer.table("unopened").put("key", "value"));
+        recordChanges(table);
+
+        for (int i = 0; i < 2; i++)
+        {
+            restartInIsolation(isKilled);
+            awaitProblem(service, "has reattached");
+            assertEquals(Hearsay.State.DEGRADED, service.state());
+            assertFalse(Node.of(service).invalidations().isUsable());
+            assertEquals("1", table.get("fixed"));
+            assertEquals(Map.of("fixed", "1", "own", "up", "sibling", "up", "peer", "up"), Map.copyOf(table.asMap()));
+            assertEquals("value", service.table("unopened").get("key"));
+        }
+        get(remote.put("fixed", "2"));
+        recover(service);
+
+        assertChanges("fixed=2");
+        assertTrue(Node.of(service).invalidations().isUsable());
+        assertEquals("2", table.get("fixed"));
+        assertEquals("up", remote.get("own"));
+        assertEquals("1.09", get(peer.endpoint("quote").requestAny("EURUSD", LONG)));
+    }
+
+    @Test
+    void shouldReadOwnWritesAndLimitThemWhileReadingLastReplica()
+    {
+        final SharedTable table = connect().table(TABLE);
+        putEphemeral(table, "updated", "old");
+        putEphemeral(table, "removed", "old");
+        restartInIsolation(false);
+
+        putEphemeral(table, "updated", "new");
+        assertTrue(table.remove("removed") > 0);
+        for (int i = 0; i < 4; i++)
+        {
+            assertTrue(table.put("large", "x".repeat(60_000)) > 0);
+            simulation.run(ofMillis(100));
+        }
+        assertEquals(GossipClient.BACK_PRESSURED, table.put("large", "x".repeat(60_000)));
+        assertEquals("new", table.get("updated"));
+        assertNull(table.get("removed"));
+        assertEquals(3, table.size());
+        assertFalse(table.awaitInitialSync(0));
+
+        simulation.network().heal();
+        assertTrue(table.awaitInitialSync(LONG.toNanos()));
+        assertEquals("new", table.get("updated"));
+        assertNull(table.get("removed"));
+        assertTrue(table.put("large", "x".repeat(60_000)) > 0);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldRestoreOnlyEntriesThatNobodyHasChanged(final End end)
+    {
+        final Hearsay service = service("service");
+        final Table<String> table = service.table(TABLE);
+        service.endpoint("quote").serveSync(request -> "1.09");
+        List.of("kept", "own removal", "early", "late", "replaced", "shared")
+            .forEach(key -> get(table.putEphemeral(key, "service")));
+        get(table.remove("own removal"));
+        get(remote.remove("early"));
+        if (end == End.TIMEOUT)
+        {
+            host("service").suspend(ofSeconds(20));
+        }
+        else
+        {
+            restartInIsolation(end == End.KILL);
+        }
+        await(() -> remote.get("kept") == null, "the owner's absence");
+        get(remote.remove("late"));
+        get(remote.put("replaced", "peer"));
+        get(remote.putEphemeral("shared", "peer"));
+        recordChanges(remote);
+
+        recover(service);
+        assertChanges("kept=service");
+        assertEquals("1.09", get(peer.endpoint("quote").requestAny("EURUSD", LONG)));
+        close(peer);
+        await(() -> "service".equals(table.get("shared")), "the remaining owner's value");
+    }
+
+    @Test
+    void shouldRestoreEntriesWhenNoReplicaHasSurvived()
+    {
+        final SharedTable table = connect().table(TABLE);
+        IntStream.range(0, 5_000).forEach(i -> putEphemeral(table, "key-" + i, "up"));
+        putEphemeral(table, "large", "x".repeat(60_000));
+        await(() -> remote.get("large") != null, "the writes");
+        get(remote.remove("key-7"));
+        close(peer);
+        close(engine);
+
+        final SimulatedHost seed =
+            simulation.newHost("seed", simulation.newAddress(), "", Map.of("hearsay.tableLength", "1m"));
+        nodes.add(seed.call(() -> Hearsay.builder().directory(directory).build().start()));
+        awaitError("Cannot restore 1 ephemeral");
+        assertEquals(4_999, table.size());
+        assertNull(table.get("key-7"));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldWithdrawOnlyOwnershipOfClientThatEnds(final End end)
+    {
+        final Hearsay service = service("service");
+        final Hearsay sibling = service("sibling");
+        get(service.endpoint("quote").serveSync(request -> "service").ready());
+        get(sibling.endpoint("quote").serveSync(request -> "sibling").ready());
+        get(sibling.table(TABLE).putEphemeral("earlier", "sibling"));
+        get(remote.putEphemeral("remote", "peer"));
+        List.of("own", "earlier", "later", "remote")
+            .forEach(key -> get(service.table(TABLE).putEphemeral(key, "service")));
+        get(service.table(TABLE).put("plain", "service"));
+        get(sibling.table(TABLE).putEphemeral("later", "sibling"));
+        recordChanges(remote);
+
+        nodes.remove(service);
+        switch (end)
+        {
+            case CLOSE -> service.close();
+            case KILL -> host("service").kill();
+            default -> host("service").suspend(NEVER);
+        }
+        await(() -> events.contains("remote=peer"), "the withdrawal");
+        events.remove("remote=OWNER_ABSENT");
+        assertChanges("earlier=sibling", "own=OWNER_ABSENT", "remote=peer");
+        assertEquals("sibling", get(peer.endpoint("quote").requestAny("EURUSD", LONG)));
+
+        close(sibling);
+        simulation.run(ofSeconds(1));
+        assertEquals(Map.of("fixed", "1", "plain", "service", "remote", "peer"), engine.table(TABLE).asMap());
+    }
+
+    @Test
+    void shouldNotAllocateForEphemeralWrites()
+    {
+        final SharedTable table = connect().table(TABLE);
+        final UnsafeBuffer bytes = new UnsafeBuffer(new byte[200]);
+        Allocation.assertMeasurementEndsAt(0, 20, () ->
+        {
+            simulation.run(ofMillis(100));
+            return Allocation.of(() ->
+            {
+                for (int i = 0; i < 100; i++)
+                {
+                    assertTrue(table.remove(bytes, 0, 8) > 0);
+                    bytes.putLong(0, bytes.getLong(0) + 1);
+                    assertTrue(table.putEphemeral(bytes, 0, 8, bytes, 0, 2 * i) > 0);
+                    assertTrue(table.putEphemeral(bytes, 8, 1 + i % 10, bytes, 0, i) > 0);
+                }
+            });
+        });
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void shouldReleaseReplicasOfPreviousEngines() throws IOException
+    {
+        final Hearsay service = service("service");
+        restartInIsolation(false);
+        restartInIsolation(false);
+        assertEquals(1, deletedMappingCount());
+        recover(service);
+        assertEquals(0, deletedMappingCount());
+
+        restartInIsolation(false);
+        close(service);
+        assertEquals(0, deletedMappingCount());
+    }
+
+    private long deletedMappingCount() throws IOException
+    {
+        return Files.readAllLines(Path.of("/proc/self/maps")).stream()
+            .filter(line -> line.contains(directory + "/table.dat (deleted)")).count();
+    }
+}
