@@ -282,7 +282,7 @@ class GossipEngineTest
                 await(() -> poll(to) > 0, invoker::invoke);
             }
 
-            a.close();
+            a.requestClose();
             assertFalse(a.isClosed());
             // Engine a needs further duty cycles to notify engine b of its departure.
             await(a::isClosed, invoker::invoke);

@@ -46,7 +46,7 @@ class MulticastTest
     void stop()
     {
         CloseHelper.closeAll(clients);
-        CloseHelper.closeAll(engines);
+        engines.forEach(GossipEngine::requestClose);
         final List<Throwable> errorsBeforeClose = List.copyOf(errors);
         // Ignore shutdown errors, because each engine leaves while its peers are not being run.
         CloseHelper.closeAll(invokers);

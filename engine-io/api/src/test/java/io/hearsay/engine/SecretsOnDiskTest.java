@@ -146,7 +146,7 @@ class SecretsOnDiskTest
                 written.add(Files.readAllBytes(file));
             }
         }
-        assertEquals(6, written.size(), "engine.dat, table.dat and one client file per node");
+        assertEquals(4, written.size(), "engine.dat and table.dat per node");
         assertTrue(written.stream().anyMatch((bytes) -> new String(bytes, ISO_8859_1).contains("no address at all")));
         written.add(errors.toString().getBytes(UTF_8));
         return written;

@@ -437,7 +437,8 @@ public final class Attachment implements AutoCloseable
             return null;
         }
 
-        final String cause = connection.state() == ClientFileDescriptor.STATE_CLOSED ?
+        final String cause = connection.reader.isCorrupt() ? "its delivery ring is corrupt" :
+            connection.state() == ClientFileDescriptor.STATE_CLOSED ?
             ClientConnection.toCloseReason(connection.reason()).explanation() :
             connection.hasEngineEnded() ? "the engine has died, so unconfirmed messages may be lost" :
             "the engine has not run for hearsay.clientLivenessTimeout";

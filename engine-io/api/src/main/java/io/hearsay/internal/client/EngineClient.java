@@ -204,12 +204,6 @@ public final class EngineClient implements GossipClient
         return reservedTable(name);
     }
 
-    /** Returns true from a reattachment until the client reads the new replica and has restored its entries. */
-    public boolean isRecovering()
-    {
-        return attachment().tables.isRecovering();
-    }
-
     /** Opens a table, even if its name is reserved. */
     ClientTable reservedTable(final String name)
     {

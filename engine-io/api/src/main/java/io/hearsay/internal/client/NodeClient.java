@@ -104,6 +104,12 @@ public final class NodeClient implements AutoCloseable
         return api().isConnected();
     }
 
+    /** Returns true from a reattachment until the client reads the new replica and has restored its entries. */
+    public boolean isRecovering()
+    {
+        return attachment().tables.isRecovering();
+    }
+
     public long nodeId()
     {
         return api().nodeId();

@@ -198,7 +198,7 @@ class GossipClientTest
     }
 
     @Test
-    void shouldKeepOpenClaimUsableAfterClose()
+    void shouldKeepOpenClaimWritableAfterClose()
     {
         final MessageClaim claim = new RingClaim();
         final GossipClient client = connect(new ClientContext());
@@ -206,10 +206,8 @@ class GossipClientTest
         client.close();
         invoker.invoke();
         claim.buffer().putStringWithoutLengthAscii(0, "late");
-        claim.commit();
-        invoker.invoke();
 
-        assertEquals("late", new String(engine.published.get(0), StandardCharsets.US_ASCII));
+        assertFalse(claim.commit());
     }
 
     @Test
@@ -305,8 +303,10 @@ class GossipClientTest
             engine.file.activityMs(1);
             ((EngineClient)client).attachment().maintain(0);
             assertTrue(client.isConnected(), "The client must recover when the engine's heartbeat resumes");
+
+            engine.agent.local().close(); // Without a doorbell, a new client can only check the age of the heartbeat.
             final IllegalStateException rejection =
-                assertThrows(IllegalStateException.class, () -> GossipClient.connect(directory));
+                assertThrows(IllegalStateException.class, () -> connect(new ClientContext().connectTimeoutNs(0)));
             assertTrue(rejection.getMessage().contains("is no longer running"), rejection.getMessage());
         }
     }

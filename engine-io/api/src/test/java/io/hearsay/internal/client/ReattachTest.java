@@ -164,9 +164,10 @@ class ReattachTest
         closingInvoker.start();
 
         final Exception ex =
-            assertThrows(IllegalStateException.class, () -> connect(context().engineInvoker(closingInvoker)));
+            assertThrows(IllegalStateException.class,
+            () -> connect(context().engineInvoker(closingInvoker).connectTimeoutNs(10_000_000)));
 
-        assertTrue(ex.getMessage().contains("is closing"), ex.getMessage());
+        assertTrue(ex.getMessage().matches(".* is (closing|no longer running).*"), ex.getMessage());
     }
 
     @Test
@@ -228,7 +229,7 @@ class ReattachTest
             pollAll(client);
 
             assertEquals(List.of("1/b"), received);
-            assertEquals(1, failures.size(), "without a gap handler, the error handler is notified");
+            assertEquals(2, failures.size(), "the disconnection and the gap");
         }
         invoker.invoke();
     }

@@ -1,6 +1,7 @@
 package io.hearsay.internal.engine;
 
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.function.Consumer;
 
@@ -156,6 +157,11 @@ final class ClientRegistry implements MessageHandler
         try
         {
             return ClientFile.open(directory.path(), clientId);
+        }
+        catch (final NoSuchFileException ignore)
+        {
+            counters.increment(CounterDescriptor.CLIENTS_REJECTED); // The client has stopped waiting for a response.
+            return null;
         }
         catch (final IOException ex)
         {

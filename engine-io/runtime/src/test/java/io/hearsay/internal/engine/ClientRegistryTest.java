@@ -190,10 +190,11 @@ class ClientRegistryTest
     }
 
     @Test
-    void shouldNotFillErrorLogWithInvalidCommands()
+    void shouldNotFillErrorLogWithInvalidCommands() throws IOException
     {
         for (int i = 0; i < 1_000; i++)
         {
+            Files.createFile(directory.resolve(ClientFileDescriptor.fileName(1_000 + i)));
             command(CommandDescriptor.ATTACH_TYPE_ID, 1_000 + i);
             command(1_000 + i, i);
             registry.onMessage(1_000 + i, command, 0, CommandDescriptor.LENGTH - 1);
@@ -226,7 +227,7 @@ class ClientRegistryTest
         command(CommandDescriptor.ATTACH_TYPE_ID, 3);
         assertEquals(100, Files.size(directory.resolve("client-2.dat")));
         assertEquals(3, engine.counters.get(CounterDescriptor.CLIENTS_REJECTED));
-        assertEquals(3, engine.errors.size());
+        assertEquals(2, engine.errors.size(), "A client without a file has given up, which is no error.");
 
         engine.maxClients = 0;
         try (ClientFile tooMany = attach(4))

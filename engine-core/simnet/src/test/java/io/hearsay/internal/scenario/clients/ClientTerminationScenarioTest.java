@@ -64,11 +64,9 @@ class ClientTerminationScenarioTest
     private static void assertDrainsDespiteBackPressure(final boolean isDead)
     {
         final SimulatedCluster cluster = new SimulatedCluster(1)
-            .set(EngineOption.LOG_LENGTH, MIN_BUFFER_LENGTH)
-            .set(EngineOption.CLIENT_LIVENESS_TIMEOUT, TIMEOUT_NS);
+            .set(EngineOption.LOG_LENGTH, MIN_BUFFER_LENGTH);
         final SimulatedNode node = cluster.add();
         final SimulatedClient leaving = node.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH));
-        cluster.set(EngineOption.CLIENT_LIVENESS_TIMEOUT, 60 * SECOND_NS);
         final SimulatedNode full = cluster.add();
         final SimulatedClient stalled =
             full.attach(new SimulatedClient().rings(MIN_BUFFER_LENGTH, MIN_BUFFER_LENGTH).rate(0));
@@ -170,34 +168,13 @@ class ClientTerminationScenarioTest
     }
 
     @Test
-    void shouldWaitUntilTimeoutForUncommittedClaimsOfDetachedClient()
-    {
-        final SimulatedCluster cluster = cluster(3);
-        final SimulatedNode node = cluster.node(0);
-        final SimulatedClient leaving = node.attach(new SimulatedClient());
-        final int uncommittedLength = openClaims(leaving);
-        assertTrue(node.agent().detach(leaving.id()));
-
-        cluster.run(TIMEOUT_NS - 10 * MS_NS);
-        assertEquals(List.of("before"), texts(cluster));
-        assertFalse(leaving.isClosed());
-        cluster.run(20 * MS_NS);
-
-        assertEquals(List.of("before", "after a claim", "after a hole"), texts(cluster));
-        assertClosed(node, leaving, ClientPort.CLOSED_BY_CLIENT);
-        assertEquals(0, node.counter(CounterDescriptor.CLIENT_TIMEOUTS));
-        assertEquals(uncommittedLength, node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED));
-    }
-
-    @Test
-    void shouldNotWaitForClaimsOfClientThatCrashesAfterDetaching()
+    void shouldNotWaitForClaimsOfDetachedClient()
     {
         final SimulatedCluster cluster = cluster(4);
         final SimulatedNode node = cluster.node(0);
         final SimulatedClient leaving = node.attach(new SimulatedClient());
         openClaims(leaving);
         assertTrue(node.agent().detach(leaving.id()));
-        assertTrue(node.agent().abandon(leaving.id()));
 
         cluster.run(10 * MS_NS);
 
@@ -206,27 +183,6 @@ class ClientTerminationScenarioTest
         assertEquals(
             0, node.counter(CounterDescriptor.CLIENT_TIMEOUTS),
             "A client that detached gracefully should not count as timed out");
-    }
-
-    @Test
-    void shouldPublishClaimThatDetachedClientCommitsBeforeTimeout()
-    {
-        final SimulatedCluster cluster = cluster(5);
-        final SimulatedNode node = cluster.node(0);
-        final SimulatedClient leaving = node.attach(new SimulatedClient());
-        final int claim = leaving.publication().tryClaim(
-            PublicationDescriptor.MESSAGE_TYPE_ID, PublicationDescriptor.PAYLOAD_OFFSET);
-        assertTrue(leaving.offer("after"));
-        assertTrue(node.agent().detach(leaving.id()));
-        cluster.run(TIMEOUT_NS / 2);
-        cluster.ledger().onOffered(node.nodeId(), 0, new byte[0]);
-        leaving.publication().commit(claim);
-
-        cluster.run(10 * MS_NS);
-
-        assertEquals(List.of("", "after"), texts(cluster));
-        assertClosed(node, leaving, ClientPort.CLOSED_BY_CLIENT);
-        assertEquals(0, node.counter(CounterDescriptor.PUBLICATIONS_ABANDONED));
     }
 
     @Test
@@ -382,7 +338,6 @@ class ClientTerminationScenarioTest
     private static SimulatedCluster cluster(final long seed)
     {
         final SimulatedCluster cluster = new SimulatedCluster(seed)
-            .set(EngineOption.CLIENT_LIVENESS_TIMEOUT, TIMEOUT_NS)
             .link(SimulatedLink.LAN.withDelay(50_000, 50_000)).start(2);
         cluster.run(50 * MS_NS);
         return cluster;
