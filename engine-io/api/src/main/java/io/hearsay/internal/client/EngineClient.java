@@ -17,6 +17,7 @@ import io.hearsay.engine.SharedTable;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.Permissions;
 import io.hearsay.internal.core.table.TableLimits;
+import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.shm.ClientEvents;
@@ -453,5 +454,6 @@ public final class EngineClient implements GossipClient
     {
         ClientHeartbeat.remove(spaceWait.host(), attachment);
         attachment.close();
+        ErrorLogger.flush();
     }
 }

@@ -16,6 +16,7 @@ import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.engine.CounterReader;
 import io.hearsay.internal.engine.EngineAgent;
 import io.hearsay.internal.engine.EngineResources;
+import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.member.MemberSnapshot;
@@ -193,6 +194,7 @@ public final class EmbeddedEngine implements GossipEngine
         }
 
         CloseHelper.close(thread == null ? agent::onClose : thread);
+        ErrorLogger.flush();
     }
 
     @Override

@@ -33,6 +33,7 @@ import io.hearsay.internal.engine.EngineResources;
 import io.hearsay.internal.engine.LogMemory;
 import io.hearsay.internal.engine.Wakeups;
 import io.hearsay.internal.host.ChannelSelector;
+import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.keys.KeyRotation;
@@ -93,6 +94,7 @@ public final class EngineLauncher
         catch (final IOException ex)
         {
             undo();
+            ErrorLogger.flush();
             throw new UncheckedIOException(
                 "Cannot use engine directory " + inputs.directory + ": " + FileFailure.describe(ex), ex);
         }

@@ -200,7 +200,7 @@ public final class Invalidations implements Component
         if (!hasReportedClosed)
         {
             hasReportedClosed = true;
-            ErrorLogger.INSTANCE.onError(new NodeClosedException("Cannot send an invalidation of " + topic +
+            ErrorLogger.BLOCKING.onError(new NodeClosedException("Cannot send an invalidation of " + topic +
                 ", because the node is closed. Other members may keep the old value until it expires. Stop " +
                 "changing cached data before closing the node."));
         }

@@ -10,6 +10,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.host.Wait;
@@ -331,6 +332,7 @@ public final class EngineAgent implements Agent
         {
             release();
             exit();
+            ErrorLogger.flush();
             if (isInterrupted)
             {
                 Thread.currentThread().interrupt();

@@ -1,14 +1,19 @@
 package io.hearsay.internal.engine;
 
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.EventLog;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.ErrorLogger;
+import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.ThreadTerminatedException;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.AtomicBuffer;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.errors.DistinctErrorLog;
 
@@ -23,15 +28,19 @@ public final class EngineErrors implements EventLog, AutoCloseable
 {
     /**
      * The maximum number of distinct error messages that are remembered in order to recognize repeated errors. Once the
-     * limit is reached, every new error is treated as a repeat. The error log fills up before that happens.
+     * limit is reached, one new error per interval replaces the oldest, and the others are only counted.
      */
     private static final int MAX_DISTINCT = 1_024;
+    private static final long EVICTION_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
-    private final Map<String, Throwable> firstByText = new HashMap<>();
+    private final Map<String, Throwable> firstByText = new LinkedHashMap<>();
+    private final AtomicLong omittedCount = new AtomicLong();
+    private final NanoClock clock = Host.CURRENT.get();
     private final CounterReader counters;
     private final ErrorHandler next;
     private final boolean isDistinctOnly;
     private DistinctErrorLog log;
+    private long admittedNs;
 
     /**
      * Creates a handler that forwards every error to <code>next</code>. If <code>next</code> is null, the first
@@ -63,7 +72,8 @@ public final class EngineErrors implements EventLog, AutoCloseable
         final boolean isNew = log(throwable);
         if (isNew || !isDistinctOnly)
         {
-            notifyHandler(next, throwable);
+            reportOmitted();
+            ErrorLogger.report(next, throwable);
         }
     }
 
@@ -83,7 +93,7 @@ public final class EngineErrors implements EventLog, AutoCloseable
         try
         {
             final String text = throwable.toString();
-            final boolean isNew = !firstByText.containsKey(text) && firstByText.size() < MAX_DISTINCT;
+            final boolean isNew = !firstByText.containsKey(text) && tryAdmit();
             if (isNew)
             {
                 firstByText.put(text, throwable);
@@ -102,26 +112,40 @@ public final class EngineErrors implements EventLog, AutoCloseable
         }
     }
 
-    private static void notifyHandler(final ErrorHandler handler, final Throwable throwable)
+    /** Returns true if a new error can be remembered, and otherwise counts it. */
+    private boolean tryAdmit()
     {
-        try
+        if (firstByText.size() == MAX_DISTINCT)
         {
-            handler.onError(throwable);
-        }
-        catch (final Throwable ex)
-        {
-            if (ex != throwable)
+            if (clock.nanoTime() - admittedNs < EVICTION_INTERVAL_NS)
             {
-                ex.addSuppressed(throwable);
+                omittedCount.incrementAndGet();
+                return false;
             }
-            ex.printStackTrace();
+            firstByText.remove(firstByText.keySet().iterator().next());
+        }
+        admittedNs = clock.nanoTime();
+        return true;
+    }
+
+    private void reportOmitted()
+    {
+        final long count = omittedCount.getAndSet(0);
+        if (count > 0 && isDistinctOnly)
+        {
+            ErrorLogger.report(next, new Warning(Warning.Code.ERRORS_DISCARDED,
+                "Discarded " + count + " errors to limit the log's growth. Set an error handler to receive them all."));
         }
     }
 
     /** Stops writing to the error log, so that its memory can be unmapped. Idempotent. */
     @Override
-    public synchronized void close()
+    public void close()
     {
-        log = null;
+        synchronized (this)
+        {
+            log = null;
+        }
+        reportOmitted();
     }
 }

@@ -173,7 +173,7 @@ public interface Host extends NanoClock, EpochClock
      */
     default ErrorHandler errorHandler()
     {
-        return ErrorLogger.INSTANCE;
+        return ErrorLogger.BLOCKING;
     }
 
     /** Creates an incomplete future. In a simulation, waiting on the future runs the simulation instead of blocking. */

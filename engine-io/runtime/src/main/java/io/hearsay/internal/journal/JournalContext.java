@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.host.Disk;
+import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
@@ -78,7 +79,7 @@ public record JournalContext(
     /** Creates a configuration with background maintenance, which prints errors to standard error. */
     public JournalContext(final Path directory, final Limits limits, final Timing timing, final Host host)
     {
-        this(directory, limits, timing, host, Throwable::printStackTrace, host.disk(directory), false);
+        this(directory, limits, timing, host, ErrorLogger.INSTANCE, host.disk(directory), false);
     }
 
     public JournalContext withErrorHandler(final ErrorHandler handler)

@@ -99,6 +99,7 @@ class EngineErrorsTest
         errors.close();
         errors.onError(here());
         errors.onError(new IOException("late"));
+        ErrorLogger.flush();
 
         assertEquals(List.of("no route to 10.0.0.5:7400", "late"), logged);
     }

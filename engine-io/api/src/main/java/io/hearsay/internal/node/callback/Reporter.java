@@ -34,10 +34,10 @@ public final class Reporter implements EventLog
      */
     public Reporter(final ErrorHandler handler, final Host host, final CallbackPool pool)
     {
-        this.handler = handler == null ? ErrorLogger.INSTANCE : handler;
+        this.handler = handler == null ? ErrorLogger.BLOCKING : handler;
         callbackErrorHandler = handler == null ? host.errorHandler() : handler;
         logsEvents = host == Host.REAL;
-        mailboxes = new Mailboxes(pool, BUDGET, ErrorLogger.INSTANCE);
+        mailboxes = new Mailboxes(pool, BUDGET, ErrorLogger.BLOCKING);
         handlerCalls = mailboxes.create("the error handler", null);
         loggerCalls = mailboxes.create("the logger", null);
     }
@@ -46,9 +46,9 @@ public final class Reporter implements EventLog
     @Override
     public void onError(final Throwable error)
     {
-        if (handler != ErrorLogger.INSTANCE && handlerCalls.problem() != null)
+        if (handler != ErrorLogger.BLOCKING && handlerCalls.problem() != null)
         {
-            trySubmit(loggerCalls, () -> ErrorLogger.INSTANCE.onError(error));
+            trySubmit(loggerCalls, () -> ErrorLogger.BLOCKING.onError(error));
         }
         if (!trySubmit(handlerCalls, () -> handler.onError(error)))
         {
@@ -62,7 +62,7 @@ public final class Reporter implements EventLog
     {
         if (logsEvents)
         {
-            trySubmit(loggerCalls, () -> ErrorLogger.INSTANCE.onEvent(message));
+            trySubmit(loggerCalls, () -> ErrorLogger.BLOCKING.onEvent(message));
         }
     }
 
