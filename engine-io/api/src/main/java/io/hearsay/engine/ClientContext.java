@@ -185,9 +185,8 @@ public final class ClientContext
      * Sets the handler for errors related to reattaching to the engine. Each failed attempt to reattach is reported on
      * the thread that sends heartbeats. Consecutive identical failures are reported only once.
      * <p>
-     * If the client has no {@link GapHandler}, this error handler also receives warnings of possible message loss. A
-     * client may miss messages when the engine disconnects it, so <code>poll</code> reports the disconnection once the
-     * client has reattached.
+     * If the client has no {@link GapHandler}, this error handler also receives a summary of lost messages, at most
+     * once per second for each cause. It is called on the thread that polls, sends heartbeats or closes the client.
      *
      * @param handler the error handler. By default, errors go to the {@link System.Logger} named "io.hearsay".
      * @return this context.
@@ -259,7 +258,7 @@ public final class ClientContext
     }
 
     /**
-     * Sets the handler that is notified of lost messages.
+     * Sets the handler that is notified of lost messages. By default, they are reported to the error handler.
      *
      * @param handler the handler, which is called from <code>poll</code>.
      * @return this context.

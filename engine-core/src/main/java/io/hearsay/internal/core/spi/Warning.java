@@ -38,6 +38,7 @@ public final class Warning extends IllegalStateException
         LIMITED_BY_SILENCE(Level.WARNING),
 
         // Delivery
+        CLIENT_GAP(Level.ERROR),
         UNACKNOWLEDGED(Level.ERROR),
         CLOSED_UNACKNOWLEDGED(Level.ERROR),
         CLOSED_UNDELIVERED(Level.ERROR),
@@ -55,7 +56,6 @@ public final class Warning extends IllegalStateException
         CLIENT_DISCONNECTED(Level.ERROR),
         CLAIM_ABANDONED(Level.ERROR),
         CLIENT_STALLED(Level.ERROR),
-        CLIENT_REATTACHED(Level.ERROR),
         ATTACH_FAILED(Level.ERROR),
         RING_CORRUPT(Level.ERROR),
 

@@ -299,17 +299,7 @@ public final class Attachment implements AutoCloseable
         if (gapReportedFor != next && !AttachOptions.replays(context))
         {
             gapReportedFor = next;
-            if (context.gapHandler() != null)
-            {
-                context.gapHandler().onGap(0, 1, 0, GapCause.DISCONNECTED);
-            }
-            else if (previous.isEvicted())
-            {
-                context.errorHandler().onError(new Warning(Warning.Code.CLIENT_REATTACHED,
-                    "The client may have missed messages: it " +
-                    "reattached after a disconnection (" + ClientConnection.toCloseReason(previous.reason()) +
-                    "). Set a gapHandler to handle lost messages."));
-            }
+            connector.gapHandler.onGap(0, 1, 0, GapCause.DISCONNECTED);
         }
         connector.requests.onDisconnected(lastStaleRequestId);
     }
@@ -368,6 +358,7 @@ public final class Attachment implements AutoCloseable
     {
         final ClientConnection connection = current;
         connection.heartbeat(nowNs);
+        connector.gapReporter.reportIfDue();
         transition(stateOf(connection));
         if (reconnector == null)
         {
@@ -501,6 +492,7 @@ public final class Attachment implements AutoCloseable
         finally
         {
             release(ClientConnection::close);
+            connector.gapReporter.close();
         }
     }
 

@@ -6,9 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GapHandler;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.host.Wait;
@@ -38,6 +40,10 @@ final class Connector
     final Host host;
     final ClientContext context;
     final Requests requests;
+    final GapReporter gapReporter;
+
+    /** The application's gap handler, or else the reporter. */
+    final GapHandler gapHandler;
     private final boolean followsEngineRestarts;
     private final LocalEngine preferred;
     private final int flags;
@@ -76,6 +82,8 @@ final class Connector
         signal = new Signal(host);
         wakeUpHandler = signal::signal;
         requests = new Requests(context.requestHandler(), host, signal);
+        gapReporter = new GapReporter(context.errorHandler(), members::get, host);
+        gapHandler = Objects.requireNonNullElse(context.gapHandler(), gapReporter);
         this.members = members;
     }
 
@@ -261,7 +269,7 @@ final class Connector
 
         if (sharedReplay == null)
         {
-            sharedReplay = new JournalReplay(journal, context, host);
+            sharedReplay = new JournalReplay(journal, context, gapHandler, host, Long.MAX_VALUE);
             journalDirectory = journal;
             return sharedReplay;
         }

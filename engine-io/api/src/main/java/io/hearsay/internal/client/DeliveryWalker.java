@@ -81,12 +81,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     static MessageAssembler newAssembler(final GapHandler gapHandler, final IntPredicate budget, final NanoClock clock)
     {
         return new MessageAssembler(ReassemblyBudget.POOL_CAPACITY, budget, clock, (origin, first, last) ->
-        {
-            if (gapHandler != null)
-            {
-                gapHandler.onGap(origin, first, last, GapCause.INCOMPLETE);
-            }
-        });
+            gapHandler.onGap(origin, first, last, GapCause.INCOMPLETE));
     }
 
     /** Returns true if all unread records of a ring are membership events or marks. Consumes nothing. */
@@ -350,10 +345,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
                 }
                 requests.onUndeliverable(origin);
             }
-            if (gapHandler != null)
-            {
-                gapHandler.onGap(origin, first, buffer.getLong(index + GAP_LAST_OFFSET), causeOf(cause));
-            }
+            gapHandler.onGap(origin, first, buffer.getLong(index + GAP_LAST_OFFSET), causeOf(cause));
             return Action.CONTINUE;
         }
         catch (final Throwable ex)

@@ -8,6 +8,7 @@ import java.util.function.LongFunction;
 import io.hearsay.Member;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.ControlledMessageHandler;
+import io.hearsay.engine.GapHandler;
 import io.hearsay.engine.MessageHandler;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.Warning;
@@ -80,17 +81,13 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
     private long exhaustedEnd = -1;
     private int referenceCount = 1;
 
-    JournalReplay(final Path journal, final ClientContext context, final NanoClock clock) throws IOException
-    {
-        this(journal, context, clock, Long.MAX_VALUE);
-    }
-
-    private JournalReplay(final Path journal, final ClientContext context, final NanoClock clock, final long end)
+    JournalReplay(
+        final Path journal, final ClientContext context, final GapHandler gaps, final NanoClock clock, final long end)
         throws IOException
     {
         endPosition = end;
-        walker = new DeliveryWalker(ring, context.gapHandler(), null,
-            DeliveryWalker.newAssembler(context.gapHandler(), reassemblyBudget::tryReserve, clock), null);
+        walker = new DeliveryWalker(ring, gaps, null,
+            DeliveryWalker.newAssembler(gaps, reassemblyBudget::tryReserve, clock), null);
         walker.filterTopics(context.topicFilter());
         deliversLocal = context.deliversLocal();
         errorHandler = context.errorHandler();
@@ -116,6 +113,7 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
     /**
      * Opens a replay that ends at a position. If the context has a start position, that must be the start of a record.
      *
+     * @param context the options, which must include a gap handler.
      * @param senders looks up the publisher of a message by its node ID.
      */
     public static JournalReplay openUpTo(
@@ -123,7 +121,7 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
         throws IOException
     {
         // A slow listener must not make a message expire between its fragments.
-        final JournalReplay replay = new JournalReplay(journal, context, () -> 0, end);
+        final JournalReplay replay = new JournalReplay(journal, context, context.gapHandler(), () -> 0, end);
         replay.walker.header.senders = senders;
         return replay;
     }

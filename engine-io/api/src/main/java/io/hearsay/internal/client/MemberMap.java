@@ -113,6 +113,13 @@ public final class MemberMap
         return entry == null ? MemberEntry.UNKNOWN : ((MemberSnapshot)entry.member).entry();
     }
 
+    /** Returns a member, or null if it is unknown. Only the polling thread may call this method. */
+    Member get(final long nodeId)
+    {
+        final Entry entry = entries.get(nodeId);
+        return entry == null ? null : entry.member;
+    }
+
     /** Returns a member's identity, or null if the member is unknown. */
     synchronized String identityOf(final long nodeId)
     {

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.function.LongFunction;
 
 import io.hearsay.Member;
-import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.internal.core.rings.MessageAssembler;
 import io.hearsay.internal.shm.ClientFile;
@@ -30,20 +29,19 @@ final class MessageReader implements AutoCloseable
 
     MessageReader(final Connector connector, final ClientFile file, final EngineView view, final JournalReplay replay)
     {
-        final ClientContext context = connector.context;
         this.connector = connector;
         this.view = view;
         this.file = file;
         this.replay = replay;
         final MessageAssembler assembler =
-            DeliveryWalker.newAssembler(context.gapHandler(), reassemblyBudget::tryReserve, connector.host);
+            DeliveryWalker.newAssembler(connector.gapHandler, reassemblyBudget::tryReserve, connector.host);
         final MemberMap members = connector.members;
         final LongFunction<List<Member>> engineMembers = view::members;
         final DeliveryWalker.MemberRecordHandler memberRecords = (buffer, offset, length) ->
             // The responses of a departed member precede this record, so its remaining requests could only time out.
             members.onRecord(buffer, offset, length, engineMembers, connector.requests::onUndeliverable);
         deliveryWalker =
-            new DeliveryWalker(file.delivery(), context.gapHandler(), connector.requests, assembler, memberRecords);
+            new DeliveryWalker(file.delivery(), connector.gapHandler, connector.requests, assembler, memberRecords);
         deliveryWalker.mark = connector.mark;
         deliveryWalker.header.senders = nodeId -> members.sender(nodeId, engineMembers);
     }

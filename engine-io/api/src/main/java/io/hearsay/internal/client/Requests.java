@@ -204,7 +204,7 @@ final class Requests
         return sender.offerTo(nodeId, header, EMPTY, 0, 0, RESPONSE_TOPIC);
     }
 
-    /** Passes a closing client's notice of lost messages to a handler, if any. Returns false for other messages. */
+    /** Passes a closing client's notice of lost messages to a handler. Returns false for other messages. */
     boolean onLossNotice(
         final DirectBuffer payload,
         final int offset,
@@ -214,11 +214,11 @@ final class Requests
     {
         final boolean isResponse = header.topic == RESPONSE_TOPIC && length >= RESPONSE_HEADER_LENGTH;
         final int status = isResponse ? payload.getByte(offset + ID_LENGTH) : -1;
-        if (handler != null && status == STATUS_UNDELIVERED && hasSent)
+        if (status == STATUS_UNDELIVERED && hasSent)
         {
             handler.onGap(header.origin, 1, 1, GapCause.UNDELIVERABLE);
         }
-        else if (handler != null && status == STATUS_ABANDONED)
+        else if (status == STATUS_ABANDONED)
         {
             // The messages never had sequence numbers, so the range begins at the notice's number.
             final long count = Math.max(1, Math.min(Integer.MAX_VALUE, payload.getLong(offset, BIG_ENDIAN)));
