@@ -41,7 +41,7 @@ public final class BatchReader
         this.rejectionHandler = rejectionHandler;
         assembler = new MessageAssembler(
             Math.max(MIN_REASSEMBLY_CAPACITY, REASSEMBLED_MESSAGES * maxLength),
-            length -> true,
+            MessageAssembler.Memory.HEAP,
             clock,
             rejectionHandler);
     }

@@ -1,9 +1,7 @@
 package io.hearsay.internal.core.rings;
 
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.List;
-import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 import io.hearsay.internal.core.hash.SecretHash;
@@ -23,10 +21,11 @@ import org.agrona.concurrent.UnsafeBuffer;
  * A message with a missing fragment is discarded silently, because it began before the reader's start position, a gap
  * has reported the fragment, or its publisher has abandoned it. Every other dropped message is reported.
  * <p>
- * A buffer grows with the bytes that have arrived, and not with the length that a fragment declares. Buffers are pooled
- * by size, so reassembly does not allocate in steady state.
+ * The first fragment reserves a buffer for the whole message, so each byte is copied once, and a message that has begun
+ * cannot run out of memory. The declared lengths count toward the capacity. Buffers are pooled by size, so reassembly
+ * does not allocate in steady state.
  */
-public final class MessageAssembler
+public final class MessageAssembler implements AutoCloseable
 {
     /** The largest capacity in bytes. It holds a message of the default maximum length from each of 1,000 members. */
     public static final int MAX_CAPACITY = 1 << 30;
@@ -40,10 +39,9 @@ public final class MessageAssembler
     private static final int MIN_BUFFER_LENGTH = 2048;
     private static final int FRAGMENTS_PER_CLOCK_READ = 64;
     private static final long SWEEP_INTERVAL_NS = 1_000_000_000L;
-    private static final byte[] NO_BYTES = {};
 
     private final int capacity;
-    private final IntPredicate heapBudget;
+    private final Memory memory;
     private final NanoClock clock;
     private final GapConsumer gaps;
     private final Long2ObjectHashMap<Message> broadcasts = new Long2ObjectHashMap<>();
@@ -53,9 +51,31 @@ public final class MessageAssembler
     private final Int2ObjectHashMap<ArrayDeque<Message>> pools = new Int2ObjectHashMap<>();
     private final UnsafeBuffer view = new UnsafeBuffer(0, 0);
     private long allocatedLength;
-    private long reservedLength;
     private long sweptNs;
     private Message complete;
+
+    /** The latest message that did not fit. If its report throws, the caller adds its first fragment again. */
+    private long refusedOrigin;
+    private long refusedSequence = -1;
+
+    /** Provides the buffers of an assembler. */
+    @FunctionalInterface
+    public interface Memory
+    {
+        Memory HEAP = (buffer, length) ->
+        {
+            buffer.wrap(new byte[length]);
+            return true;
+        };
+
+        /** Wraps a buffer around new memory with undefined contents. Returns false if none is available. */
+        boolean tryAllocate(UnsafeBuffer buffer, int length);
+
+        /** Frees the memory of one allocation. */
+        default void free(final UnsafeBuffer buffer)
+        {
+        }
+    }
 
     /** Callback for messages that could not be reassembled. */
     @FunctionalInterface
@@ -75,14 +95,14 @@ public final class MessageAssembler
      * Creates an assembler.
      *
      * @param capacity the limit for the total length of all buffers in bytes.
-     * @param heapBudget returns true if the given number of further bytes may be allocated on the heap.
+     * @param memory provides the buffers.
      * @param clock the clock for timing out incomplete messages.
      */
     public MessageAssembler(
-        final int capacity, final IntPredicate heapBudget, final NanoClock clock, final GapConsumer gaps)
+        final int capacity, final Memory memory, final NanoClock clock, final GapConsumer gaps)
     {
         this.capacity = capacity;
-        this.heapBudget = heapBudget;
+        this.memory = memory;
         this.clock = clock;
         this.gaps = gaps;
     }
@@ -117,16 +137,16 @@ public final class MessageAssembler
             remove(message);
             message = null;
         }
-        if (message == null && offset > 0)
+        message = message == null && offset == 0 ? open(origin, first, messageLength) : message;
+        if (message == null)
         {
             return false;
         }
 
-        message = message == null ? open(origin, first, messageLength) : message;
         if (message.received < message.length || message.last != sequence)
         {
             message.last = sequence;
-            if (offset != message.received || messageLength != message.length || !grow(message, offset + bytesLength))
+            if (offset != message.received || messageLength != message.length)
             {
                 drop(message);
                 return false;
@@ -173,15 +193,42 @@ public final class MessageAssembler
         incomplete().forEach(this::drop);
     }
 
+    /** Frees all buffers, without reporting the incomplete messages. Heap memory does not require this call. */
+    @Override
+    public void close()
+    {
+        incomplete().forEach(this::remove);
+        freeUnused();
+    }
+
     private Long2ObjectHashMap<Message> streams(final long sequence)
     {
         return BatchFlyweight.isPointToPoint(sequence) ? pointToPoint : broadcasts;
     }
 
+    /** Begins a message. If there is no memory for it, reports it and returns null. */
     private Message open(final long origin, final long first, final int length)
     {
+        if (origin == refusedOrigin && first == refusedSequence)
+        {
+            return null;
+        }
+
         final ArrayDeque<Message> pool = pools.get(bufferLength(length));
-        final Message message = pool == null || pool.isEmpty() ? new Message() : pool.pop();
+        Message message = pool == null || pool.isEmpty() ? allocate(bufferLength(length)) : pool.pop();
+        if (message == null)
+        {
+            freeMemory(clock.nanoTime());
+            message = allocate(bufferLength(length));
+        }
+        if (message == null)
+        {
+            refusedOrigin = origin;
+            refusedSequence = first;
+            gaps.onIncomplete(origin, first, first);
+            return null;
+        }
+
         message.origin = origin;
         message.first = first;
         message.length = length;
@@ -201,44 +248,25 @@ public final class MessageAssembler
         }
     }
 
-    private boolean grow(final Message message, final int length)
-    {
-        if (length <= message.bytes.length)
-        {
-            return true;
-        }
-
-        message.activeNs = clock.nanoTime();
-        final int growth = bufferLength(length) - message.bytes.length;
-        if (!reserve(growth))
-        {
-            freeMemory(message.activeNs);
-            if (!reserve(growth))
-            {
-                return false;
-            }
-        }
-        message.bytes = Arrays.copyOf(message.bytes, bufferLength(length));
-        allocatedLength += growth;
-        return true;
-    }
-
     private static int bufferLength(final int length)
     {
         return Math.max(MIN_BUFFER_LENGTH, BitUtil.findNextPositivePowerOfTwo(length));
     }
 
-    private boolean reserve(final int length)
+    private Message allocate(final int length)
     {
-        final long total = allocatedLength + length;
-        if (total > reservedLength && total <= capacity && heapBudget.test((int)(total - reservedLength)))
+        if (allocatedLength + length > capacity || !memory.tryAllocate(view, length))
         {
-            reservedLength = total;
+            return null;
         }
-        return total <= reservedLength;
+
+        final Message message = new Message();
+        message.bytes.wrap(view);
+        allocatedLength += length;
+        return message;
     }
 
-    /** Drops the idle messages, and leaves all unused buffers to the garbage collector. */
+    /** Drops the idle messages, and frees all unused buffers. */
     private void freeMemory(final long nowNs)
     {
         if (Math.abs(nowNs - sweptNs) >= SWEEP_INTERVAL_NS)
@@ -246,11 +274,19 @@ public final class MessageAssembler
             incomplete().stream().filter(message -> nowNs - message.activeNs >= IDLE_TIMEOUT_NS).forEach(this::drop);
             sweptNs = nowNs;
         }
+        freeUnused();
+    }
+
+    private void freeUnused()
+    {
+        view.wrap(0, 0);
         for (final ArrayDeque<Message> pool : pools.values())
         {
             while (!pool.isEmpty())
             {
-                allocatedLength -= pool.pop().bytes.length;
+                final UnsafeBuffer bytes = pool.pop().bytes;
+                allocatedLength -= bytes.capacity();
+                memory.free(bytes);
             }
         }
     }
@@ -270,16 +306,13 @@ public final class MessageAssembler
     private void remove(final Message message)
     {
         streams(message.first).remove(SecretHash.mix(message.origin));
-        if (message.bytes.length > 0)
-        {
-            pools.computeIfAbsent(message.bytes.length, length -> new ArrayDeque<>()).push(message);
-        }
+        pools.computeIfAbsent(message.bytes.capacity(), length -> new ArrayDeque<>()).push(message);
     }
 
     /** The incomplete message of a stream. */
     private static final class Message
     {
-        private byte[] bytes = NO_BYTES;
+        private final UnsafeBuffer bytes = new UnsafeBuffer(0, 0);
         private long origin;
         private long first;
         private long last;

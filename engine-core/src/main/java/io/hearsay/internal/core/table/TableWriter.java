@@ -13,8 +13,8 @@ public final class TableWriter
     private final TableHealth health;
 
     /** Entries from peers use a separate assembler, so they cannot exhaust the memory needed for local writes. */
-    private final MessageAssembler assembler =
-        new MessageAssembler(16 * EntryFlyweight.MAX_LENGTH, length -> true, () -> 0, (origin, first, last) -> {});
+    private final MessageAssembler assembler = new MessageAssembler(
+        16 * EntryFlyweight.MAX_LENGTH, MessageAssembler.Memory.HEAP, () -> 0, (origin, first, last) -> {});
 
     /**
      * The key hash and the version of an entry whose fragments are still being written. The entry is not in the table

@@ -19,7 +19,7 @@ class MessageAssemblerTest
 
     private final List<String> gaps = new ArrayList<>();
     private final MessageAssembler assembler = new MessageAssembler(
-        MessageAssembler.MAX_CAPACITY, length -> true, () -> 0,
+        MessageAssembler.MAX_CAPACITY, MessageAssembler.Memory.HEAP, () -> 0,
         (origin, first, last) -> gaps.add(origin + "/" + first + "-" + last));
     private final UnsafeBuffer fragment = new UnsafeBuffer(new byte[FragmentFlyweight.HEADER_LENGTH + LENGTH]);
 

@@ -15,12 +15,13 @@ import static io.hearsay.internal.core.wire.FragmentFlyweight.HEADER_LENGTH;
 import static io.hearsay.internal.core.wire.FragmentFlyweight.MAX_MESSAGE_LENGTH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Tests reassembly with malicious fragments and at its memory limits.
  */
-class ReassemblyLimitsTest
+class ReassemblyLimitsTest implements MessageAssembler.Memory
 {
     private static final int MIB = 1024 * 1024;
     private static final int CAPACITY = 20 * MIB;
@@ -30,21 +31,39 @@ class ReassemblyLimitsTest
     private final LongArrayList dropped = new LongArrayList(100_000, -1);
     private final UnsafeBuffer fragment = new UnsafeBuffer(new byte[HEADER_LENGTH + BYTES_LENGTH]);
     private long nowNs;
-    private boolean hasHeap = true;
+    private long usedLength;
+    private long budget = Long.MAX_VALUE;
     private MessageAssembler assembler = newAssembler(CAPACITY);
 
     @Test
-    void shouldAllocateOnlyForBytesThatArrived()
+    void shouldBoundTheMemoryForDeclaredLengthsAndFreeItAtClose()
     {
-        final long allocated = Allocation.of(() ->
+        for (int i = 1; i <= 8; i++)
         {
-            for (int i = 1; i <= 8; i++)
-            {
-                add(ATTACKER + i, 1, 0, 1, MAX_MESSAGE_LENGTH);
-            }
+            add(ATTACKER + i, 1, 0, 1, MAX_MESSAGE_LENGTH);
+        }
+        add(ATTACKER, 1, 0, 1, Integer.MAX_VALUE);
+
+        assertEquals(MAX_MESSAGE_LENGTH, usedLength);
+        assertEquals(7, dropped.size());
+        assertTrue(send(HONEST, 1, 0, MIB, MIB));
+
+        assembler.close();
+        assembler.close();
+        assertEquals(0, usedLength);
+        assertEquals(0, assembler.message().capacity());
+    }
+
+    @Test
+    void shouldPassARefusedMessageAfterItsReportHasThrown()
+    {
+        assembler = new MessageAssembler(0, this, () -> 0, (origin, first, last) ->
+        {
+            throw new IllegalStateException();
         });
 
-        assertTrue(allocated < MIB, allocated + " bytes");
+        assertThrows(IllegalStateException.class, () -> add(HONEST, 1, 0, 1, MIB));
+        assertFalse(add(HONEST, 1, 0, 1, MIB));
     }
 
     @ParameterizedTest
@@ -104,10 +123,10 @@ class ReassemblyLimitsTest
     }
 
     @Test
-    void shouldReportAMessageOnceIfTheHeapBudgetIsExhausted()
+    void shouldReportAMessageOnceIfTheBudgetIsExhausted()
     {
         assertTrue(send(HONEST, 1, 0, 1_000, 1_000));
-        hasHeap = false;
+        budget = usedLength;
 
         assertFalse(send(HONEST, 20, 0, MIB, MIB));
         assertEquals(List.of(HONEST), dropped);
@@ -115,10 +134,10 @@ class ReassemblyLimitsTest
     }
 
     @Test
-    void shouldRecoverAfterIdleMessagesHaveUsedTheWholeHeapBudget()
+    void shouldRecoverAfterIdleMessagesHaveUsedTheWholeBudget()
     {
         fillPool();
-        hasHeap = false;
+        budget = usedLength;
         nowNs += MessageAssembler.IDLE_TIMEOUT_NS;
 
         assertTrue(send(HONEST, 1, 0, MIB, MIB));
@@ -143,10 +162,26 @@ class ReassemblyLimitsTest
         assertEquals(List.of(), dropped);
     }
 
+    @Override
+    public boolean tryAllocate(final UnsafeBuffer buffer, final int length)
+    {
+        if (usedLength + length > budget)
+        {
+            return false;
+        }
+        usedLength += length;
+        return HEAP.tryAllocate(buffer, length);
+    }
+
+    @Override
+    public void free(final UnsafeBuffer buffer)
+    {
+        usedLength -= buffer.capacity();
+    }
+
     private MessageAssembler newAssembler(final int capacity)
     {
-        return new MessageAssembler(
-            capacity, length -> hasHeap, () -> nowNs, (origin, first, last) -> dropped.addLong(origin));
+        return new MessageAssembler(capacity, this, () -> nowNs, (origin, first, last) -> dropped.addLong(origin));
     }
 
     private void fillPool()

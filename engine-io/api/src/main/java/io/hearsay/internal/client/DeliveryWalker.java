@@ -1,7 +1,6 @@
 package io.hearsay.internal.client;
 
 import java.util.Arrays;
-import java.util.function.IntPredicate;
 
 import io.hearsay.GapCause;
 import io.hearsay.engine.ControlledMessageHandler;
@@ -29,7 +28,7 @@ import static io.hearsay.internal.core.rings.DeliveryDescriptor.isBatch;
 /**
  * Reads message batches from a delivery ring, reassembles fragments and passes each complete message to a handler. If a
  * poll stops within a batch, the next poll resumes at the first unconsumed message. Only the polling thread may use
- * this class. Polling allocates only to grow the reassembly buffers and to decode membership events.
+ * this class. Polling allocates only to add reassembly buffers and to decode membership events.
  */
 final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHandler
 {
@@ -61,7 +60,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     /** Creates a delivery ring reader for tests, without a reassembly memory limit or a clock. */
     DeliveryWalker(final RingBuffer ring, final GapHandler gapHandler)
     {
-        this(ring, gapHandler, null, newAssembler(gapHandler, length -> true, () -> 0), null);
+        this(ring, gapHandler, null, newAssembler(gapHandler, MessageAssembler.Memory.HEAP, () -> 0), null);
     }
 
     DeliveryWalker(
@@ -78,9 +77,10 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         this.assembler = assembler;
     }
 
-    static MessageAssembler newAssembler(final GapHandler gapHandler, final IntPredicate budget, final NanoClock clock)
+    static MessageAssembler newAssembler(
+        final GapHandler gapHandler, final MessageAssembler.Memory memory, final NanoClock clock)
     {
-        return new MessageAssembler(ReassemblyBudget.POOL_CAPACITY, budget, clock, (origin, first, last) ->
+        return new MessageAssembler(ReassemblyBudget.POOL_CAPACITY, memory, clock, (origin, first, last) ->
             gapHandler.onGap(origin, first, last, GapCause.INCOMPLETE));
     }
 
@@ -108,6 +108,12 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     void filterTopics(final int[] sortedTopics)
     {
         topics = sortedTopics;
+    }
+
+    /** Frees the reassembly buffers. No poll may be in progress or follow. */
+    void close()
+    {
+        assembler.close();
     }
 
     /** Returns true if the message handler aborted the last poll. */

@@ -54,7 +54,6 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
     private final OneToOneRingBuffer ring = new OneToOneRingBuffer(new UnsafeBuffer(BufferUtil.allocateDirectAligned(
         RING_LENGTH + RingBufferDescriptor.TRAILER_LENGTH, BitUtil.CACHE_LINE_LENGTH)));
     final DeliveryWalker walker;
-    private final ReassemblyBudget reassemblyBudget = new ReassemblyBudget();
     private final ResumingReader reader;
     private final boolean deliversLocal;
     private final ErrorHandler errorHandler;
@@ -87,7 +86,7 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
     {
         endPosition = end;
         walker = new DeliveryWalker(ring, gaps, null,
-            DeliveryWalker.newAssembler(gaps, reassemblyBudget::tryReserve, clock), null);
+            DeliveryWalker.newAssembler(gaps, new ReassemblyBudget(), clock), null);
         walker.filterTopics(context.topicFilter());
         deliversLocal = context.deliversLocal();
         errorHandler = context.errorHandler();
@@ -329,7 +328,7 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
     {
         if (--referenceCount == 0)
         {
-            reassemblyBudget.close();
+            walker.close();
             reader.close();
         }
     }

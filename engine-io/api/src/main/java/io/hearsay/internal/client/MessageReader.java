@@ -22,7 +22,6 @@ final class MessageReader implements AutoCloseable
     private final EngineView view;
     private final ClientFile file;
     private final DeliveryWalker deliveryWalker;
-    private final ReassemblyBudget reassemblyBudget = new ReassemblyBudget();
     /** The reader that replays messages from the journal, or null if the client does not read the journal. */
     private final JournalReplay replay;
     private long rejoinPosition;
@@ -34,7 +33,7 @@ final class MessageReader implements AutoCloseable
         this.file = file;
         this.replay = replay;
         final MessageAssembler assembler =
-            DeliveryWalker.newAssembler(connector.gapHandler, reassemblyBudget::tryReserve, connector.host);
+            DeliveryWalker.newAssembler(connector.gapHandler, new ReassemblyBudget(), connector.host);
         final MemberMap members = connector.members;
         final LongFunction<List<Member>> engineMembers = view::members;
         final DeliveryWalker.MemberRecordHandler memberRecords = (buffer, offset, length) ->
@@ -108,6 +107,6 @@ final class MessageReader implements AutoCloseable
     @Override
     public void close()
     {
-        CloseHelper.closeAll(reassemblyBudget, replay);
+        CloseHelper.closeAll(deliveryWalker::close, replay);
     }
 }

@@ -3,15 +3,17 @@ package io.hearsay.internal.client;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.hearsay.internal.core.rings.MessageAssembler;
+import org.agrona.UnsafeApi;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Limits the heap memory that one client uses to reassemble fragmented messages. Each client reassembles a separate
- * copy of a message, so many clients together could exhaust the heap. All clients in a process therefore reserve memory
- * from one shared budget.
+ * Allocates and limits the native memory that one client uses to reassemble fragmented messages. Each client
+ * reassembles a separate copy of a message, so many clients together could exhaust the machine's memory. All clients in
+ * a process therefore reserve memory from one shared budget.
  * <p>
- * Only the client's polling thread may use this object. Close it after the client's last poll.
+ * Only the client's polling thread may use this object.
  */
-final class ReassemblyBudget implements AutoCloseable
+final class ReassemblyBudget implements MessageAssembler.Memory
 {
     /**
      * The number of bytes that each client may always use to reassemble fragmented messages. This amount fits a message
@@ -42,7 +44,35 @@ final class ReassemblyBudget implements AutoCloseable
         this.available = available;
     }
 
-    boolean tryReserve(final int length)
+    @Override
+    public boolean tryAllocate(final UnsafeBuffer buffer, final int length)
+    {
+        if (!tryReserve(length))
+        {
+            return false;
+        }
+
+        try
+        {
+            // A direct ByteBuffer would touch every page now, and could wait for a garbage collection.
+            buffer.wrap(UnsafeApi.allocateMemory(length), length);
+            return true;
+        }
+        catch (final OutOfMemoryError ignore)
+        {
+            release(length);
+            return false;
+        }
+    }
+
+    @Override
+    public void free(final UnsafeBuffer buffer)
+    {
+        UnsafeApi.freeMemory(buffer.addressOffset());
+        release(buffer.capacity());
+    }
+
+    private boolean tryReserve(final int length)
     {
         final long charge = charge(reservedLength + length) - charge(reservedLength);
         long before;
@@ -60,11 +90,10 @@ final class ReassemblyBudget implements AutoCloseable
         return true;
     }
 
-    @Override
-    public void close()
+    private void release(final int length)
     {
-        available.addAndGet(charge(reservedLength));
-        reservedLength = 0;
+        available.addAndGet(charge(reservedLength) - charge(reservedLength - length));
+        reservedLength -= length;
     }
 
     private static long charge(final long length)

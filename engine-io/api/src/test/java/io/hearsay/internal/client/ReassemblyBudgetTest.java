@@ -2,9 +2,11 @@ package io.hearsay.internal.client;
 
 import java.util.concurrent.atomic.AtomicLong;
 
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
 import static io.hearsay.internal.client.ReassemblyBudget.GUARANTEED_LENGTH;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,14 +19,19 @@ class ReassemblyBudgetTest
         final ReassemblyBudget first = new ReassemblyBudget(available);
         final ReassemblyBudget second = new ReassemblyBudget(available);
 
-        assertTrue(first.tryReserve(GUARANTEED_LENGTH + 1_000));
-        assertTrue(second.tryReserve(GUARANTEED_LENGTH));
-        assertFalse(second.tryReserve(1));
+        final UnsafeBuffer one = new UnsafeBuffer();
+        final UnsafeBuffer other = new UnsafeBuffer();
 
-        first.close();
-        first.close();
+        assertTrue(first.tryAllocate(one, GUARANTEED_LENGTH + 1_000));
+        assertTrue(second.tryAllocate(other, GUARANTEED_LENGTH));
+        assertFalse(second.tryAllocate(one, 1));
 
-        assertFalse(second.tryReserve(1_001));
-        assertTrue(second.tryReserve(1_000));
+        first.free(one);
+        assertFalse(second.tryAllocate(one, 1_001));
+        assertTrue(second.tryAllocate(one, 1_000));
+
+        second.free(other);
+        second.free(one);
+        assertEquals(1_000, available.get());
     }
 }

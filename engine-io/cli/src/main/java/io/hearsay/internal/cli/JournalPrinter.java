@@ -32,7 +32,7 @@ final class JournalPrinter implements JournalHandler, MessageAssembler.GapConsum
         this.isJson = isJson;
         final int capacity = (int)Math.min(MessageAssembler.MAX_CAPACITY, Runtime.getRuntime().maxMemory() / 4);
         assembler = new MessageAssembler(
-            capacity, length -> true, () -> TimeUnit.MILLISECONDS.toNanos(recordTimeMs), this);
+            capacity, MessageAssembler.Memory.HEAP, () -> TimeUnit.MILLISECONDS.toNanos(recordTimeMs), this);
     }
 
     long messageCount()
