@@ -85,7 +85,7 @@ public interface GossipClient extends AutoCloseable
     int BEST_EFFORT = PublicationDescriptor.BEST_EFFORT;
 
     /**
-     * Attaches a client with the default options to a running engine.
+     * Attaches a client with the default options to a running engine. This method allocates.
      *
      * @param directory the engine directory, as returned by {@link GossipEngine#directory()}.
      * @return a new client, which the caller must close.
@@ -98,7 +98,7 @@ public interface GossipClient extends AutoCloseable
     }
 
     /**
-     * Attaches a client to a running engine.
+     * Attaches a client to a running engine. This method allocates.
      *
      * @param directory the engine directory, as returned by {@link GossipEngine#directory()}.
      * @param context the client options.
@@ -181,7 +181,7 @@ public interface GossipClient extends AutoCloseable
     int maxMessageLength();
 
     /**
-     * Creates an empty claim to pass to {@link #tryClaim}.
+     * Creates an empty claim to pass to {@link #tryClaim}. This method allocates.
      *
      * @return a new claim, which can be reused for any number of messages and with any client.
      */
@@ -287,7 +287,7 @@ public interface GossipClient extends AutoCloseable
     long unconfirmedPosition();
 
     /**
-     * Opens a key-value table that is replicated to every node.
+     * Opens a key-value table that is replicated to every node. This method allocates.
      *
      * @param name the table name, which identifies the table on all nodes.
      * @return a new view of the table, for use by one thread at a time. Each view separately tracks which table changes
@@ -386,7 +386,8 @@ public interface GossipClient extends AutoCloseable
     long respond(MessageHeader request, DirectBuffer buffer, int offset, int length);
 
     /**
-     * Responds to a request with a failure, so that the requester receives {@link ResponseHandler.Outcome#FAILED}.
+     * Responds to a request with a failure, so that the requester receives {@link ResponseHandler.Outcome#FAILED}. This
+     * method allocates.
      *
      * @param request the header that the request handler received, or a {@linkplain MessageHeader#copy() copy} of that
      *     header.
@@ -505,7 +506,8 @@ public interface GossipClient extends AutoCloseable
     boolean awaitMembers(int count, long timeoutNs);
 
     /**
-     * Lists the members known to the local node, including itself and members that departed within the last hour.
+     * Lists the members known to the local node, including itself and members that departed within the last hour. This
+     * method allocates.
      *
      * @return a snapshot of at most <code>hearsay.statusRows</code> members, which is empty if the client is not
      *     connected.
@@ -547,7 +549,7 @@ public interface GossipClient extends AutoCloseable
      * Detaches this client from the engine. The engine still publishes all messages that the client has successfully
      * offered. Calls in progress on other threads finish normally. Buffer space that was claimed for a message stays
      * valid until the message is committed or aborted. Any thread may call this method, and repeated calls have no
-     * effect.
+     * effect. This method allocates.
      */
     @Override
     void close();

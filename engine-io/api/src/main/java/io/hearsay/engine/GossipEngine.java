@@ -33,7 +33,7 @@ import org.agrona.concurrent.IdleStrategy;
 public interface GossipEngine extends AutoCloseable
 {
     /**
-     * Starts a node. A failed launch releases all resources that it had acquired.
+     * Starts a node. A failed launch releases all resources that it had acquired. This method allocates.
      *
      * @param context the options, which can be used for only one engine.
      * @return the new engine, which the caller must close.
@@ -61,7 +61,8 @@ public interface GossipEngine extends AutoCloseable
     }
 
     /**
-     * Changes the options of a node's engine directly, for example to set its idle strategy or thread factory.
+     * Changes the options of a node's engine directly, for example to set its idle strategy or thread factory. This
+     * method allocates.
      *
      * @param builder a builder from {@link Hearsay#builder()}.
      * @param customizer receives the options immediately. It must not enable {@link Context#externalAgent}.
@@ -84,7 +85,7 @@ public interface GossipEngine extends AutoCloseable
 
     /**
      * Returns an idle strategy that blocks until this engine has work, for an <code>AgentRunner</code> that runs only
-     * {@link #agent()}. It delays any other agent on the same thread by up to one second.
+     * {@link #agent()}. It delays any other agent on the same thread by up to one second. This method allocates.
      *
      * @return the idle strategy, which only the thread that runs the agent may call.
      * @throws IllegalStateException if {@link Context#externalAgent} is not enabled.
@@ -93,7 +94,7 @@ public interface GossipEngine extends AutoCloseable
 
     /**
      * Attaches a client with the default options. It does not receive the messages that reached the engine before this
-     * call. To include them, set {@link ClientContext#history}.
+     * call. To include them, set {@link ClientContext#history}. This method allocates.
      *
      * @return a new client, which the caller must close.
      * @throws IllegalStateException if the engine is closed or has reached <code>hearsay.maxClients</code>.
@@ -102,6 +103,7 @@ public interface GossipEngine extends AutoCloseable
 
     /**
      * Attaches a client. Any thread may call this method, even before the engine's first duty cycle.
+     * This method allocates.
      *
      * @param context the client options.
      * @return a new client, which the caller must close.
@@ -133,7 +135,7 @@ public interface GossipEngine extends AutoCloseable
     long nodeId();
 
     /**
-     * Reads one engine counter.
+     * Reads one engine counter. This method allocates.
      *
      * @param name the counter name, as listed by {@link #counters()}.
      * @return the current value.
@@ -142,7 +144,8 @@ public interface GossipEngine extends AutoCloseable
     long counter(String name);
 
     /**
-     * Reads all engine counters. After the engine has closed, the counters keep their final values.
+     * Reads all engine counters. After the engine has closed, the counters keep their final values. This method
+     * allocates.
      *
      * @return a snapshot of the values, keyed by the names that <code>hearsay stat</code> prints.
      */
@@ -159,14 +162,14 @@ public interface GossipEngine extends AutoCloseable
     boolean awaitMembers(int count, long timeoutNs);
 
     /**
-     * Lists the members, including this node and members that departed within the last hour.
+     * Lists the members, including this node and members that departed within the last hour. This method allocates.
      *
      * @return a snapshot of at most <code>hearsay.statusRows</code> members, which is empty once the engine is closed.
      */
     List<Member> members();
 
     /**
-     * Replaces the {@linkplain Member#metadata() metadata} that this node advertises.
+     * Replaces the {@linkplain Member#metadata() metadata} that this node advertises. This method allocates.
      *
      * @param text the new metadata.
      * @throws IllegalArgumentException if the text exceeds 1,024 bytes in UTF-8.
@@ -175,7 +178,7 @@ public interface GossipEngine extends AutoCloseable
 
     /**
      * Replaces the {@linkplain Member#tags() tags} that this node advertises. Every member then reports an
-     * {@link Member.Event#UPDATED} event.
+     * {@link Member.Event#UPDATED} event. This method allocates.
      *
      * @param tags the new tags, as described for {@link Context#tags}.
      * @throws IllegalArgumentException if a tag is invalid or the tags are too long.
@@ -184,7 +187,7 @@ public interface GossipEngine extends AutoCloseable
 
     /**
      * Queries all discovery sources in the calling thread, for example after the cluster has changed. Blocks until
-     * their lookups have finished. Thread-safe.
+     * their lookups have finished. Thread-safe. This method allocates.
      *
      * @throws RuntimeException if a custom {@link Discovery} fails.
      */
@@ -201,7 +204,7 @@ public interface GossipEngine extends AutoCloseable
      * Leaves the cluster gracefully. The engine stops accepting new messages from clients, and waits up to
      * <code>hearsay.closeTimeout</code> for peers to acknowledge the earlier messages. Messages that remain
      * unacknowledged are added to the <code>close-abandoned</code> counter and reported to the error handler. Repeated
-     * calls have no further effect.
+     * calls have no further effect. This method allocates.
      * <p>
      * This method blocks until the port and the directory are released. With {@link Context#externalAgent}, the caller
      * runs the remaining duty cycles, whether or not the agent is still running. A call from within the engine's own

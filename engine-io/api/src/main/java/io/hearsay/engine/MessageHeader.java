@@ -10,7 +10,7 @@ import io.hearsay.internal.client.DeliveredHeader;
 public interface MessageHeader
 {
     /**
-     * Creates a header for unit tests of message handlers.
+     * Creates a header for unit tests of message handlers. This method allocates.
      *
      * @param nodeId the node ID of the publisher.
      * @param sequence the sequence number.
@@ -100,7 +100,8 @@ public interface MessageHeader
     long requestTimeoutNs();
 
     /**
-     * Copies this header, for example to {@linkplain GossipClient#respond respond} to a request later.
+     * Copies this header, for example to {@linkplain GossipClient#respond respond} to a request later. This method
+     * allocates.
      *
      * @return a copy that stays valid after the handler returns.
      */

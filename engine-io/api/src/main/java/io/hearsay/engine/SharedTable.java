@@ -183,7 +183,7 @@ public interface SharedTable
     boolean awaitInitialSync(long timeoutNs);
 
     /**
-     * Sets the value of a key on all nodes asynchronously.
+     * Sets the value of a key on all nodes asynchronously. This method allocates.
      *
      * @param key the key, at most {@link #MAX_KEY_LENGTH} bytes in UTF-8.
      * @param value the value, at most {@link #MAX_VALUE_LENGTH} bytes in UTF-8.
@@ -193,7 +193,7 @@ public interface SharedTable
     long put(String key, String value);
 
     /**
-     * Removes a key on all nodes asynchronously.
+     * Removes a key on all nodes asynchronously. This method allocates.
      *
      * @param key the key, at most {@link #MAX_KEY_LENGTH} bytes in UTF-8.
      * @return the position after the write, for use with {@link GossipClient#awaitConfirmed}, or a negative
@@ -202,7 +202,7 @@ public interface SharedTable
     long remove(String key);
 
     /**
-     * Reads the value of a key from the local replica.
+     * Reads the value of a key from the local replica. This method allocates.
      *
      * @param key the key, which is encoded in UTF-8.
      * @return the value decoded from UTF-8, or null if the key is absent or the client is closed.

@@ -43,7 +43,7 @@ public final class TopicName
     }
 
     /**
-     * Encodes a name.
+     * Encodes a name. This method allocates.
      *
      * @param name the name of a topic or endpoint.
      * @return the encoding.
@@ -65,7 +65,8 @@ public final class TopicName
     }
 
     /**
-     * Reads the name from a message on any topic. Unlike {@link #matches}, this method allocates.
+     * Reads the name from a message on any topic. Unlike {@link #matches}, this method allocates. This method
+     * allocates.
      *
      * @param topic  the topic number of the message.
      * @param buffer the buffer that contains the payload.
@@ -157,7 +158,8 @@ public final class TopicName
     }
 
     /**
-     * Reads the headers of a message that {@linkplain #matches matches} this topic. Allocates if there are any.
+     * Reads the headers of a message that {@linkplain #matches matches} this topic. Allocates if there are any. This
+     * method allocates.
      *
      * @param buffer the buffer that contains the payload.
      * @param offset the offset of the payload in the buffer, in bytes.

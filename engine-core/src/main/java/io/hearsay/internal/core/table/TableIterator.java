@@ -32,7 +32,8 @@ public final class TableIterator
         memory = reader.memory();
     }
 
-    void reset()
+    /** Positions this iterator before the first entry. */
+    public void reset()
     {
         cursor = 0;
         end = 0;

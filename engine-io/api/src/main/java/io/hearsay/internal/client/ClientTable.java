@@ -8,7 +8,6 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.SharedTable;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.table.EntryFlyweight;
-import io.hearsay.internal.core.table.TableIterator;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.core.table.TableWatcher;
@@ -35,6 +34,7 @@ public final class ClientTable implements SharedTable
     private final ExpandableArrayBuffer pendingValue = new ExpandableArrayBuffer();
     private final TableChanges changes = new TableChanges();
     private final TableWatcher watcher;
+    private final TableScan scan;
     private final LongSupplier changeState = () -> state(true);
 
     /**
@@ -64,6 +64,7 @@ public final class ClientTable implements SharedTable
         this.name = name.getBytes(StandardCharsets.UTF_8);
         isRates = name.equals(TableLimits.RATES_TABLE);
         watcher = new TableWatcher(this.name);
+        scan = new TableScan(this.name);
     }
 
     @Override
@@ -296,7 +297,7 @@ public final class ClientTable implements SharedTable
         final LastReplica replica = last;
         try
         {
-            return TableChanges.forEach(new TableIterator(source, name), unappliedWrites(), name, handler);
+            return scan.forEach(source, unappliedWrites(), handler);
         }
         finally
         {

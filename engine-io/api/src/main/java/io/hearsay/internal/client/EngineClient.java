@@ -35,13 +35,13 @@ public final class EngineClient implements GossipClient
     final Wait spaceWait;
     private final Wait receiptWait;
     private final Wait deliveryWait;
+    private final Wait memberWait;
     private final LongSupplier settledPosition = this::settledPosition;
-    /**
-     * The handler most recently passed to {@link #poll}. Its {@link ControlledMessageHandler} wrapper is reused until a
-     * different handler is passed.
-     */
+    private final LongSupplier memberCount = this::memberCount;
+    /** The handler of the {@link #poll} in progress. All handlers share one adapter, so that no poll allocates. */
     private MessageHandler uncontrolled;
-    private ControlledMessageHandler controlled;
+    private final ControlledMessageHandler controlled =
+        acceptAll((buffer, offset, length, header) -> uncontrolled.onMessage(buffer, offset, length, header));
 
     EngineClient(final Attachment attachment)
     {
@@ -49,6 +49,7 @@ public final class EngineClient implements GossipClient
         spaceWait = attachment.newWait(ClientEvents.SPACE);
         receiptWait = attachment.newWait(ClientEvents.RECEIPT);
         deliveryWait = attachment.newWait(ClientEvents.DELIVERY);
+        memberWait = attachment.newWait(ClientEvents.MEMBERS);
     }
 
     /** Creates a client, whose heartbeats are sent in the background unless the context disables that. */
@@ -291,21 +292,7 @@ public final class EngineClient implements GossipClient
         final long timeoutNs,
         final ResponseHandler handler)
     {
-        final long id = attachment().requests().register(nodeId, timeoutNs, handler);
-        long result = CLOSED;
-        try
-        {
-            result = attachment().offerTo(
-                nodeId, Requests.requestHeader(id, topic, timeoutNs), buffer, offset, length, Requests.REQUEST_TOPIC);
-            return result;
-        }
-        finally
-        {
-            if (result < 0)
-            {
-                attachment().requests().cancel(nodeId, id);
-            }
-        }
+        return attachment().requests().request(nodeId, buffer, offset, length, topic, timeoutNs, handler);
     }
 
     @Override
@@ -329,14 +316,16 @@ public final class EngineClient implements GossipClient
     @Override
     public int poll(final MessageHandler handler, final int limit)
     {
-        if (handler != uncontrolled)
+        final MessageHandler outer = uncontrolled;
+        uncontrolled = handler;
+        try
         {
-            // Cache the handler's wrapper object, so that repeated polls with the same handler do not allocate.
-            uncontrolled = handler;
-            controlled = acceptAll(handler);
+            return controlledPoll(controlled, limit);
         }
-
-        return controlledPoll(controlled, limit);
+        finally
+        {
+            uncontrolled = outer; // A handler may have called this method.
+        }
     }
 
     static ControlledMessageHandler acceptAll(final MessageHandler handler)
@@ -410,7 +399,7 @@ public final class EngineClient implements GossipClient
     @Override
     public boolean awaitMembers(final int count, final long timeoutNs)
     {
-        return attachment().newWait(ClientEvents.MEMBERS).await(count, timeoutNs, this::memberCount);
+        return memberWait.await(count, timeoutNs, memberCount);
     }
 
     private long memberCount()

@@ -59,7 +59,19 @@ final class EngineView
     /** Returns an engine counter, or 0 if the engine is not connected. */
     synchronized long counter(final CounterDescriptor descriptor)
     {
-        return readStatus(EngineStatus::get, descriptor, 0L);
+        if (!isConnected.getAsBoolean() || !uses.enter())
+        {
+            return 0;
+        }
+
+        try
+        {
+            return status().get(descriptor);
+        }
+        finally
+        {
+            uses.exit();
+        }
     }
 
     /** Returns a field of the engine file, or 0 if the engine is not connected. */
@@ -100,6 +112,12 @@ final class EngineView
         return readStatus((current, ignore) -> HealthLine.notices(current), null, List.of());
     }
 
+    private EngineStatus status()
+    {
+        status = status == null ? EngineStatus.of(engine.file()) : status;
+        return status;
+    }
+
     private <A, T> T readStatus(final BiFunction<EngineStatus, A, T> query, final A argument, final T ifDisconnected)
     {
         if (!isConnected.getAsBoolean() || !uses.enter())
@@ -109,8 +127,7 @@ final class EngineView
 
         try
         {
-            status = status == null ? EngineStatus.of(engine.file()) : status;
-            return query.apply(status, argument);
+            return query.apply(status(), argument);
         }
         finally
         {

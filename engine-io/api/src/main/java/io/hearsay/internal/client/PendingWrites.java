@@ -150,8 +150,8 @@ final class PendingWrites
         return NOT_PENDING;
     }
 
-    /** Passes a copy of each pending write to the handler. For each key, newer writes come first. */
-    void forEach(final EntryHandler handler)
+    /** Passes each pending write to the handler in the given buffer. For each key, newer writes come first. */
+    void forEach(final ExpandableArrayBuffer copy, final EntryHandler handler)
     {
         final long applied = appliedPosition.getAsLong();
         for (int slot = lastRingPosition <= applied ? SLOT_COUNT : 0; slot < SLOT_COUNT; slot++)
@@ -166,11 +166,10 @@ final class PendingWrites
                 {
                     break;
                 }
-                final byte[] copy = new byte[length];
-                buffer.getBytes(offset(position) + ENTRY_OFFSET, copy);
+                copy.putBytes(0, buffer, offset(position) + ENTRY_OFFSET, length);
                 if (isIntact(position))
                 {
-                    handler.onEntry(new UnsafeBuffer(copy), 0, length);
+                    handler.onEntry(copy, 0, length);
                 }
                 position = previous;
             }

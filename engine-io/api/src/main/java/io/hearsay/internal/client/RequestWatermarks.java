@@ -1,7 +1,7 @@
 package io.hearsay.internal.client;
 
-import java.util.HashMap;
-import java.util.Map;
+import io.hearsay.internal.core.hash.SecretHash;
+import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * Records the highest request ID that a client has received from each node, for as long as that node may be waiting for
@@ -13,7 +13,7 @@ final class RequestWatermarks
     private static final int MIN_PRUNED_SIZE = 64;
     private static final int MAX_SIZE = 65_536;
 
-    private final Map<Long, Watermark> byNode = new HashMap<>();
+    private final Long2ObjectHashMap<Watermark> byNode = new Long2ObjectHashMap<>();
     private int prunedSize = MIN_PRUNED_SIZE;
 
     /** The time until which a node that has no entry may be waiting for a request that did not fit. */
@@ -28,7 +28,7 @@ final class RequestWatermarks
     /** Records a request. The times must not be negative. */
     void onRequest(final long nodeId, final long id, final long deadlineNs, final long nowNs)
     {
-        Watermark watermark = byNode.get(nodeId);
+        Watermark watermark = byNode.get(SecretHash.mix(nodeId));
         if (watermark == null)
         {
             if (byNode.size() >= prunedSize)
@@ -43,7 +43,7 @@ final class RequestWatermarks
             }
             watermark = new Watermark();
             watermark.id = id;
-            byNode.put(nodeId, watermark);
+            byNode.put(SecretHash.mix(nodeId), watermark);
         }
         watermark.id = Math.max(watermark.id, id);
         watermark.deadlineNs = Math.max(watermark.deadlineNs, deadlineNs);
@@ -52,7 +52,7 @@ final class RequestWatermarks
     /** Returns an ID above which no request that a node is still waiting for has been received. */
     long of(final long nodeId, final long nowNs)
     {
-        final Watermark watermark = byNode.get(nodeId);
+        final Watermark watermark = byNode.get(SecretHash.mix(nodeId));
         return nowNs < overflowDeadlineNs ? Long.MAX_VALUE : watermark == null ? Long.MIN_VALUE : watermark.id;
     }
 }

@@ -1,11 +1,11 @@
 package io.hearsay.internal.client;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
 import io.hearsay.GapCause;
@@ -13,12 +13,13 @@ import io.hearsay.engine.GapHandler;
 import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.ResponseHandler;
-import io.hearsay.internal.client.PendingRequests.Request;
 import io.hearsay.internal.core.wire.HeaderBlock;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.concurrent.ManyToManyConcurrentArrayQueue;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
@@ -60,6 +61,7 @@ final class Requests
     static final byte STATUS_ABANDONED = 6;
     private static final int MAX_REASON_CHARS = 300;
     private static final int MAX_CLOSING_NODES = 1_024;
+    private static final int MAX_POOLED_HEADERS = 64;
     private static final DirectBuffer NOT_EXECUTED =
         new UnsafeBuffer("It did not execute the request.".getBytes(StandardCharsets.UTF_8));
 
@@ -78,24 +80,15 @@ final class Requests
 
     /** The time from which deadlines are measured, so that they can be compared without overflow. */
     private final long startNs;
-    private final PendingRequests pending = new PendingRequests();
+    private final PendingRequests pending;
     private final RequestWatermarks received = new RequestWatermarks();
 
-    /** The highest request ID that each node that has recently begun to close may execute. */
-    private final Map<Long, Long> closingNodes = Collections.synchronizedMap(new LinkedHashMap<>()
-    {
-        @Override
-        protected boolean removeEldestEntry(final Map.Entry<Long, Long> eldest)
-        {
-            return size() > MAX_CLOSING_NODES;
-        }
-    });
-    /**
-     * The most recently assigned request ID. Each client starts counting at a random value, because the engine delivers
-     * every response to all of its clients. If two clients used the same request IDs, they would accept each other's
-     * responses.
-     */
-    private final AtomicLong lastId;
+    /** The highest request ID that each node that has recently begun to close may execute. Guarded by this object. */
+    private final Long2ObjectHashMap<Long> closingNodes = new Long2ObjectHashMap<>();
+    private final Queue<Long> closingOrder = new ArrayDeque<>();
+
+    /** The unused header buffers. A thread-local buffer would retain the class loader after the client has closed. */
+    private final Queue<UnsafeBuffer> headers = new ManyToManyConcurrentArrayQueue<>(MAX_POOLED_HEADERS);
     private Sender sender;
     private volatile boolean hasSent;
     private LongSupplier handlerCount;
@@ -112,12 +105,13 @@ final class Requests
         this.signal = signal;
         this.handler = handler;
         this.host = host;
-        lastId = new AtomicLong(host.random());
+        // The engine delivers every response to all of its clients, so each client starts counting at a random ID.
+        pending = new PendingRequests(host.random());
         startNs = host.nanoTime();
     }
 
     /**
-     * Sets the function that sends responses, and the function that counts the request handlers attached to the engine.
+     * Sets the function that sends messages, and the function that counts the request handlers attached to the engine.
      * Call this method before the first poll.
      */
     void bind(final Sender responseSender, final LongSupplier engineHandlerCount)
@@ -128,34 +122,83 @@ final class Requests
 
     long lastId()
     {
-        return lastId.get();
+        return pending.lastId();
     }
 
-    /** Registers a pending request before it is sent, and returns the request ID. */
-    long register(final long destinationId, final long timeoutNs, final ResponseHandler responseHandler)
+    /** Offers a request and returns the result. The request stays pending only if the offer succeeds. */
+    long request(
+        final long nodeId,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final int topic,
+        final long timeoutNs,
+        final ResponseHandler responseHandler)
     {
-        final long id = lastId.incrementAndGet();
         final long deadlineNs = nowNs() + Math.max(0, Math.min(timeoutNs, MAX_TIMEOUT_NS));
-        pending.add(new Request(destinationId, id, deadlineNs, responseHandler, new PendingRequests.Declines()));
+        final long id = pending.add(nodeId, deadlineNs, Objects.requireNonNull(responseHandler, "handler"));
         if (timeoutNs < MAX_SLEEP_NS)
         {
             signal.signal(); // The polling thread may be sleeping for longer.
         }
-        return id;
+
+        long result = -1;
+        try
+        {
+            final UnsafeBuffer header = takeHeader(id, REQUEST_HEADER_LENGTH);
+            header.putInt(ID_LENGTH, topic, BIG_ENDIAN);
+            final long timeoutMs = TimeUnit.NANOSECONDS.toMillis(Math.max(0, timeoutNs)) + 1;
+            header.putInt(TIMEOUT_OFFSET, (int)Math.min(MAX_TIMEOUT_MS, timeoutMs), BIG_ENDIAN);
+            result = send(nodeId, header, buffer, offset, length, REQUEST_TOPIC);
+            return result;
+        }
+        finally
+        {
+            if (result < 0)
+            {
+                pending.remove(nodeId, id);
+            }
+        }
     }
 
-    static DirectBuffer requestHeader(final long id, final int topic, final long timeoutNs)
+    private UnsafeBuffer takeHeader(final long id, final int length)
     {
-        final UnsafeBuffer header = new UnsafeBuffer(new byte[REQUEST_HEADER_LENGTH]);
+        final UnsafeBuffer pooled = headers.poll();
+        final UnsafeBuffer header = pooled != null ? pooled : new UnsafeBuffer(new byte[REQUEST_HEADER_LENGTH]);
+        header.wrap(header.byteArray(), 0, length);
         header.putLong(0, id, BIG_ENDIAN);
-        header.putInt(ID_LENGTH, topic, BIG_ENDIAN);
-        final long timeoutMs = TimeUnit.NANOSECONDS.toMillis(Math.max(0, timeoutNs)) + 1;
-        header.putInt(TIMEOUT_OFFSET, (int)Math.min(MAX_TIMEOUT_MS, timeoutMs), BIG_ENDIAN);
         return header;
+    }
+
+    private UnsafeBuffer responseHeader(final long id, final byte status, final int length)
+    {
+        final UnsafeBuffer header = takeHeader(id, length);
+        header.putByte(ID_LENGTH, status);
+        return header;
+    }
+
+    /** Offers a message, and returns its header buffer to the pool. */
+    private long send(
+        final long nodeId,
+        final UnsafeBuffer header,
+        final DirectBuffer body,
+        final int offset,
+        final int length,
+        final int topic)
+    {
+        final long result = sender.offerTo(nodeId, header, body, offset, length, topic);
+        headers.offer(header);
+        return result;
     }
 
     long respond(
         final MessageHeader request, final byte status, final DirectBuffer buffer, final int offset, final int length)
+    {
+        final UnsafeBuffer header = responseHeader(idOf(request), status, RESPONSE_HEADER_LENGTH);
+        return send(request.nodeId(), header, buffer, offset, length, RESPONSE_TOPIC);
+    }
+
+    private static long idOf(final MessageHeader request)
     {
         if (!(request instanceof DeliveredHeader delivered) || delivered.requestId == DeliveredHeader.NO_REQUEST)
         {
@@ -163,11 +206,7 @@ final class Requests
                 "The header does not belong to a request. To respond after the request handler returns, copy() its " +
                 "header first.");
         }
-
-        final UnsafeBuffer header = new UnsafeBuffer(new byte[RESPONSE_HEADER_LENGTH]);
-        header.putLong(0, delivered.requestId, BIG_ENDIAN);
-        header.putByte(ID_LENGTH, status);
-        return sender.offerTo(request.nodeId(), header, buffer, offset, length, RESPONSE_TOPIC);
+        return delivered.requestId;
     }
 
     long fail(final MessageHeader request, final String reason)
@@ -179,11 +218,11 @@ final class Requests
 
     long decline(final MessageHeader request, final String reason)
     {
-        final byte[] text = reason.getBytes(StandardCharsets.UTF_8);
-        final UnsafeBuffer payload = new UnsafeBuffer(new byte[Integer.BYTES + text.length]);
-        payload.putBytes(Integer.BYTES, text);
-        payload.putInt(0, handlerCount(), BIG_ENDIAN);
-        return respond(request, STATUS_DECLINED, payload, 0, payload.capacity());
+        final DirectBuffer text = reason.isEmpty() ? EMPTY : new UnsafeBuffer(reason.getBytes(StandardCharsets.UTF_8));
+        final UnsafeBuffer header =
+            responseHeader(idOf(request), STATUS_DECLINED, RESPONSE_HEADER_LENGTH + Integer.BYTES);
+        header.putInt(RESPONSE_HEADER_LENGTH, handlerCount(), BIG_ENDIAN);
+        return send(request.nodeId(), header, text, 0, text.capacity(), RESPONSE_TOPIC);
     }
 
     /**
@@ -198,10 +237,7 @@ final class Requests
     /** Sends a notice, which has a value in place of the request ID. Returns the result of the offer. */
     long announce(final long nodeId, final byte status, final long value)
     {
-        final UnsafeBuffer header = new UnsafeBuffer(new byte[RESPONSE_HEADER_LENGTH]);
-        header.putLong(0, value, BIG_ENDIAN);
-        header.putByte(ID_LENGTH, status);
-        return sender.offerTo(nodeId, header, EMPTY, 0, 0, RESPONSE_TOPIC);
+        return send(nodeId, responseHeader(value, status, RESPONSE_HEADER_LENGTH), EMPTY, 0, 0, RESPONSE_TOPIC);
     }
 
     /** Passes a closing client's notice of lost messages to a handler. Returns false for other messages. */
@@ -248,9 +284,14 @@ final class Requests
         return received.of(nodeId, nowNs());
     }
 
-    boolean isClosing(final long nodeId)
+    synchronized boolean isClosing(final long nodeId)
     {
         return closingNodes.containsKey(nodeId);
+    }
+
+    private synchronized boolean mayExecute(final long nodeId, final long id)
+    {
+        return !isClosing(nodeId) || id <= closingNodes.get(nodeId);
     }
 
     boolean hasPending()
@@ -261,16 +302,6 @@ final class Requests
     private int handlerCount()
     {
         return (int)handlerCount.getAsLong();
-    }
-
-    /** Removes a pending request that could not be sent, without calling its handler. */
-    void cancel(final long destinationId, final long id)
-    {
-        final Request request = pending.find(destinationId, id);
-        if (request != null)
-        {
-            pending.remove(request);
-        }
     }
 
     /** Returns true if the message is a request or response, which bypasses the ordinary message handler. */
@@ -291,49 +322,76 @@ final class Requests
         {
             final long id = payload.getLong(offset, BIG_ENDIAN);
             final byte status = payload.getByte(offset + ID_LENGTH);
-            final Request request = pending.find(header.origin, id);
-            if (status == STATUS_CLOSING)
+            final int bodyOffset = offset + RESPONSE_HEADER_LENGTH;
+            final int bodyLength = length - RESPONSE_HEADER_LENGTH;
+            switch (status)
             {
-                closingNodes.put(header.origin, id);
-                // The node may take seconds to depart, and cannot decline these requests in all of that time.
-                pending.to(header.origin).stream().filter(later -> later.id() > id && pending.remove(later))
-                    .forEach(later -> later.handler().onResponse(
-                    ResponseHandler.Outcome.UNDELIVERABLE, NOT_EXECUTED, 0, NOT_EXECUTED.capacity()));
-            }
-            else if (request != null)
-            {
-                onResponse(request, status, payload, offset + RESPONSE_HEADER_LENGTH, length - RESPONSE_HEADER_LENGTH);
+                case STATUS_CLOSING -> onClosing(header.origin, id);
+                case STATUS_DECLINED -> onDeclined(header.origin, id, payload, bodyOffset, bodyLength);
+                default -> onResponse(pending.remove(header.origin, id), status, payload, bodyOffset, bodyLength);
             }
         }
     }
 
-    private void onResponse(
-        final Request request, final byte status, final DirectBuffer payload, final int offset, final int length)
+    private void onClosing(final long nodeId, final long lastExecutedId)
     {
-        if (status == STATUS_DECLINED)
+        synchronized (this)
         {
-            if (length >= Integer.BYTES &&
-                request.declines().add(payload, offset + Integer.BYTES, length - Integer.BYTES) >=
-                payload.getInt(offset, BIG_ENDIAN) && pending.remove(request))
+            if (closingNodes.put(nodeId, Long.valueOf(lastExecutedId)) == null)
             {
-                final DirectBuffer reason = request.declines().reason();
-                request.handler().onResponse(ResponseHandler.Outcome.NO_RESPONDER, reason, 0, reason.capacity());
+                closingOrder.add(nodeId);
+            }
+            if (closingOrder.size() > MAX_CLOSING_NODES)
+            {
+                closingNodes.remove(closingOrder.remove());
             }
         }
-        else if (status == STATUS_OK_WITH_HEADERS)
+
+        // The node may take seconds to depart, and cannot decline these requests in all of that time.
+        Arrays.stream(pending.idsTo(nodeId)).filter(id -> id > lastExecutedId)
+            .forEach(id -> complete(nodeId, id, ResponseHandler.Outcome.UNDELIVERABLE, NOT_EXECUTED));
+    }
+
+    private void onDeclined(
+        final long nodeId, final long id, final DirectBuffer payload, final int offset, final int length)
+    {
+        final int reasonOffset = offset + Integer.BYTES;
+        final int reasonLength = length - Integer.BYTES;
+        if (reasonLength < 0 ||
+            !pending.decline(nodeId, id, payload.getInt(offset, BIG_ENDIAN), payload, reasonOffset, reasonLength))
+        {
+            return;
+        }
+
+        final DirectBuffer earlierReason = pending.declineReason(nodeId, id);
+        if (reasonLength == 0 && earlierReason != null)
+        {
+            complete(nodeId, id, ResponseHandler.Outcome.NO_RESPONDER, earlierReason);
+        }
+        else
+        {
+            onResponse(pending.remove(nodeId, id), STATUS_DECLINED, payload, reasonOffset, reasonLength);
+        }
+    }
+
+    /** Completes a request. The handler is null if the request was not pending. */
+    private static void onResponse(
+        final ResponseHandler target, final byte status, final DirectBuffer payload, final int offset, final int length)
+    {
+        if (status == STATUS_OK_WITH_HEADERS)
         {
             final int blockLength = HeaderBlock.length(payload, offset, length);
-            if (request.handler() instanceof HeaderReceiver receiver)
+            if (target instanceof HeaderReceiver receiver)
             {
                 receiver.onHeaders(payload, offset, blockLength);
             }
-            onResponse(request, STATUS_OK, payload, offset + blockLength, length - blockLength);
+            onResponse(target, STATUS_OK, payload, offset + blockLength, length - blockLength);
         }
-        else if (pending.remove(request))
+        else if (target != null)
         {
-            final ResponseHandler.Outcome outcome =
-                status == STATUS_OK ? ResponseHandler.Outcome.OK : ResponseHandler.Outcome.FAILED;
-            request.handler().onResponse(outcome, payload, offset, length);
+            final ResponseHandler.Outcome outcome = status == STATUS_OK ? ResponseHandler.Outcome.OK :
+                status == STATUS_DECLINED ? ResponseHandler.Outcome.NO_RESPONDER : ResponseHandler.Outcome.FAILED;
+            target.onResponse(outcome, payload, offset, length);
         }
     }
 
@@ -376,14 +434,12 @@ final class Requests
      */
     void onUndeliverable(final long destinationId)
     {
-        final long lastExecutedId = closingNodes.getOrDefault(destinationId, Long.MAX_VALUE);
-        for (final Request request : pending.to(destinationId))
+        // A handler may send further requests, which this report does not concern.
+        final long maxId = lastId();
+        for (long id = pending.oldestTo(destinationId); id <= maxId; id = pending.oldestTo(destinationId))
         {
-            if (pending.remove(request))
-            {
-                final DirectBuffer reason = request.id() > lastExecutedId ? NOT_EXECUTED : EMPTY;
-                request.handler().onResponse(ResponseHandler.Outcome.UNDELIVERABLE, reason, 0, reason.capacity());
-            }
+            final DirectBuffer reason = mayExecute(destinationId, id) ? EMPTY : NOT_EXECUTED;
+            complete(destinationId, id, ResponseHandler.Outcome.UNDELIVERABLE, reason);
         }
     }
 
@@ -393,8 +449,8 @@ final class Requests
      */
     void onDisconnected(final long lastAffectedId)
     {
-        pending.dueBy(Long.MAX_VALUE).stream().filter(request -> request.id() - lastAffectedId <= 0)
-            .forEach(request -> complete(request, ResponseHandler.Outcome.DISCONNECTED));
+        pending.all().stream().filter(key -> key.id() - lastAffectedId <= 0)
+            .forEach(key -> complete(key.destinationId(), key.id(), ResponseHandler.Outcome.DISCONNECTED, EMPTY));
     }
 
     /** Fails the pending requests whose timeout has expired. */
@@ -402,7 +458,13 @@ final class Requests
     {
         if (idleNs() <= 0)
         {
-            pending.dueBy(nowNs()).forEach(request -> complete(request, ResponseHandler.Outcome.TIMED_OUT));
+            final long nowNs = nowNs();
+            final long maxId = lastId();
+            ResponseHandler due;
+            while ((due = pending.removeDue(nowNs, maxId)) != null)
+            {
+                due.onResponse(ResponseHandler.Outcome.TIMED_OUT, EMPTY, 0, 0);
+            }
         }
     }
 
@@ -418,11 +480,13 @@ final class Requests
         return host.nanoTime() - startNs;
     }
 
-    private void complete(final Request request, final ResponseHandler.Outcome outcome)
+    private void complete(
+        final long nodeId, final long id, final ResponseHandler.Outcome outcome, final DirectBuffer reason)
     {
-        if (pending.remove(request))
+        final ResponseHandler target = pending.remove(nodeId, id);
+        if (target != null)
         {
-            request.handler().onResponse(outcome, EMPTY, 0, 0);
+            target.onResponse(outcome, reason, 0, reason.capacity());
         }
     }
 }

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 import io.hearsay.Member;
 import io.hearsay.engine.ClientContext;
@@ -35,6 +36,8 @@ public final class EmbeddedEngine implements GossipEngine
     private final CounterReader counters;
     private final Path directory;
     private final String localAddress;
+    private final Wait stateWait;
+    private final LongSupplier memberCount;
     private volatile boolean isClosing;
 
     EmbeddedEngine(
@@ -53,6 +56,8 @@ public final class EmbeddedEngine implements GossipEngine
         this.discovery = discovery;
         counters = resources.counterReader();
         directory = resources.directory().path();
+        stateWait = new Wait(host, null, agent.wakeups().stateSignal());
+        memberCount = () -> isClosing || isClosed() ? Wait.CLOSED : counters.get(EngineField.MEMBERS);
         this.localAddress = localAddress;
     }
 
@@ -133,10 +138,7 @@ public final class EmbeddedEngine implements GossipEngine
     @Override
     public boolean awaitMembers(final int count, final long timeoutNs)
     {
-        return new Wait(host, null, agent.wakeups().stateSignal()).await(
-            count,
-            timeoutNs,
-            () -> isClosing || isClosed() ? Wait.CLOSED : counters.get(EngineField.MEMBERS));
+        return stateWait.await(count, timeoutNs, memberCount);
     }
 
     @Override
