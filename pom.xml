@@ -59,6 +59,7 @@
         <enforcer.skip>${hearsay.checks.skip}</enforcer.skip>
         <forbiddenapis.skip>${hearsay.checks.skip}</forbiddenapis.skip>
 
+        <!-- The library must also compile with the minimum version, which JvmFlags states. -->
         <agrona.version>2.6.0</agrona.version>
         <aeron.version>1.51.0</aeron.version>
         <jacoco.version>0.8.16</jacoco.version>

@@ -9,7 +9,7 @@ module io.hearsay.core
     exports io.hearsay.internal.core.counters to
         io.hearsay, io.hearsay.cli, io.hearsay.monitoring, io.hearsay.runtime, io.hearsay.spring;
     exports io.hearsay.internal.core.env to io.hearsay.runtime;
-    exports io.hearsay.internal.core.hash to io.hearsay.crypto, io.hearsay.runtime;
+    exports io.hearsay.internal.core.hash to io.hearsay, io.hearsay.crypto, io.hearsay.runtime;
     exports io.hearsay.internal.core.options to
         io.hearsay, io.hearsay.cli, io.hearsay.crypto, io.hearsay.hibernate, io.hearsay.runtime, io.hearsay.spring,
         io.hearsay.test;

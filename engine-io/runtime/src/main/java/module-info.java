@@ -17,6 +17,7 @@ module io.hearsay.runtime
     exports io.hearsay.internal.journal to io.hearsay, io.hearsay.cli;
     exports io.hearsay.internal.keys to io.hearsay, io.hearsay.cli;
     exports io.hearsay.internal.net to io.hearsay, io.hearsay.cli, io.hearsay.monitoring;
-    exports io.hearsay.internal.shm to io.hearsay, io.hearsay.cli, io.hearsay.monitoring, io.hearsay.test;
+    exports io.hearsay.internal.shm to
+        io.hearsay, io.hearsay.aeron, io.hearsay.cli, io.hearsay.monitoring, io.hearsay.test;
     exports io.hearsay.internal.status to io.hearsay, io.hearsay.cli, io.hearsay.monitoring, io.hearsay.spring;
 }

@@ -6,6 +6,7 @@ import java.util.Map;
 import io.hearsay.Topic;
 import io.hearsay.internal.core.wire.HeaderBlock;
 import io.hearsay.internal.core.wire.TopicPrefix;
+import io.hearsay.internal.shm.JvmFlags;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -51,6 +52,7 @@ public final class TopicName
      */
     public static TopicName of(final String name)
     {
+        JvmFlags.require();
         final byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
         if (bytes.length == 0 || bytes.length > MAX_LENGTH)
         {

@@ -3,10 +3,11 @@ package io.hearsay.engine;
 import java.nio.file.Path;
 import java.util.List;
 
+import io.hearsay.Hearsay;
 import io.hearsay.internal.status.EngineStatus;
 
 /**
- * Calls each API entry point in a JVM without the required flags, and prints the resulting errors.
+ * Calls each API entry point in a JVM without the required flags or Agrona version, and prints the resulting errors.
  */
 final class FlaglessProcess
 {
@@ -23,7 +24,8 @@ final class FlaglessProcess
     public static void main(final String[] args)
     {
         final List<EntryPoint> entryPoints = List.of(
-            () -> GossipEngine.launch(new GossipEngine.Context().insecure(true)),
+            Hearsay::builder,
+            () -> TopicName.of("prices"),
             () -> GossipEngine.launch(new GossipEngine.Context().insecure(true)),
             () -> GossipClient.connect(Path.of(args[0])),
             () -> EngineStatus.open(Path.of(args[0])));

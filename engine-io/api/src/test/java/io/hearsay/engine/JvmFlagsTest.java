@@ -1,5 +1,10 @@
 package io.hearsay.engine;
 
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -8,10 +13,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Timeout(60)
 class JvmFlagsTest
 {
+    private static final int ENTRY_POINTS = 5;
     private static final String EXPECTED = "java.lang.IllegalStateException: Missing JVM flag " +
         "--add-exports java.base/jdk.internal.misc=ALL-UNNAMED, which Agrona requires. " +
         "Add it to the java command line, to Surefire's <argLine> for tests, or to JDK_JAVA_OPTIONS in a " +
@@ -24,11 +31,37 @@ class JvmFlagsTest
         command.removeIf((argument) -> argument.startsWith("--add-exports"));
         try (ChildJvm child = ChildJvm.start(command))
         {
-            for (int i = 0; i < 4; i++)
+            for (int i = 0; i < ENTRY_POINTS; i++)
             {
                 assertEquals(EXPECTED, child.line());
             }
             assertEquals(0, child.exitCode());
+        }
+    }
+
+    @Test
+    void shouldReportTheMinimumVersionOfAgronaWithoutItsManifest(@TempDir final Path directory) throws IOException
+    {
+        final String name = "org/agrona/concurrent/AtomicBuffer.class";
+        try (InputStream input = ClassLoader.getSystemResourceAsStream(name))
+        {
+            final String bytes = new String(input.readAllBytes(), StandardCharsets.ISO_8859_1);
+            Files.createDirectories(directory.resolve(name).getParent());
+            Files.writeString(
+                directory.resolve(name), bytes.replace("Release", "Missing"), StandardCharsets.ISO_8859_1);
+        }
+        final List<String> command = ChildJvm.command(FlaglessProcess.class, directory.toString());
+        final int classPath = command.indexOf("-cp") + 1;
+        command.set(classPath, directory + File.pathSeparator + command.get(classPath));
+
+        try (ChildJvm child = ChildJvm.start(command))
+        {
+            for (int i = 0; i < ENTRY_POINTS; i++)
+            {
+                final String line = child.line();
+                assertTrue(line.contains("IllegalStateException: Hearsay requires Agrona 2.1.0 or later"), line);
+                assertTrue(line.contains(directory.getFileName().toString()), line);
+            }
         }
     }
 }

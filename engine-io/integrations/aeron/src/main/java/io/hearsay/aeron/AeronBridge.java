@@ -16,6 +16,7 @@ import io.hearsay.internal.aeron.LoopMarker;
 import io.hearsay.internal.aeron.StreamAddress;
 import io.hearsay.internal.aeron.StreamMapping;
 import io.hearsay.internal.host.ErrorLogger;
+import io.hearsay.internal.shm.JvmFlags;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 
@@ -127,6 +128,7 @@ public interface AeronBridge extends Agent, AutoCloseable
         /** Creates a configuration with default values and no streams. */
         public Context()
         {
+            JvmFlags.require();
         }
 
         /**

@@ -27,10 +27,11 @@ import static java.nio.file.StandardOpenOption.WRITE;
  */
 final class JournalDirectory
 {
+    private static final boolean IS_UNIX = SystemUtil.isLinux() || SystemUtil.osName().startsWith("mac");
     static final String LOCK_NAME = "lock";
 
     /** The mode for opening a file to sync it. Linux and macOS allow fsync on a read-only descriptor. */
-    private static final OpenOption SYNC_MODE = SystemUtil.isLinux() || SystemUtil.isMac() ? READ : WRITE;
+    private static final OpenOption SYNC_MODE = IS_UNIX ? READ : WRITE;
 
     private JournalDirectory()
     {
@@ -142,7 +143,7 @@ final class JournalDirectory
     /** Syncs the directory entries to disk, so that file creations and renames survive a power failure. */
     static void force(final Disk disk, final Path directory) throws IOException
     {
-        if (SystemUtil.isLinux() || SystemUtil.isMac())
+        if (IS_UNIX)
         {
             try (FileChannel channel = FileChannel.open(directory, READ))
             {

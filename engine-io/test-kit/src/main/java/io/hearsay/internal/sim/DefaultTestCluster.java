@@ -22,6 +22,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.hearsay.Hearsay;
+import io.hearsay.internal.shm.JvmFlags;
 import io.hearsay.internal.simnet.SimulatedClock;
 import io.hearsay.internal.simnet.SimulatedNetwork;
 import io.hearsay.test.TestCluster;
@@ -62,6 +63,7 @@ public final class DefaultTestCluster implements TestCluster
     /** Runs a scenario once per seed, or only with the seed that the system property selects. */
     public static void test(final LongStream seeds, final Scenario scenario)
     {
+        JvmFlags.require();
         final String only = System.getProperty(SEED, "");
         require(only.matches("(-?\\d+)?"), "Invalid " + SEED + "=" + only + ": expected a whole number.");
         final PrimitiveIterator.OfLong iterator =
