@@ -215,7 +215,8 @@ public interface GossipEngine extends AutoCloseable
 
     /**
      * Begins to {@linkplain #close() close} the engine without blocking, for a thread that must keep running other
-     * agents. The following duty cycles carry out the shutdown, until {@link #isClosed()} returns true.
+     * agents. The following duty cycles carry out the shutdown, until {@link #isClosed()} returns true. This method
+     * allocates.
      */
     void requestClose();
 

@@ -67,8 +67,7 @@ public final class TopicName
     }
 
     /**
-     * Reads the name from a message on any topic. Unlike {@link #matches}, this method allocates. This method
-     * allocates.
+     * Reads the name from a message on any topic. This method allocates, unlike {@link #matches}.
      *
      * @param topic  the topic number of the message.
      * @param buffer the buffer that contains the payload.
@@ -160,8 +159,8 @@ public final class TopicName
     }
 
     /**
-     * Reads the headers of a message that {@linkplain #matches matches} this topic. Allocates if there are any. This
-     * method allocates.
+     * Reads the headers of a message that {@linkplain #matches matches} this topic. This method allocates if there are
+     * any.
      *
      * @param buffer the buffer that contains the payload.
      * @param offset the offset of the payload in the buffer, in bytes.

@@ -3,23 +3,29 @@ package io.hearsay.engine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.LatencyDescriptor;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.status.EngineState;
 import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.StatusRow;
+import org.agrona.LangUtil;
+import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests the status and the log messages of a running engine. */
@@ -85,5 +91,45 @@ class DiagnosticsTest
         assertTrue(
             logged.stream().anyMatch(text -> text.startsWith("Ignoring invalid discovery address \"limits\": ")),
             logged::toString);
+    }
+
+    @Test
+    void shouldKeepRunningWhileTheLoggerBlocksAndLogBeforeCloseReturns()
+    {
+        final Thread agentThread = Thread.currentThread();
+        final CompletableFuture<Thread> logging = new CompletableFuture<>();
+        final CompletableFuture<Void> released = new CompletableFuture<>();
+        final List<String> logged = new CopyOnWriteArrayList<>();
+        final Logger logger = Logger.getLogger(ErrorLogger.NAME);
+        logger.setFilter(record ->
+        {
+            if (record.getThrown() instanceof Warning warning && warning.code() == Warning.Code.REJECTED_PACKET &&
+                logging.complete(Thread.currentThread()) && Thread.currentThread() != agentThread)
+            {
+                released.join();
+            }
+            return !logged.add(record.getMessage());
+        });
+        final GossipEngine engine = GossipEngine.launch(TestEngines.context(directory.resolve("a"))
+            .insecure(false).key(new byte[32]).externalAgent(true));
+        try (AgentInvoker invoker = new AgentInvoker(LangUtil::rethrowUnchecked, null, engine.agent());
+            GossipEngine stranger = GossipEngine.launch(TestEngines.context(directory.resolve("b"))
+                .insecure(false).key(new byte[32]).cluster("other").discovery(engine.localAddress())
+                .errorHandler(error -> {})))
+        {
+            invoker.start();
+            Await.until(() -> invoker.invoke() >= 0 && logging.isDone(), "a packet of " + stranger.localAddress());
+            assertNotEquals(agentThread, logging.join());
+
+            new ClientContext().errorHandler().onError(new IllegalStateException("last"));
+            assertFalse(logged.contains("last"));
+            released.complete(null);
+        }
+        finally
+        {
+            released.complete(null);
+            logger.setFilter(null);
+        }
+        assertTrue(logged.contains("last"), logged::toString);
     }
 }

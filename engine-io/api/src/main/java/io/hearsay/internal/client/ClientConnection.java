@@ -394,7 +394,11 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
 
     int reason()
     {
-        readField(mapped -> lastReason = mapped.reason(), 0);
+        if (enter())
+        {
+            lastReason = file.reason();
+            exit();
+        }
         return lastReason;
     }
 

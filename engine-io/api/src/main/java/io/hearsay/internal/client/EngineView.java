@@ -59,19 +59,7 @@ final class EngineView
     /** Returns an engine counter, or 0 if the engine is not connected. */
     synchronized long counter(final CounterDescriptor descriptor)
     {
-        if (!isConnected.getAsBoolean() || !uses.enter())
-        {
-            return 0;
-        }
-
-        try
-        {
-            return status().get(descriptor);
-        }
-        finally
-        {
-            uses.exit();
-        }
+        return readStatus(EngineStatus::get, descriptor, 0L);
     }
 
     /** Returns a field of the engine file, or 0 if the engine is not connected. */
@@ -112,12 +100,6 @@ final class EngineView
         return readStatus((current, ignore) -> HealthLine.notices(current), null, List.of());
     }
 
-    private EngineStatus status()
-    {
-        status = status == null ? EngineStatus.of(engine.file()) : status;
-        return status;
-    }
-
     private <A, T> T readStatus(final BiFunction<EngineStatus, A, T> query, final A argument, final T ifDisconnected)
     {
         if (!isConnected.getAsBoolean() || !uses.enter())
@@ -127,7 +109,8 @@ final class EngineView
 
         try
         {
-            return query.apply(status(), argument);
+            status = status == null ? EngineStatus.of(engine.file()) : status;
+            return query.apply(status, argument);
         }
         finally
         {

@@ -17,7 +17,6 @@ import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.engine.CounterReader;
 import io.hearsay.internal.engine.EngineAgent;
 import io.hearsay.internal.engine.EngineResources;
-import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.member.MemberSnapshot;
@@ -196,7 +195,6 @@ public final class EmbeddedEngine implements GossipEngine
         }
 
         CloseHelper.close(thread == null ? agent::onClose : thread);
-        ErrorLogger.flush();
     }
 
     @Override

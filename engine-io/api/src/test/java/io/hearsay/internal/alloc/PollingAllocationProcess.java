@@ -44,7 +44,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 final class PollingAllocationProcess
 {
     private static final int CALLS_PER_BATCH = 50;
-    private static final int MAX_BATCHES = 20;
+    private static final int MAX_BATCHES = 100;
     private static final long WAIT_NS = 100_000;
     private static final long HOUR_NS = TimeUnit.HOURS.toNanos(1);
     private static final int ECHOED = 1;
@@ -74,9 +74,8 @@ final class PollingAllocationProcess
     {
         ChildJvm.endWithParent();
         final Map<String, Long> results = new TreeMap<>();
-        final GossipEngine a = GossipEngine.launch(TestEngines.context(Path.of(args[0], "a")).externalAgent(true));
-        final GossipEngine b = GossipEngine.launch(
-            TestEngines.context(Path.of(args[0], "b")).externalAgent(true).discovery(a.localAddress()));
+        final GossipEngine a = GossipEngine.launch(engineContext(Path.of(args[0], "a")));
+        final GossipEngine b = GossipEngine.launch(engineContext(Path.of(args[0], "b")).discovery(a.localAddress()));
         final AgentInvoker engines =
             new AgentInvoker(LangUtil::rethrowUnchecked, null, new CompositeAgent(a.agent(), b.agent()));
         engines.start();
@@ -93,6 +92,12 @@ final class PollingAllocationProcess
         }
         results.forEach((name, length) -> System.out.println(name + " " + length));
         Runtime.getRuntime().halt(0);
+    }
+
+    /** The index of the log grows until the log is full, so a short log reaches its steady state sooner. */
+    private static GossipEngine.Context engineContext(final Path directory)
+    {
+        return TestEngines.context(directory).externalAgent(true).logLength(512 * 1024);
     }
 
     private static ClientContext context()
@@ -272,7 +277,10 @@ final class PollingAllocationProcess
     {
         measure(names, () ->
         {
-            position = offer.getAsLong();
+            while ((position = offer.getAsLong()) == GossipClient.BACK_PRESSURED)
+            {
+                step();
+            }
             assertTrue(position > 0, names);
             step();
         });

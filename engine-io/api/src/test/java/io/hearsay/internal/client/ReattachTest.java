@@ -14,6 +14,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.MessageClaim;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.spi.ClientPort;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.engine.FakeEngine;
@@ -139,7 +140,7 @@ class ReattachTest
             assertEquals(List.of("1/a", "1/b", "2/c"), received);
         }
         invoker.invoke();
-        assertEquals(List.of(), failures);
+        assertOnlyReattachmentReported();
     }
 
     @Test
@@ -293,7 +294,7 @@ class ReattachTest
             assertEquals(List.of("1/a", "2/b", "4/c"), received);
         }
         invoker.invoke();
-        assertEquals(List.of(), failures);
+        assertOnlyReattachmentReported();
     }
 
     @Test
@@ -332,7 +333,7 @@ class ReattachTest
             assertEquals(List.of("1/a", "2/b"), received);
         }
         invoker.invoke();
-        assertEquals(List.of(), failures);
+        assertOnlyReattachmentReported();
     }
 
     @Test
@@ -360,7 +361,7 @@ class ReattachTest
             assertEquals(List.of("1/a", "2/a", lastNodeId + "/c"), received);
         }
         invoker.invoke();
-        assertEquals(List.of(), failures);
+        assertOnlyReattachmentReported();
     }
 
     @Test
@@ -543,5 +544,12 @@ class ReattachTest
             assertEquals(0, engine.ports.size());
             assertTrue(offer(client, "a") < 0);
         });
+    }
+
+    private void assertOnlyReattachmentReported()
+    {
+        assertEquals(
+            List.of(Warning.Code.CLIENT_GAP),
+            failures.stream().map(failure -> ((Warning)failure).code()).distinct().toList());
     }
 }

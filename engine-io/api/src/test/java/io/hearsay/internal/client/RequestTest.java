@@ -14,6 +14,7 @@ import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.MessageHeader;
+import io.hearsay.engine.ResponseHandler;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
 import org.agrona.DirectBuffer;
@@ -34,6 +35,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Timeout(60)
 class RequestTest
 {
+    private static final ResponseHandler UNUSED = (outcome, buffer, offset, length) -> {};
     private static final long LONG_NS = TimeUnit.SECONDS.toNanos(30);
 
     @TempDir
@@ -213,7 +215,7 @@ class RequestTest
         await(() -> events.contains("0 got " + "x".repeat(message.capacity()) + " point-to-point"));
         assertEquals(
             GossipClient.TOO_LONG,
-            requester.request(to, new UnsafeBuffer(new byte[maxLength + 1]), 0, maxLength + 1, 7, 0, null));
+            requester.request(to, new UnsafeBuffer(new byte[maxLength + 1]), 0, maxLength + 1, 7, 0, UNUSED));
     }
 
     @Test
@@ -290,7 +292,7 @@ class RequestTest
         await(() -> lost.equals(List.of(engines.get(2).nodeId())));
 
         final GossipClient publishOnly = connect(0, new ClientContext().publishOnly(true));
-        assertThrows(IllegalStateException.class, () -> publishOnly.request(1, message, 0, 0, 0, 0, null));
+        assertThrows(IllegalStateException.class, () -> publishOnly.request(1, message, 0, 0, 0, 0, UNUSED));
         assertThrows(IllegalStateException.class, () -> publishOnly.offerTo(1, message, 0, 0));
     }
 }

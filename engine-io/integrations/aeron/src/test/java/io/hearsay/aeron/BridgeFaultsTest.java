@@ -20,6 +20,7 @@ import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.History;
 import io.hearsay.engine.TestEngines;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -367,6 +368,7 @@ class BridgeFaultsTest
         incoming.assertOrdered(1);
         outgoing.assertOrdered(2 * PHASE_MESSAGES);
         assertEquals(0, count(bridge, AeronBridgeCounter.FILTERED), "messages of both engines are local");
+        assertEquals(Warning.Code.CLIENT_GAP, ((Warning)fixture.errors.remove(0)).code());
     }
 
     @Test

@@ -5,11 +5,15 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.ErrorLogger;
+import io.hearsay.internal.host.Host;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.errors.ErrorLogReader;
 import org.junit.jupiter.api.AfterEach;
@@ -17,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
 class EngineErrorsTest
 {
@@ -102,5 +107,31 @@ class EngineErrorsTest
         ErrorLogger.flush();
 
         assertEquals(List.of("no route to 10.0.0.5:7400", "late"), logged);
+    }
+
+    @Test
+    void shouldReportOrCountEachErrorBeyondTheLimitOfDistinctErrors()
+    {
+        final AtomicLong nowNs = new AtomicLong();
+        Host.CURRENT.set(new Host()
+        {
+            @Override
+            public long nanoTime()
+            {
+                return nowNs.get();
+            }
+        });
+        final EngineErrors errors = new EngineErrors(buffer, null, error -> logged.add(error.getMessage()), true);
+        Host.CURRENT.remove();
+
+        for (int i = 0; i < 1_030; i++)
+        {
+            nowNs.set(i < 1_027 ? 0 : TimeUnit.SECONDS.toNanos(1));
+            errors.onError(new Warning(Warning.Code.NO_CONTACT, "error " + i));
+        }
+        errors.close();
+
+        assertLinesMatch(
+            List.of("Discarded 3 .*", "error 1027", "Discarded 2 .*"), logged.subList(1_024, logged.size()));
     }
 }
