@@ -24,15 +24,11 @@ final class ExampleCluster implements AutoCloseable
         directory = Files.createTempDirectory("hearsay-example-");
     }
 
-    Path directory(final String name)
-    {
-        return directory.resolve(name);
-    }
-
     /** Builds a node whose seed is the first node, which must have been started. */
     Hearsay build(final String name)
     {
-        final HearsayBuilder builder = Hearsay.builder().name(name).bind("127.0.0.1:0").directory(directory(name));
+        final HearsayBuilder builder =
+            Hearsay.builder().name(name).bind("127.0.0.1:0").directory(directory.resolve(name));
         if (!nodes.isEmpty())
         {
             builder.seeds(nodes.getLast().self().address());

@@ -1,36 +1,30 @@
 package io.hearsay.examples;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.file.Path;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.Objects;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-import io.hearsay.Codec;
-import io.hearsay.Hearsay;
-import io.hearsay.engine.ClientContext;
-import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
-import io.hearsay.engine.MessageClaim;
-import io.hearsay.engine.OfferResult;
-import io.hearsay.engine.TopicName;
 import org.agrona.concurrent.AgentRunner;
-import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.YieldingIdleStrategy;
+import org.agrona.concurrent.BackoffIdleStrategy;
+import org.agrona.concurrent.CompositeAgent;
 
 /**
- * Publishes prices without allocating. An {@link AgentRunner} runs the engine, and a client that knows only the
- * engine's directory writes each price directly into shared memory, as it could from another process. A second node
- * receives the prices through the typed API.
+ * Shows the three ways to use an engine. Prices flow from left to right:
+ * <pre>
+ *  PricePublisher  --shared memory--&gt;  gateway engine  --UDP--&gt;  trader engine + PriceService
+ *  (attached process)                  (embedded)                (one AgentRunner)
+ * </pre>
+ * The example measures the latency, kills the publisher's process, and repeats both with a new publisher. In
+ * production, the two engines would run on different machines and share a key.
  */
 public final class PriceFeed
 {
-    private static final int COUNT = 100_000;
-    private static final TopicName PRICES = TopicName.of("prices");
-    private static final Codec<Long> PRICE = Codec.of(
-        price -> ByteBuffer.allocate(Long.BYTES).putLong(price).array(), bytes -> ByteBuffer.wrap(bytes).getLong());
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
     private PriceFeed()
     {
@@ -44,55 +38,48 @@ public final class PriceFeed
 
     static void run(final Consumer<String> out) throws IOException, InterruptedException
     {
-        try (ExampleCluster cluster = new ExampleCluster())
+        final BlockingQueue<PriceService.Report> reports = new LinkedBlockingQueue<>();
+        try (GossipEngine gateway = GossipEngine.launch(context());
+            GossipEngine trader = GossipEngine.launch(context().discovery(gateway.localAddress()).externalAgent(true));
+            AgentRunner runner = new AgentRunner(
+                new BackoffIdleStrategy(), Throwable::printStackTrace, null,
+                new CompositeAgent(new PriceService(trader.newClient(), reports::add), trader.agent())))
         {
-            final CountDownLatch remaining = new CountDownLatch(COUNT);
-            final LongAdder sum = new LongAdder();
-            final Hearsay trader = cluster.build("trader");
-            trader.topic("prices", PRICE).subscribe(message ->
+            AgentRunner.startOnThread(runner);
+            if (!gateway.awaitMembers(2, TIMEOUT_NS))
             {
-                sum.add(message.value());
-                remaining.countDown();
-            });
-            trader.start();
-
-            final GossipEngine engine = GossipEngine.launch(new GossipEngine.Context()
-                .bind("127.0.0.1:0").directory(cluster.directory("feed")).insecure(true)
-                .discovery(trader.self().address()).externalAgent(true));
-            try (AgentRunner runner =
-                new AgentRunner(new YieldingIdleStrategy(), Throwable::printStackTrace, null, engine.agent()))
-            {
-                AgentRunner.startOnThread(runner);
-                engine.awaitMembers(2, ExampleCluster.TIMEOUT.toNanos());
-                publish(engine.directory());
-                remaining.await();
+                throw new IllegalStateException("The trader has not joined. Check that UDP works on 127.0.0.1.");
             }
-            out.accept("Received " + COUNT + " prices with the sum " + sum);
+
+            for (int i = 1; i <= 2; i++)
+            {
+                final Process publisher = startPublisher(gateway.directory());
+                try
+                {
+                    final PriceService.Report report = reports.poll(TIMEOUT_NS, TimeUnit.NANOSECONDS);
+                    Objects.requireNonNull(report, "Too few prices arrived. Check the publisher's output.").print(out);
+                }
+                finally
+                {
+                    publisher.destroyForcibly().waitFor();
+                }
+                out.accept("Killed publisher " + i);
+            }
         }
     }
 
-    private static void publish(final Path directory)
+    private static GossipEngine.Context context()
     {
-        final IdleStrategy idleStrategy = new YieldingIdleStrategy();
-        final int length = PRICES.prefixLength() + Long.BYTES;
-        try (GossipClient client = GossipClient.connect(directory, new ClientContext().publishOnly(true)))
-        {
-            final MessageClaim claim = client.newClaim();
-            for (long price = 1; price <= COUNT; price++)
-            {
-                long result = client.tryClaim(length, PRICES.number(), GossipClient.RELIABLE, claim);
-                while (result == GossipClient.BACK_PRESSURED)
-                {
-                    idleStrategy.idle();
-                    result = client.tryClaim(length, PRICES.number(), GossipClient.RELIABLE, claim);
-                }
-                if (result < 0)
-                {
-                    throw new IllegalStateException("Cannot publish: " + OfferResult.of(result).explanation());
-                }
-                claim.buffer().putLong(PRICES.putPrefix(claim.buffer(), 0), price, ByteOrder.BIG_ENDIAN);
-                claim.commit();
-            }
-        }
+        return new GossipEngine.Context().bind("127.0.0.1:0").insecure(true);
+    }
+
+    private static Process startPublisher(final Path directory) throws IOException
+    {
+        return new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "--add-exports", "java.base/jdk.internal.misc=ALL-UNNAMED",
+            "-cp", System.getProperty("java.class.path"),
+            PricePublisher.class.getName(), directory.toString())
+            .redirectError(ProcessBuilder.Redirect.INHERIT).start();
     }
 }

@@ -66,7 +66,7 @@ class ExamplesTest
     @ParameterizedTest
     @CsvSource({
         MAIN + "EmbeddingExample.java, engine-io/docs/features/CLIENTS.md",
-        MAIN + "AttachExample.java, engine-io/docs/features/CLIENTS.md",
+        MAIN + "PricePublisher.java, engine-io/docs/features/CLIENTS.md",
         MAIN + "DiscoveryExample.java, engine-io/docs/operations/DISCOVERY.md",
         MAIN + "DatabaseExample.java, engine-io/docs/operations/DISCOVERY.md",
         MAIN + "JournalExample.java, engine-io/docs/features/JOURNAL.md",
@@ -108,7 +108,6 @@ class ExamplesTest
 
         FeatureFlags.run(output::add);
         ServiceRegistry.run(output::add);
-        PriceFeed.run(output::add);
         clearDirectory(); // This example runs two nodes with default directories.
         HibernateCache.run(output::add);
 
@@ -120,7 +119,6 @@ class ExamplesTest
                 "pricing-2 is at http://10.0.0.8:8080",
                 "pricing-1 is gone",
                 "Available: [http://10.0.0.8:8080]",
-                "Received 100000 prices with the sum 5000050000",
                 "Queries for 1,000 reads: 1",
                 "The other instance sees 90"),
             output);
@@ -150,16 +148,18 @@ class ExamplesTest
     }
 
     @Test
-    void shouldRunAttachExample()
+    @Timeout(120)
+    void shouldReceiveAllPricesBeforeAndAfterPublisherIsKilled() throws IOException, InterruptedException
     {
-        final UnsafeBuffer message = new UnsafeBuffer(new byte[3]);
-        try (GossipEngine engine = GossipEngine.launch(TestEngines.context(node)))
-        {
-            assertTrue(AttachExample.run(node, message, 3) > 0);
-            Await.until(
-                () -> engine.counter("messages-published") == 1 + TestEngines.STARTUP_MESSAGES,
-                "the message to be published");
-        }
+        final List<String> output = new ArrayList<>();
+        clearDirectory(); // This example runs two nodes with default directories.
+
+        PriceFeed.run(output::add);
+
+        final String report = "Received 10000 prices .*\n(  < +\\d+ us .*\n)+.* allocated .* bytes per price\n";
+        final String text = String.join("\n", output);
+        assertTrue(text.matches(report + "Killed publisher 1\n" + report + "Killed publisher 2"), text);
+        assertTrue(output.stream().anyMatch((line) -> line.contains(" allocated 0")), text);
     }
 
     @Test
