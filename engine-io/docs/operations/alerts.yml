@@ -140,8 +140,16 @@ groups:
           summary: "The journal of {{ $labels.instance }} cannot create a segment."
           description: "Free disk space."
 
+      - alert: HearsayDirectoryLost
+        expr: hearsay_directory_lost > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "Other processes and tools cannot attach to the engine on {{ $labels.instance }}."
+          description: "The node's log names the cause. Fix it before the next restart."
+
       - alert: HearsayRestartRequired
-        expr: hearsay_journal_failed > 0 or hearsay_directory_lost > 0 or hearsay_threads_failed_total > 0
+        expr: hearsay_journal_failed > 0 or hearsay_threads_failed_total > 0
         labels:
           severity: critical
         annotations:

@@ -182,11 +182,14 @@ public final class ClientContext
     }
 
     /**
-     * Sets the handler for errors related to reattaching to the engine. Each failed attempt to reattach is reported on
-     * the thread that sends heartbeats. Consecutive identical failures are reported only once.
+     * Sets the handler for lost connections, failed attempts to reattach, and abandoned claims. Consecutive identical
+     * failures to reattach are reported only once.
      * <p>
      * If the client has no {@link GapHandler}, this error handler also receives a summary of lost messages, at most
-     * once per second for each cause. It is called on the thread that polls, sends heartbeats or closes the client.
+     * once per second for each cause.
+     * <p>
+     * The handler runs on a thread that uses the client, or on the thread that sends the heartbeats of all clients in
+     * the process, so it must not block.
      *
      * @param handler the error handler. By default, errors go to the {@link System.Logger} named "io.hearsay".
      * @return this context.
@@ -226,7 +229,8 @@ public final class ClientContext
     }
 
     /**
-     * Sets how long <code>connect</code> waits for the engine to accept the client. The default is 5 seconds.
+     * Sets how long <code>connect</code> waits for the engine to start, and then to accept the client. The default is 5
+     * seconds.
      *
      * @param timeoutNs the timeout in nanoseconds. With 0, <code>connect</code> does not wait, and offers return
      *     {@link GossipClient#NOT_CONNECTED} until the engine has responded.
@@ -245,8 +249,8 @@ public final class ClientContext
     }
 
     /**
-     * Lets the client's blocking methods, including <code>connect</code>, run the engine while they wait. This is
-     * required if the same thread uses the client and runs the engine.
+     * Lets the client's blocking methods run the engine while they wait. This is required only if the thread that runs
+     * the engine calls a method with a timeout.
      *
      * @param invoker the invoker of {@link GossipEngine#agent()}, or null if another thread runs the engine.
      * @return this context.

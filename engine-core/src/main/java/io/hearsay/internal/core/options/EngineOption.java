@@ -28,7 +28,7 @@ public enum EngineOption
         "Minimum number of members, including the publisher, that must have a broadcast message or table write for " +
         "its delivery to be confirmed."),
     CLIENT_LIVENESS_TIMEOUT("clientLivenessTimeout", TIME, 10_000_000_000L, 10_000_000L, 3_600_000_000_000L,
-        "Time after which a client is disconnected if it sends no heartbeat."),
+        "Time after which a silent client in another process, or one with an open claim, is disconnected."),
     CLOSE_TIMEOUT("closeTimeout", TIME, 5_000_000_000L, 0, 3_600_000_000_000L,
         "Maximum time that a closing engine waits for peers to acknowledge its remaining messages."),
     LOG_LENGTH("logLength", BYTES, 16 * 1024 * 1024, 64 * 1024, 1 << 30,

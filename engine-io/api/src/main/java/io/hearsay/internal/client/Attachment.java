@@ -11,6 +11,7 @@ import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.host.Wait;
@@ -410,7 +411,7 @@ public final class Attachment implements AutoCloseable
         connector.signal.signal();
         if (loss != null)
         {
-            connector.context.errorHandler().onError(loss);
+            ErrorLogger.report(connector.context.errorHandler(), loss);
         }
         return true;
     }

@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
 import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.shm.HeartbeatMonitor;
 import org.agrona.ErrorHandler;
 
@@ -174,7 +175,7 @@ final class OpenClaims
 
     private void report(final String event)
     {
-        errorHandler.onError(new Warning(Warning.Code.CLAIM_ABANDONED,
+        ErrorLogger.report(errorHandler, new Warning(Warning.Code.CLAIM_ABANDONED,
             event + ". Call abort() if the code between tryClaim and commit throws an exception."));
     }
 }

@@ -10,6 +10,7 @@ import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
@@ -145,7 +146,7 @@ final class TableRecovery
         refusedCount = 0;
         if (count > 0)
         {
-            errorHandler.onError(new Warning(Warning.Code.EPHEMERAL_ENTRIES_LOST,
+            ErrorLogger.report(errorHandler, new Warning(Warning.Code.EPHEMERAL_ENTRIES_LOST,
                 "Cannot restore " + count + " ephemeral table entries after reattaching, because they do not fit or " +
                 "the engine may not write tables. Check hearsay.tableLength, hearsay.publicationRingLength and the " +
                 "authorization rules, and write the entries again."));

@@ -22,6 +22,7 @@ import io.hearsay.engine.History;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.host.Host;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -407,7 +408,15 @@ class BridgeFaultsTest
     void shouldReportClientTimeoutOnce()
     {
         fixture.startDriver();
-        fixture.startEngine(50_000_000);
+        Host.CURRENT.set(new Host() {}); // Only an engine in another process has a heartbeat timeout.
+        try
+        {
+            fixture.startEngine(50_000_000);
+        }
+        finally
+        {
+            Host.CURRENT.remove();
+        }
         bridge = fixture.bridge(fixture.context(0)
             .republish(OUT_TOPIC, IPC, OUT_STREAM)
             .subscribe(IPC, IN_STREAM, IN_TOPIC)
