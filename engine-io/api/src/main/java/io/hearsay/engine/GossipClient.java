@@ -85,7 +85,8 @@ public interface GossipClient extends AutoCloseable
     int BEST_EFFORT = PublicationDescriptor.BEST_EFFORT;
 
     /**
-     * Attaches a client with the default options to an engine, and waits for one that has not started yet. This method allocates.
+     * Attaches a client with the default options to an engine, and waits for one that has not started yet. This method
+     * allocates.
      *
      * @param directory the engine directory, as returned by {@link GossipEngine#directory()}.
      * @return a new client, which the caller must close.
@@ -488,8 +489,8 @@ public interface GossipClient extends AutoCloseable
     int keepAlive();
 
     /**
-     * Returns whether the client is attached to an engine, and waits for one that has not started yet. The client detects a closed or replaced engine
-     * immediately, and a crashed engine after <code>hearsay.clientLivenessTimeout</code>.
+     * Returns whether the client is attached to a running engine. The client detects a closed or dead engine promptly,
+     * and a hung engine in another process after <code>hearsay.clientLivenessTimeout</code>.
      *
      * @return true if offers can succeed.
      */

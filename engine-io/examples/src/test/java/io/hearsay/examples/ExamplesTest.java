@@ -26,6 +26,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -148,6 +149,7 @@ class ExamplesTest
     }
 
     @Test
+    @Tag("long")
     @Timeout(120)
     void shouldReceiveAllPricesBeforeAndAfterPublisherIsKilled() throws IOException, InterruptedException
     {

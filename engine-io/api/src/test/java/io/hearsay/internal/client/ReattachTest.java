@@ -164,8 +164,7 @@ class ReattachTest
         final AgentInvoker closingInvoker = new AgentInvoker(failures::add, null, closer);
         closingInvoker.start();
 
-        final Exception ex =
-            assertThrows(IllegalStateException.class,
+        final Exception ex = assertThrows(IllegalStateException.class,
             () -> connect(context().engineInvoker(closingInvoker).connectTimeoutNs(10_000_000)));
 
         assertTrue(ex.getMessage().matches(".* is (closing|no longer running).*"), ex.getMessage());

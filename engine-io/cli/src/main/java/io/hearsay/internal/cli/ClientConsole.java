@@ -5,6 +5,7 @@ import java.io.PrintWriter;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
+import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.CloseReason;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.MessageHandler;
@@ -215,5 +216,11 @@ final class ClientConsole
     {
         return client.isClosed() ? "Disconnected: " + client.closeReason().explanation() + "." :
             "The engine is not responding.";
+    }
+
+    /** Returns the options of a command's client. Each command reports a lost connection in its own words. */
+    static ClientContext context()
+    {
+        return new ClientContext().errorHandler(ignore -> {});
     }
 }

@@ -58,7 +58,7 @@ final class SendCommand implements Callable<Integer>
         final ClientConsole console = new ClientConsole(process.output().buffered(), err);
         final StopSignal signal = new StopSignal(process, console::stop);
         final long[] lostCount = {0};
-        final ClientContext context = new ClientContext().topics(NO_TOPIC).skipWhenSlow(true).gapHandler(
+        final ClientContext context = ClientConsole.context().topics(NO_TOPIC).skipWhenSlow(true).gapHandler(
             (node, first, last, cause) ->
                 lostCount[0] += cause == GapCause.UNDELIVERABLE ? last : 0);
         try (GossipClient client = GossipClient.connect(target.running(), context))

@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 import io.hearsay.engine.ChangeHandler;
-import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.OfferResult;
 import io.hearsay.engine.SharedTable;
@@ -262,7 +261,7 @@ final class TableCommand implements Runnable
 
     private int withTable(final String name, final TableTask task) throws IOException
     {
-        try (GossipClient client = GossipClient.connect(target.running(), new ClientContext().publishOnly(true)))
+        try (GossipClient client = GossipClient.connect(target.running(), ClientConsole.context().publishOnly(true)))
         {
             return task.run(client, client.table(name));
         }

@@ -81,7 +81,7 @@ final class TailCommand implements Callable<Integer>
             throw new ParameterException(spec.commandLine(), "The options --raw and --json are mutually exclusive.");
         }
 
-        final ClientContext context = new ClientContext().deliverLocal(deliversLocal).skipWhenSlow(true);
+        final ClientContext context = ClientConsole.context().deliverLocal(deliversLocal).skipWhenSlow(true);
         if (from != null)
         {
             context.history(from);

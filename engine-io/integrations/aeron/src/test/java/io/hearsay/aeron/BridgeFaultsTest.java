@@ -433,7 +433,8 @@ class BridgeFaultsTest
         final ExclusivePublication in = fixture.publication(IPC, IN_STREAM);
         fixture.await(() -> incoming.offer(in, 0, LENGTH) > 0, "the offer to succeed");
         final long[] cycles = new long[1];
-        fixture.await(() -> !fixture.errors.isEmpty() && cycles[0]++ > 100, "the error");
+        fixture.await(() -> fixture.errors.size() >= 2 && cycles[0]++ > 100, "the errors");
+        assertTrue(fixture.errors.removeIf(Warning.class::isInstance), "The client has its own report.");
         assertEquals(1, fixture.errors.size());
         assertTrue(
             fixture.errors.get(0).getMessage().contains("heartbeat timed out"), fixture.errors.get(0)::getMessage);
