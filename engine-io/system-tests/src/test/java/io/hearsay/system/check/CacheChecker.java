@@ -31,7 +31,8 @@ record CacheChecker(History history, Consumer<Violation> report)
         final List<Subscriber.MemberChange> changes = node.listener().memberChanges().stream()
             .filter(change -> period.covers(change.timeNs(), change.timeNs())).toList();
         final List<Subscriber.MemberChange> verdicts = node.listener().memberChanges().stream()
-            .filter(change -> change.event() == Member.Event.FAILED && change.timeNs() <= period.endNs()).toList();
+            .filter(change -> change.event() == Member.Event.FAILED && change.timeNs() <= period.endNs())
+            .filter(change -> !node.hasNodeId(change.nodeId())).toList();
         return history.excuses()
             .add(Excuse.CLEAR_AFTER_GAP,
                 node.listener().gaps().stream().anyMatch(gap -> period.covers(gap.timeNs(), gap.timeNs())))

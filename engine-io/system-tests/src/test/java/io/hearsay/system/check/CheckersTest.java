@@ -128,6 +128,16 @@ class CheckersTest
     }
 
     @Test
+    void shouldRejectRepeatedCacheClearForOwnFormerId()
+    {
+        fault(Fault.Kind.CLOCK_STEP, b, 1);
+        b.listener().add(new Subscriber.MemberChange(nowNs, Member.Event.FAILED, B));
+        b.cacheClears.add(Interval.at(nowNs + 15 * SECOND_NS));
+
+        assertTrue(brokenRules().contains(Rule.NEEDLESS_CACHE_CLEAR));
+    }
+
+    @Test
     void shouldAcceptGapAfterClockStepOnlyForFormerId()
     {
         fault(Fault.Kind.CLOCK_STEP, a, 1);

@@ -90,6 +90,7 @@ public enum Excuse
 
     // A delivery, a response or a receipt took more than a second.
     DELAY_CATCH_UP_ON_SLOW_LINK,
+    DELAY_LOCAL_DELIVERY_WHILE_ISOLATED,
     DELAY_DECLINED_BY_CLOSING_SERVER,
     DELAY_MEMBER_UNREACHABLE,
     DELAY_RECEIPT_AWAITS_FORMER_ID,

@@ -1,6 +1,7 @@
 package io.hearsay.system.check;
 
 import java.util.EnumSet;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -38,6 +39,8 @@ record IsolationChecker(History history, Consumer<Violation> report)
         final NodeHistory sender = message.node();
         if (period.lengthNs() > LIMIT_NS && !excuses(message, node, period, fault -> true)
             .addFallback(Excuse.DELAY_CATCH_UP_ON_SLOW_LINK, () -> sharesSlowLinkWithCatchUp(sender, period))
+            .addFallback(Excuse.DELAY_LOCAL_DELIVERY_WHILE_ISOLATED, () ->
+                node == sender && hasBacklogWhileIsolated(sender, period))
             .accept())
         {
             report(Rule.SLOW_DELIVERY, node, message, period);
@@ -105,6 +108,15 @@ record IsolationChecker(History history, Consumer<Violation> report)
             .addFallback(Excuse.DELAY_UNREACHABLE_OR_STARVED, () -> !areHealthy(sender, receiver, period))
             .addFallback(Excuse.DELAY_ID_CHANGED, () -> faults.has(sender, Fault.Kind.CLOCK_STEP, period) ||
                 faults.has(receiver, Fault.Kind.CLOCK_STEP, period));
+    }
+
+    /** While no member responds, the backlog of one flow stops all broadcasts, which includes their local delivery. */
+    private boolean hasBacklogWhileIsolated(final NodeHistory node, final Interval period)
+    {
+        final List<NodeHistory> members = history.nodes.stream()
+            .filter(member -> member != node && node.presenceOf(member).stream().anyMatch(period::overlaps)).toList();
+        return history.load().backlogs(period).anyMatch(backlog -> backlog.node() == node) && !members.isEmpty() &&
+            members.stream().allMatch(member -> history.isUnreachable(node, member, period, 0));
     }
 
     /** Broadcasts slow down so that a returning member can gain on them, which takes long on a poor link. */
