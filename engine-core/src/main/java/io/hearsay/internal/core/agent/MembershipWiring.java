@@ -71,6 +71,7 @@ final class MembershipWiring
             node.env, node.table, node.store.origins(), node.peers, node.sender, pull.requester, memberSync,
             new JournalCheckpoints(node.env, node.store.journal(), node.table, members));
         members.presumed().readiness(readiness::isReady);
+        push.streams.broadcast().isJoining(() -> !readiness.isReady() && memberSync.mayHaveUnreachedMember());
         pull.startPositions.readyNs(readiness::readyNs);
         if (probes.security instanceof CertificatePolicy certificates)
         {

@@ -147,10 +147,6 @@ public final class MemberSync
     {
         if ((isDigestDifferent || isHistoryWanted) && isRequestDue() && sender.isReady(clock.nowNs()))
         {
-            requestIntervalNs = registry.digest() != digestAtRequest ?
-                MIN_REQUEST_INTERVAL_NS : Math.min(MAX_REQUEST_INTERVAL_NS, 2 * requestIntervalNs);
-            digestAtRequest = registry.digest();
-            requestedNs = clock.nowNs();
             int count = 0;
             for (; isDigestDifferent && count < MEMBER_BUCKET_COUNT; count++)
             {
@@ -160,7 +156,13 @@ public final class MemberSync
             {
                 putRange(count++, 0, MEMBER_HISTORY);
             }
-            sendRequest(peer, count);
+            if (sendRequest(peer, count))
+            {
+                requestIntervalNs = registry.digest() != digestAtRequest ?
+                    MIN_REQUEST_INTERVAL_NS : Math.min(MAX_REQUEST_INTERVAL_NS, 2 * requestIntervalNs);
+                digestAtRequest = registry.digest();
+                requestedNs = clock.nowNs();
+            }
         }
         else if (isDigestDifferent && !hasRecord(peer.id()))
         {
@@ -188,9 +190,8 @@ public final class MemberSync
         if (clock.nowNs() - lookedUpNs >= Math.max(MIN_LOOKUP_INTERVAL_NS, 2 * peer.rttNs()) &&
             sender.isReady(clock.nowNs()))
         {
-            lookedUpNs = clock.nowNs();
             putRange(0, nodeId, MEMBER_LOOKUP);
-            sendRequest(peer, 1);
+            lookedUpNs = sendRequest(peer, 1) ? clock.nowNs() : lookedUpNs;
         }
     }
 
@@ -199,12 +200,13 @@ public final class MemberSync
         RangeFlyweight.put(sender.packet(), RANGES_OFFSET + index * RangeFlyweight.LENGTH, value, bucket, bucket);
     }
 
-    private void sendRequest(final Peer peer, final int rangeCount)
+    /** Returns false if the request was withheld from an unverified peer, which must not delay the next request. */
+    private boolean sendRequest(final Peer peer, final int rangeCount)
     {
         sender.packet().putLong(PacketFlyweight.BODY_OFFSET, peer.id(), ByteOrder.BIG_ENDIAN);
         sender.seal(
             PacketFlyweight.PULL_REQUEST, RangeFlyweight.TO_LENGTH + rangeCount * RangeFlyweight.LENGTH, clock.nowUs());
-        sender.sendTo(peer.address(), clock.nowNs());
+        return sender.sendTo(peer.address(), clock.nowNs());
     }
 
     /** Queues the records that a peer has requested. */

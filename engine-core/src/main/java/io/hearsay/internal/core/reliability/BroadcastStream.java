@@ -1,8 +1,11 @@
 package io.hearsay.internal.core.reliability;
 
+import java.util.function.BooleanSupplier;
+
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.ReceiptFailure;
+import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.Origin;
@@ -30,6 +33,10 @@ public final class BroadcastStream extends OutboundStream
     static final String NO_ACK_ERROR = "No other node acknowledged the latest messages, so they may be lost (counter " +
         "delivery-timeouts). Check that other nodes are running, reachable, and listed in hearsay.discovery.";
 
+    /** The longest time for which a member that has crashed can delay the broadcasts of a joining node. */
+    private static final long MAX_JOIN_RETENTION_NS = 1_000 * CycleClock.MS_NS;
+
+    private final CycleClock clock;
     private final MessageStore store;
     private final PeerTable peers;
     private final EngineCounters counters;
@@ -37,6 +44,7 @@ public final class BroadcastStream extends OutboundStream
     private final int minMembers;
     private final PacketSender sender;
     private final MemberCounts memberCounts = new MemberCounts();
+    private BooleanSupplier isJoining = () -> false;
 
     /** The number of messages that this node broadcast under its previous IDs. */
     private long formerCount;
@@ -56,10 +64,24 @@ public final class BroadcastStream extends OutboundStream
         super(env, store);
         this.store = store;
         this.peers = peers;
+        clock = env.clock();
         counters = env.counters();
         errorHandler = env.errorHandler();
         minMembers = env.settings().getInt(EngineOption.MIN_MEMBERS);
         this.sender = sender;
+    }
+
+    /** Sets the function that returns whether this node is new, and may have yet to reach a member. */
+    public void isJoining(final BooleanSupplier supplier)
+    {
+        isJoining = supplier;
+    }
+
+    @Override
+    public boolean retainsAll()
+    {
+        return peers.hasHadContact() && clock.nowNs() - peers.firstContactNs() < MAX_JOIN_RETENTION_NS &&
+            isJoining.getAsBoolean();
     }
 
     /** Returns the receipt number of the broadcast with the given sequence number. */

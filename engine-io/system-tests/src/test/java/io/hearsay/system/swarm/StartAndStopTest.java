@@ -43,6 +43,55 @@ class StartAndStopTest
     }
 
     @Test
+    void shouldRetainTheFirstMessagesForAMemberThatIsReachedLate()
+    {
+        verify(cluster ->
+        {
+            final Application joining = cluster.option("logLength", 256 << 10).start(3).scaleUp();
+            cluster.pause(2, ofMillis(250));
+
+            joining.publish(1_000, 1_000);
+            cluster.run(ofSeconds(5));
+
+            assertEquals(List.of(), cluster.node(2).node().listener().gaps());
+        });
+    }
+
+    @Test
+    void shouldJoinWithinRoundTripsIfMulticastPrecedesTheSeed()
+    {
+        verify(cluster ->
+        {
+            cluster.option("multicast", "239.1.2.3:7401").start(5);
+            cluster.network().link(SimulatedLink.LAN.withDelay(2_000_000, 2_100_000));
+            for (int i = 0; i < 4; i++)
+            {
+                cluster.run(ofSeconds(2));
+                final Application joining = cluster.scaleUp();
+
+                cluster.node(1).publish(1, 100 + 100 * i);
+                cluster.node(2).publish(1, 450);
+                cluster.run(ofMillis(80));
+
+                assertTrue(joining.hearsay().awaitMembers(cluster.size(), Duration.ZERO));
+            }
+        });
+    }
+
+    @Test
+    void shouldResumeLocalDeliveryWhenAnIsolatedNodeDeclaresItsPeersFailed()
+    {
+        verify(cluster ->
+        {
+            cluster.option("logLength", 256 << 10).start(2).network().partition(ofSeconds(10), 1);
+            cluster.node(1).publishBulk(300, 1_000);
+            cluster.run(ofSeconds(1));
+
+            cluster.node(1).publish(1, 100);
+        });
+    }
+
+    @Test
     void shouldBecomeReadyWithoutAMemberThatDoesNotRespond()
     {
         verify(cluster ->
