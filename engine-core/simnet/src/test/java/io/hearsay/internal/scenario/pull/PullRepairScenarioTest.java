@@ -1,5 +1,7 @@
 package io.hearsay.internal.scenario.pull;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.testing.ScriptedPeer;
@@ -37,6 +39,41 @@ class PullRepairScenarioTest
 
         assertTrue(cluster.messages(CounterDescriptor.MESSAGES_BY_PULL) > 0);
         assertNothingWasLost(cluster);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldStopWaitingForSlowSourceWhenItLeavesOrThePublisherReturns(final boolean isLeaving)
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(3).start(4).awaitMembers();
+        final String publisher = cluster.node(0).address();
+        final String slow = cluster.node(1).address();
+        final String receiver = cluster.node(2).address();
+        final AtomicBoolean isRequested = new AtomicBoolean();
+        cluster.network().link(receiver, slow, SimulatedLink.LAN.withDelay(2 * SECOND_NS, 2 * SECOND_NS));
+        cluster.network().filter((from, to, packet) -> !from.equals(publisher) || !to.equals(receiver));
+        cluster.node(2).client().offer("measures the round trip");
+        cluster.run(30 * SECOND_NS);
+        cluster.network().filter((from, to, packet) ->
+        {
+            final byte type = packet[PacketFlyweight.TYPE_OFFSET];
+            if (type == PacketFlyweight.PULL_REQUEST && from.equals(receiver) && to.equals(slow))
+            {
+                isRequested.set(true);
+            }
+            return !to.equals(receiver) || (from.equals(publisher) ? isRequested.get() && !isLeaving :
+                type != PacketFlyweight.PULL_RESPONSE || isRequested.get() && !from.equals(slow));
+        });
+        cluster.node(0).client().offer("missed");
+        cluster.runUntil(isRequested::get, 5 * SECOND_NS);
+
+        if (isLeaving)
+        {
+            cluster.leave(1);
+        }
+        cluster.runUntil(() -> cluster.node(2).agent().state().peers.livePeerCount() != 2, 10 * SECOND_NS);
+
+        cluster.runUntil(() -> cluster.node(2).client().texts().contains("missed"), (isLeaving ? 50 : 500) * MS_NS);
     }
 
     @Test
