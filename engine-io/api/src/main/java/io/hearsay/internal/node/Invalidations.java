@@ -267,6 +267,7 @@ public final class Invalidations implements Component
         if (member.nodeId() == client.nodeId())
         {
             self = member;
+            removeReplaced(member); // The node's former ID or engine may have been reported as failed.
         }
         else if (event == Member.Event.FAILED)
         {
@@ -282,14 +283,19 @@ public final class Invalidations implements Component
         }
     }
 
+    private void removeReplaced(final Member successor)
+    {
+        if (!successor.address().isEmpty() && failed.values().removeIf(successor.address()::equals))
+        {
+            onMissed(ClearCause.MEMBER_FAILURE);
+        }
+    }
+
     private void onPresent(final Member member)
     {
         // A member that returns delivers what it has sent meanwhile, or a gap. One that was replaced never will.
         failed.remove(member.nodeId());
-        if (!member.address().isEmpty() && failed.values().removeIf(member.address()::equals))
-        {
-            onMissed(ClearCause.MEMBER_FAILURE);
-        }
+        removeReplaced(member);
 
         // The members that have left an older cluster before this node reached it have no stream that could start late.
         if (!hasContactedMember && hasBeenUsable && (self == null || !member.startedAt().isAfter(self.startedAt())))
