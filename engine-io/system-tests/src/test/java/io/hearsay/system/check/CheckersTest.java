@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 import io.hearsay.GapCause;
 import io.hearsay.Member;
 import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.system.check.ClientHistory.Kind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -293,6 +294,24 @@ class CheckersTest
                 history.minMembers(3);
                 deliver(b, publish());
             };
+            case CLIENT_MISDELIVERY -> () -> attach(Kind.CONNECTED).deliveries
+                .addAll(Collections.nCopies(2, new ClientHistory.Delivery(nowNs, publish())));
+            case CLIENT_SILENT_LOSS -> () ->
+            {
+                attach(Kind.CONNECTED, Kind.GAP);
+                deliver(b, write(Operation.Type.PUBLISH, Subscriber.EVENTS));
+            };
+            case COMMITTED_MESSAGE_LOST -> () -> attach(Kind.COMMITTED, Kind.KILLED);
+            case DISCONNECTION_NOT_REPORTED -> () ->
+            {
+                attach(Kind.AVAILABLE).add(nowNs + 10 * SECOND_NS, Kind.DISCONNECTED, "");
+                b.onKilled(nowNs);
+            };
+            case NEEDLESS_CLIENT_ERROR -> () -> attach(Kind.DISCONNECTED);
+            case CLIENT_NOT_RECOVERED, OWNERSHIP_NOT_RESTORED -> () -> attach(Kind.AVAILABLE, Kind.UNAVAILABLE);
+            case EXISTING_KEY_ABSENT -> () -> attach(Kind.KEY_ABSENT);
+            case OWNERSHIP_NOT_WITHDRAWN ->
+                () -> a.clientTraces.add(ClientTraces.Kind.ENTRY, attach(Kind.KILLED).toString());
             case NEEDLESS_GAP -> () -> gap(1);
             case AVOIDABLE_LOSS -> this::loseMessageInShortOutage;
             case STARTED_TOO_EARLY -> this::deliverToLaterProcess;
@@ -505,10 +524,22 @@ class CheckersTest
         return message;
     }
 
+    private ClientHistory attach(final Kind... events)
+    {
+        final ClientHistory client = history.addClient(ClientHistory.Mode.REATTACHING, List.of(b));
+        List.of(events).forEach(kind -> client.add(nowNs, kind, "0"));
+        return client;
+    }
+
     private Operation write(final Operation.Type type)
     {
+        return write(type, "key");
+    }
+
+    private Operation write(final Operation.Type type, final String key)
+    {
         nowNs += SECOND_NS;
-        final Operation operation = history.begin(a, type, "key", 20, nowNs);
+        final Operation operation = history.begin(a, type, key, 20, nowNs);
         operation.succeed(nowNs, null);
         return operation;
     }

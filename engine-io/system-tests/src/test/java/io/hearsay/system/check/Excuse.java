@@ -173,6 +173,26 @@ public enum Excuse
     WARNING_LIMITED_BY_ROUND_TRIPS,
     WARNING_LIMITED_BY_IMPAIRED_MEMBER,
 
+    // A client missed a message without a report, or read an existing key as absent.
+    CLIENT_STOPPED_BEFORE_REPORT,
+    CLIENT_ENGINE_SYNCED_WITHOUT_KEY,
+
+    // A node did not receive a message that a client had committed.
+    COMMITTED_BUT_UNCONFIRMED,
+    COMMITTED_IN_GAP,
+    COMMITTED_ENGINE_CRASHED,
+    COMMITTED_ENGINE_ENDED_WITHOUT_CONTACT,
+
+    // A client reported a gap or an error.
+    CLIENT_ENGINE_ABSENT,
+    CLIENT_ENGINE_ENDED,
+    CLIENT_ENGINE_PAUSED,
+    CLIENT_ENGINE_TIMED_OUT,
+    CLIENT_TIMED_OUT,
+    CLIENT_STALLED,
+    CLIENT_SHARES_GAP,
+    CLIENT_OPERATION_FAILED,
+
     // A node stayed unhealthy, or did not name the member that limited it.
     HEALTH_LIMIT_HAS_SEVERAL_CAUSES,
     HEALTH_LISTENER_STILL_BLOCKED;

@@ -31,6 +31,7 @@ public final class History
     }
 
     public final List<NodeHistory> nodes = new ArrayList<>();
+    public final List<ClientHistory> clients = new ArrayList<>();
     public final List<Operation> operations = new ArrayList<>();
     public final List<OneWayMessage> oneWayMessages = new ArrayList<>();
     public final Faults faults = new Faults();
@@ -66,6 +67,14 @@ public final class History
         return node;
     }
 
+    /** Adds a client. The list has the nodes that run in the client's engine directory, and grows with each restart. */
+    public ClientHistory addClient(final ClientHistory.Mode mode, final List<NodeHistory> engines)
+    {
+        final ClientHistory client = new ClientHistory(faults, "c" + clients.size(), mode, engines);
+        clients.add(client);
+        return client;
+    }
+
     public Operation begin(
         final NodeHistory node, final Operation.Type type, final String key, final int length, final long nowNs)
     {
@@ -92,13 +101,22 @@ public final class History
         }
     }
 
-    /** Ends the history and runs every checker. */
-    public List<Violation> check(final long nowNs)
+    /** Ends the history of a run that is only about clients, and checks the clients and the delivery to the nodes. */
+    public List<Violation> checkDelivery(final long nowNs)
     {
         endNs = nowNs;
         load = new Load(this);
         final List<Violation> violations = new ArrayList<>();
         new DeliveryChecker(this, violations::add).check();
+        clients.forEach(client -> new ClientChecker(this, client, violations::add).check());
+        new OwnershipChecker(this, violations::add).check();
+        return violations;
+    }
+
+    /** Ends the history and runs every checker. */
+    public List<Violation> check(final long nowNs)
+    {
+        final List<Violation> violations = checkDelivery(nowNs);
         new GapChecker(this, violations::add).check();
         new StartPositionChecker(this, violations::add).check();
         new DurabilityChecker(this, violations::add).check();

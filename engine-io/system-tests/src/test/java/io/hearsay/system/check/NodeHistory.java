@@ -84,6 +84,7 @@ public final class NodeHistory
     final Set<Long> formerIds = new HashSet<>();
     public final List<OneWayMessage.Arrival> oneWayArrivals = new ArrayList<>();
     public final List<OneWayMessage.LossReport> oneWayLossReports = new ArrayList<>();
+    public final ClientTraces clientTraces = new ClientTraces();
     final List<Subscriber> subscribers = new ArrayList<>();
     final List<Operation> publications = new ArrayList<>();
 
@@ -281,8 +282,13 @@ public final class NodeHistory
     /** Returns the time that is {@code durationNs} after {@code fromNs}, not counting pauses of this process. */
     public long afterRunning(final long fromNs, final long durationNs)
     {
+        return afterRunning(periodsOf(Fault.Kind.PAUSE), fromNs, durationNs);
+    }
+
+    static long afterRunning(final List<Interval> pauses, final long fromNs, final long durationNs)
+    {
         long timeNs = fromNs + durationNs;
-        for (final Interval pause : periodsOf(Fault.Kind.PAUSE))
+        for (final Interval pause : pauses)
         {
             if (pause.overlaps(fromNs, timeNs))
             {

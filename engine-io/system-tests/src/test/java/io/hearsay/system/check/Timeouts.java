@@ -12,6 +12,8 @@ final class Timeouts
     static final long DELIVERY_NS = 10 * SECOND_NS;
     static final long GAP_NS = 10 * SECOND_NS;
     static final long CLOSE_NS = 5 * SECOND_NS;
+    static final long CONNECT_NS = 5 * SECOND_NS;
+    static final long CLIENT_LIVENESS_NS = 10 * SECOND_NS;
     static final long RECEIPT_NS = 30 * SECOND_NS;
     static final long JOURNAL_SYNC_NS = SECOND_NS;
     /** The time for which a reader may hold others back without progress before it skips ahead with a gap. */

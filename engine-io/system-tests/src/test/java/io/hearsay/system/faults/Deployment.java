@@ -17,6 +17,7 @@ import io.hearsay.system.check.NodeHistory;
 import io.hearsay.system.check.Subscriber;
 import io.hearsay.system.support.Namespace;
 import io.hearsay.system.support.SwitchedNetwork;
+import io.hearsay.system.workload.ClientWorkload;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofSeconds;
@@ -30,6 +31,8 @@ final class Deployment implements AutoCloseable
     static final int SIZE = 5;
     static final int LINK_MBPS = 1_000;
 
+    /** The host that has attached processes. */
+    static final int SHARED = 1;
     /** The host whose journal is on a file system that can be filled. */
     static final int SMALL_DISK = 3;
 
@@ -40,6 +43,8 @@ final class Deployment implements AutoCloseable
     static final Duration SCHEDULING_DELAY = ofSeconds(5);
     static final Duration REQUEST_TIMEOUT = History.REQUEST_TIMEOUT.plus(SCHEDULING_DELAY);
     private static final String IDENTITY_PREFIX = "spiffe://faults/host-";
+    /** Each host has its own /dev/shm, in which a restart reuses the directory. */
+    private static final Path ENGINE_DIRECTORY = Path.of("/dev/shm/hearsay");
     private static final String RULES_FILE = "rules.txt";
 
     private final History history = new History(SCHEDULING_DELAY);
@@ -51,6 +56,7 @@ final class Deployment implements AutoCloseable
     private final PrintStream out;
     private final PrintStream logFile;
     private final SwitchedNetwork network;
+    private final AttachedProcesses clients;
 
     Deployment(final Path directory, final boolean hasCertificates, final PrintStream out) throws IOException
     {
@@ -59,6 +65,7 @@ final class Deployment implements AutoCloseable
         this.out = out;
         logFile = new PrintStream(directory.resolve("run.log").toFile(), UTF_8);
         network = new SwitchedNetwork(SIZE, LINK_MBPS);
+        clients = new AttachedProcesses(history, network.host(SHARED).launcher(), ENGINE_DIRECTORY, directory);
     }
 
     /** Returns the reason why this machine cannot run a deployment, if there is one. */
@@ -90,7 +97,8 @@ final class Deployment implements AutoCloseable
     void prepare() throws IOException
     {
         KeyFile.generate(directory.resolve("cluster.key"));
-        Files.write(directory.resolve(RULES_FILE), Stream.of("publish " + Subscriber.EVENTS, "serve *", "write-tables")
+        Files.write(directory.resolve(RULES_FILE), Stream
+            .of("publish " + Subscriber.EVENTS + " " + ClientWorkload.FEED, "serve *", "write-tables")
             .map(permission -> IDENTITY_PREFIX + "* " + permission).toList());
         for (int host = 0; host < SIZE; host++)
         {
@@ -101,7 +109,10 @@ final class Deployment implements AutoCloseable
     /** Starts a process on a host that has none. With certificates, the process gets a new certificate. */
     NodeProcess start(final int host, final String... options) throws IOException
     {
-        final List<String> properties = new ArrayList<>(List.of(options));
+        // With a fixed heap, any growth of the resident memory is off-heap.
+        final List<String> properties = new ArrayList<>(List.of("-Xms256m", "-Xmx256m", "-XX:+AlwaysPreTouch"));
+        properties.addAll(List.of(options));
+        properties.add("-Dhearsay.directory=" + ENGINE_DIRECTORY);
         if (hasCertificates)
         {
             properties.add("-Dhearsay.certificates=" + renewCertificate(host));
@@ -115,11 +126,15 @@ final class Deployment implements AutoCloseable
             properties.add("-Dhearsay.keyFile=" + directory.resolve("cluster.key"));
         }
         current[host] = new NodeProcess(
-            network.host(host), properties, network.address(0) + ":7400", directory, history,
+            network.host(host).launcher(), properties, network.address(0) + ":7400", directory, history,
             new NodeHistory.Setup(
                 host == 0 ? null : current[0].history(), hasCertificates,
                 hasCertificates && current[host] != null ? current[host].history() : null, NodeHistory.Sizes.DEFAULT));
         processes.add(current[host]);
+        if (host == SHARED)
+        {
+            clients.onEngineStarted(current[host]);
+        }
         log(current[host] + " has started on host " + host);
         return current[host];
     }
@@ -151,6 +166,11 @@ final class Deployment implements AutoCloseable
         return network;
     }
 
+    AttachedProcesses clients()
+    {
+        return clients;
+    }
+
     NodeProcess node(final int host)
     {
         return current[host];
@@ -177,6 +197,7 @@ final class Deployment implements AutoCloseable
     @Override
     public void close()
     {
+        clients.close();
         processes.forEach(NodeProcess::destroy);
         network.close();
         logFile.close();

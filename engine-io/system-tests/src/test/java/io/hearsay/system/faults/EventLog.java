@@ -53,6 +53,12 @@ final class EventLog
         ADDRESSED,
         /** The name of a request that this process executes. */
         EXECUTED,
+        /** The kind and the text of an event of an attached process. */
+        CLIENT_EVENT,
+        /** The name of a message that an attached process has received. */
+        CLIENT_DELIVERY,
+        /** The kind and the text of an effect that an attached process has had on this node. */
+        CLIENT_TRACE,
         /** The node has become RUNNING. */
         READY,
         CLOSING,

@@ -92,20 +92,24 @@ final class FaultRun
             deployment.startAll();
             awaitConvergence();
             history.performance.add(measurePerformance());
+            deployment.node(0).call("constant");
             do
             {
                 runRound(faults);
             }
             while (RealTime.nowNs() < endNs);
+            deployment.clients().finish(deployment.nodes());
             history.performance.add(measurePerformance());
             history.busyPeriods.addAll(monitor.busyPeriods());
         }
         awaitConvergence();
         callAll("snapshot");
         final long finishedNs = RealTime.nowNs();
+        deployment.clients().close();
         deployment.nodes().forEach(NodeProcess::destroy);
 
-        final Map<String, Integer> summary = new Replay(history, deployment.processes()).summary();
+        final Map<String, Integer> summary =
+            new Replay(history, deployment.processes()).addClients(deployment.clients().all()).summary();
         summary.forEach((description, count) -> deployment.log(count + " " + description));
         final Verdict verdict = new Verdict(history.check(finishedNs));
         history.excuseCounts().entrySet().stream().filter(row -> row.getValue() > 0)
@@ -123,6 +127,7 @@ final class FaultRun
         for (final Faults.Step step : faults.shuffled())
         {
             RealTime.pass(ofMillis(random.nextInt(3_000)));
+            deployment.clients().replenish();
             step.run();
         }
         assertTrue(

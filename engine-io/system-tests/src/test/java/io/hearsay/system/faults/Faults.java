@@ -17,6 +17,7 @@ import io.hearsay.system.check.NodeHistory;
 import io.hearsay.system.support.Namespace;
 
 import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The faults that a run injects. Each method returns after its fault has ended. */
@@ -25,6 +26,7 @@ final class Faults
     /** The length and number of messages that fill a journal's queue, and then the log. */
     private static final int BULK_LENGTH = 16_000;
     private static final int BULK_COUNT = 3_500;
+    private static final Duration BEYOND_CLIENT_TIMEOUT = ofSeconds(12);
 
     private final Deployment deployment;
     private final Random random;
@@ -61,6 +63,9 @@ final class Faults
             () -> during(anyOrNone(), this::pause),
             () -> during(anyOrNone(), this::kill),
             () -> during(random.nextBoolean() ? loss() : null, this::rollingRestart),
+            () -> pauseClients(nextDuration()),
+            () -> pauseClients(BEYOND_CLIENT_TIMEOUT),
+            this::killClient,
             this::fullDisk));
         Collections.shuffle(steps, random);
         return steps;
@@ -164,6 +169,20 @@ final class Faults
         deployment.start(host).call("load true");
     }
 
+    private void pauseClients(final Duration duration) throws IOException
+    {
+        deployment.log("the attached processes pause for " + History.format(duration.toNanos()));
+        deployment.clients().pause(duration);
+    }
+
+    private void killClient()
+    {
+        final List<AttachedProcess> clients = deployment.clients().running();
+        final AttachedProcess client = clients.get(random.nextInt(clients.size()));
+        deployment.log(client + " is killed");
+        client.kill();
+    }
+
     private void rollingRestart() throws IOException
     {
         for (int host = 0; host < Deployment.LONG_LIVED; host++)
@@ -195,7 +214,7 @@ final class Faults
         if (deployment.hasCertificates())
         {
             // The journal frees space by removing its oldest segments.
-            while (!RealTime.await(() -> node.number("counter journal-disk-full") == 1, Duration.ofSeconds(5)))
+            while (!RealTime.await(() -> node.number("counter journal-disk-full") == 1, ofSeconds(5)))
             {
                 assertTrue(
                     RealTime.nowNs() - startNs < FaultRun.TIMEOUT.toNanos(), node + " did not report the full disk");

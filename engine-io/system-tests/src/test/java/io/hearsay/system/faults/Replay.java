@@ -13,6 +13,8 @@ import java.util.stream.Stream;
 
 import io.hearsay.GapCause;
 import io.hearsay.Member;
+import io.hearsay.system.check.ClientHistory;
+import io.hearsay.system.check.ClientTraces;
 import io.hearsay.system.check.History;
 import io.hearsay.system.check.NodeHistory;
 import io.hearsay.system.check.Operation;
@@ -58,6 +60,16 @@ final class Replay
         }
     }
 
+    /** Adds the events of attached processes. */
+    Replay addClients(final List<AttachedProcess> processes) throws IOException
+    {
+        for (final AttachedProcess process : processes)
+        {
+            EventLog.read(process.eventLog(), event -> apply(process.history(), event));
+        }
+        return this;
+    }
+
     /** Returns the number of deliveries, and of each kind of outcome, gap and error. */
     Map<String, Integer> summary()
     {
@@ -68,6 +80,20 @@ final class Replay
     {
         operations.put(event.text(0), history.begin(
             node, Operation.Type.valueOf(event.text(1)), event.text(2).intern(), (int)event.number(3), event.timeNs()));
+    }
+
+    private void apply(final ClientHistory client, final EventLog.Event event)
+    {
+        if (event.type() == EventLog.Type.CLIENT_DELIVERY)
+        {
+            client.deliveries.add(new ClientHistory.Delivery(event.timeNs(), operations.get(event.text(0))));
+            count("deliveries to clients");
+        }
+        else
+        {
+            client.add(event.timeNs(), ClientHistory.Kind.valueOf(event.text(0)), event.text(1));
+            count("client events of the kind " + event.text(0));
+        }
     }
 
     private void apply(final NodeHistory node, final EventLog.Event event)
@@ -114,6 +140,7 @@ final class Replay
             }
             case ADDRESSED -> history.nodeOf(event.number(1)).ifPresent(operations.get(event.text(0))::onAddressed);
             case EXECUTED -> operations.get(event.text(0)).onExecuted(node);
+            case CLIENT_TRACE -> node.clientTraces.add(ClientTraces.Kind.valueOf(event.text(0)), event.text(1));
             case READY -> node.onReady(timeNs);
             case NODE_ID -> count("processes");
             case CLOSING -> node.onClosing(timeNs);

@@ -32,6 +32,7 @@ import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.system.check.Operation;
 import io.hearsay.system.check.Responder;
 import io.hearsay.system.check.Subscriber;
+import io.hearsay.system.workload.ClientObserver;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofMillis;
@@ -55,6 +56,7 @@ final class Workload
     private final Random random;
     private final Hearsay hearsay;
     private final IsolationProbe probe;
+    private final ClientObserver clients;
     private final Topic<String> topic;
     private final Table<String> table;
     private final Map<String, String> watched = new ConcurrentHashMap<>();
@@ -72,6 +74,7 @@ final class Workload
         random = new Random(name.hashCode());
         hearsay = Hearsay.builder().seeds(seed).onError(log::addError).build();
         probe = new IsolationProbe(hearsay);
+        clients = new ClientObserver(hearsay, (kind, text) -> log.add(EventLog.Type.CLIENT_TRACE, kind, text));
         topic = hearsay.topic(Subscriber.EVENTS);
         table = hearsay.table("values");
 
@@ -133,6 +136,8 @@ final class Workload
                     tasks.add(() -> publish(Integer.parseInt(words[2])));
                 }
             }
+            case "constant" -> clients.putConstant().join();
+            case "ownership" -> clients.recordOwnership(List.of(words).subList(1, words.length));
             case "snapshot" -> log.add(
                 EventLog.Type.SNAPSHOT,
                 hearsay.members().stream().map(member -> "" + member.nodeId()).collect(Collectors.joining(" ")),
@@ -150,6 +155,7 @@ final class Workload
         return switch (words[0])
         {
             case "probe" -> probe.execute(List.of(words).subList(1, words.length));
+            case "address" -> GossipEngine.of(hearsay).localAddress();
             case "members" -> hearsay.members().size();
             case "unfinished" -> unfinished.get();
             case "queued" -> tasks.size();

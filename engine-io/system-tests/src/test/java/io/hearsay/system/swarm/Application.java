@@ -1,5 +1,6 @@
 package io.hearsay.system.swarm;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.EnumMap;
@@ -25,6 +26,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hearsay.BackPressureException;
 import io.hearsay.Change;
 import io.hearsay.Hearsay;
+import io.hearsay.HearsayBuilder;
 import io.hearsay.Member;
 import io.hearsay.MemberUnreachableException;
 import io.hearsay.Message;
@@ -44,6 +46,7 @@ import io.hearsay.system.check.OneWayMessage;
 import io.hearsay.system.check.Operation;
 import io.hearsay.system.check.Responder;
 import io.hearsay.system.check.Subscriber;
+import io.hearsay.system.workload.ClientObserver;
 import org.agrona.LangUtil;
 
 /** The service on each simulated node. It uses only the public API and records everything that it observes. */
@@ -92,6 +95,7 @@ final class Application
     /** The keys that have had a value with a time to live since they were last read without one. */
     private final Set<String> expiringKeys = new TreeSet<>();
     private final Hearsay hearsay;
+    private final ClientObserver clientObserver;
     private final Table<String> table;
     private final NearCache<String, String> cache;
     private long sampleNs;
@@ -100,16 +104,18 @@ final class Application
     private long blockedUntilNs;
     private boolean isClosed;
 
-    /** Starts a node. The values are those that its seed has now. */
+    /** Starts a node. The values are those that its seed has now. The directory is null in a run without clients. */
     Application(
         final History history, final NodeHistory node, final SimulatedHost host, final LongSupplier clock,
-        final Map<String, String> seedValues)
+        final Map<String, String> seedValues, final Path sharedDirectory)
     {
         this.history = history;
         this.node = node;
         this.host = host;
         this.clock = clock;
-        hearsay = Hearsay.builder().onError(this::onError).build();
+        final HearsayBuilder builder = Hearsay.builder().onError(this::onError);
+        hearsay = (sharedDirectory == null ? builder : builder.directory(sharedDirectory)).build();
+        clientObserver = sharedDirectory == null ? null : new ClientObserver(hearsay, node.clientTraces::add);
         table = hearsay.table(TABLE);
         cache = NearCache.create(hearsay, "cache", Caffeine.newBuilder().executor(Runnable::run));
         hearsay.onState(state -> onState(state, seedValues));
@@ -342,6 +348,11 @@ final class Application
         write(Operation.Type.PUT_EPHEMERAL, key, length, value -> table.putEphemeral(key, value));
     }
 
+    void putConstantForClients()
+    {
+        submit(clientObserver::putConstant);
+    }
+
     void remove(final String key)
     {
         write(Operation.Type.REMOVE, key, 0, value -> table.remove(key));
@@ -562,6 +573,10 @@ final class Application
                 values(),
                 watchedTable,
                 hearsay.health().problems()));
+            if (clientObserver != null)
+            {
+                clientObserver.recordOwnership(history.clients.stream().map(Object::toString).toList());
+            }
         }
         else if (isClosed && blockedUntilNs < nowNs())
         {

@@ -49,7 +49,7 @@ final class Certificates
     {
         slotWithoutRules = slot;
         TestCa.write(directory.resolve("rules"), """
-            ** publish events bulk commands
+            ** publish events bulk commands feed
             ** serve *
             ** invalidate cache
             ** write-tables

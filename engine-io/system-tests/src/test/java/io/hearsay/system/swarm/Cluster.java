@@ -1,5 +1,6 @@
 package io.hearsay.system.swarm;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.sim.SimulatedDisk;
 import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.internal.sim.Simulation;
+import io.hearsay.system.check.ClientHistory;
 import io.hearsay.system.check.Fault;
 import io.hearsay.system.check.History;
 import io.hearsay.system.check.Interval;
@@ -72,6 +74,7 @@ final class Cluster implements AutoCloseable
     private final Map<Integer, SimulatedDisk> disks = new HashMap<>();
     private final Map<Application, List<Duration>> skews = new HashMap<>();
     private final Map<Integer, Long> diskFaultEndsNs = new HashMap<>();
+    private final Map<Integer, Machine> machines = new HashMap<>();
     private final BitSet retired = new BitSet();
     private final List<String> log = new ArrayList<>();
     private final LogCapture logCapture = new LogCapture();
@@ -81,6 +84,8 @@ final class Cluster implements AutoCloseable
     private int zoneCount;
     private int initialSize;
     private int nodeIdCount;
+    private long hibernationEndNs;
+    private boolean hasClients;
     private boolean isFinishing;
 
     Cluster(final long seed)
@@ -136,6 +141,13 @@ final class Cluster implements AutoCloseable
         return certificates;
     }
 
+    /** Makes the nodes observe clients, and reuse the engine directory of their slot. */
+    Cluster useClients()
+    {
+        hasClients = true;
+        return this;
+    }
+
     Cluster useJournal(final int slot)
     {
         log("slot " + slot + " has a journal");
@@ -163,6 +175,10 @@ final class Cluster implements AutoCloseable
             slots.add(launch(slot, simulation.newAddress(), slot == 0 ? null : node(0)));
         }
         runUntil(() -> slots.stream().allMatch(node -> node.hearsay().awaitMembers(count, Duration.ZERO)));
+        if (hasClients)
+        {
+            node(0).putConstantForClients();
+        }
         run(ofSeconds(1));
         history.performance.add(PerformanceProbe.measure(this, probeDeliveries));
         return this;
@@ -205,6 +221,37 @@ final class Cluster implements AutoCloseable
     void schedule(final Duration delay, final Runnable action)
     {
         simulation.network().schedule(delay.toNanos(), action);
+    }
+
+    Machine machine(final int slot)
+    {
+        return machines.computeIfAbsent(slot, ignore -> new Machine(simulation.directory().resolve("slot-" + slot)));
+    }
+
+    /** Starts a client of a slot's engine, which need not be running. This requires {@link #useClients()}. */
+    ClientProcess startClient(final int slot, final ClientHistory.Mode mode)
+    {
+        final Machine machine = machine(slot);
+        final Application owner = node(slot);
+        final boolean isEmbedded = mode == ClientHistory.Mode.EMBEDDED;
+        final ClientHistory client = history.addClient(mode, isEmbedded ? List.of(owner.node()) : machine.engines());
+        log(client + " starts in slot " + slot + " with the mode " + mode);
+        final SimulatedHost host =
+            isEmbedded ? owner.host() : simulation.newHost(client.toString(), owner.host().address(), "", Map.of());
+        final ClientProcess process = new ClientProcess(this, client, host, machine.directory());
+        if (!isEmbedded)
+        {
+            logCapture.add(host, process::onLogged);
+        }
+        machine.clients().add(process);
+        alignClocks(slot);
+        return process;
+    }
+
+    private void alignClocks(final int slot)
+    {
+        final List<Duration> recent = skews.getOrDefault(node(slot), List.of(Duration.ZERO));
+        machine(slot).skewClocks(recent.get(recent.size() - 1));
     }
 
     void kill(final int slot)
@@ -309,6 +356,23 @@ final class Cluster implements AutoCloseable
         node(slot).host().suspend(duration);
     }
 
+    /** Suspends all nodes and clients, and returns when they resume. */
+    void hibernate(final Duration duration)
+    {
+        hibernationEndNs = nowNs() + duration.toNanos();
+        for (int slot = 0; slot < size(); slot++)
+        {
+            pause(slot, duration);
+            machine(slot).processes().forEach(client -> client.pause(duration));
+        }
+        run(duration);
+    }
+
+    boolean isHibernating()
+    {
+        return nowNs() < hibernationEndNs;
+    }
+
     /** Steps the wall clock of a node, and corrects it after a time. */
     void skewClock(final int slot, final Duration skew, final Duration duration)
     {
@@ -340,6 +404,7 @@ final class Cluster implements AutoCloseable
         }
         recent.add(skew);
         process.host().clock().skewUs(skew.toNanos() / 1_000);
+        IntStream.range(0, size()).forEach(this::alignClocks);
     }
 
     void slowListener(final int slot, final String topic, final Duration perMessage, final Duration duration)
@@ -473,6 +538,7 @@ final class Cluster implements AutoCloseable
     List<Violation> finish()
     {
         isFinishing = true;
+        retired.stream().forEach(slot -> machine(slot).runningClients().forEach(ClientProcess::close));
         runUntil(() -> slots.stream().allMatch(Application::isIdle));
         running().forEach(Application::cancelPending);
         final long unblockedNs = slots.stream().mapToLong(Application::blockedUntilNs)
@@ -553,6 +619,7 @@ final class Cluster implements AutoCloseable
             run(ofNanos(diskFaultEndsNs.get(slot) - nowNs()));
         }
         slots.set(slot, launch(slot, address, oldest().orElse(null)));
+        alignClocks(slot);
         return node(slot);
     }
 
@@ -566,6 +633,7 @@ final class Cluster implements AutoCloseable
             new NodeHistory.Sizes(valueOf(EngineOption.LOG_LENGTH), valueOf(EngineOption.TABLE_LENGTH),
             8 * valueOf(EngineOption.DELIVERY_RING_LENGTH))));
         node.subscribe("the listener", Subscriber.Mode.LISTENERS, nowNs());
+        machine(slot).engines().add(node);
         network.attach(address, node);
         onNewNodeId(node);
 
@@ -622,7 +690,9 @@ final class Cluster implements AutoCloseable
         {
             host.mount(disks.get(slot));
         }
-        final Application process = host.call(() -> new Application(history, node, host, this::nowNs, seedValues));
+        final Path directory = hasClients ? machine(slot).directory() : null;
+        final Application process =
+            host.call(() -> new Application(history, node, host, this::nowNs, seedValues, directory));
         seedByProcess.put(process, seedAddress);
         return process;
     }

@@ -48,6 +48,7 @@ final class RandomScenario
     void run(final int size)
     {
         configure(size);
+        final RandomClients clients = new RandomClients(cluster, seed);
         cluster.start(size);
         for (int i = dice.below(3); i > 0; i--)
         {
@@ -57,6 +58,7 @@ final class RandomScenario
         {
             AttachedNode.attach(cluster, usage.oneOf(cluster.running()));
         }
+        clients.start();
         chooseLink();
         if (seed % 9 == 1)
         {
@@ -78,6 +80,7 @@ final class RandomScenario
             generateTraffic();
             cluster.run(dice.duration(1, 5_000));
         }
+        clients.finish();
     }
 
     private void configure(final int size)
@@ -294,8 +297,7 @@ final class RandomScenario
             {
                 cluster.network().partition(duration.plus(faultDuration()), island(slot));
             }
-            IntStream.range(0, cluster.size()).forEach(other -> cluster.pause(other, duration));
-            cluster.run(duration);
+            cluster.hibernate(duration);
         }
     }
 

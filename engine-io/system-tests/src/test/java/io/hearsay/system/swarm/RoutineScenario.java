@@ -26,6 +26,7 @@ final class RoutineScenario
     private final Dice dice;
     /** Chooses how the cluster is used, without changing the faults that the seed selects. */
     private final Dice usage;
+    private final RandomClients clients;
     private boolean hasJournals;
 
     RoutineScenario(final Cluster cluster, final long seed)
@@ -33,6 +34,7 @@ final class RoutineScenario
         this.cluster = cluster;
         dice = new Dice(~seed);
         usage = new Dice(seed * 37);
+        clients = new RandomClients(cluster, seed);
     }
 
     void run(final int size)
@@ -52,6 +54,7 @@ final class RoutineScenario
         {
             AttachedNode.attach(cluster, usage.oneOf(cluster.running()));
         }
+        clients.start();
         if (usage.chance(0.4)) // A new node needs several round trips to copy this table.
         {
             IntStream.range(0, usage.logUniform(100, 1_500)).forEach(i -> cluster.node(0).put("bulk-" + i, 500));
@@ -76,6 +79,7 @@ final class RoutineScenario
         {
             deployAfterBurst(runningSlots());
         }
+        clients.finish();
     }
 
     /** Deploys while the first process still has a backlog, possibly for a member that has just returned. */

@@ -111,6 +111,14 @@ enum Scenario
     TWO_MEMBERS_PULL_AFTER_PARTITION(OperationsScripts::twoMembersPullAfterPartition),
     ONE_OF_TWO_CRASHES(OperationsScripts::oneOfTwoCrashes),
 
+    CLIENTS_ARE_KILLED(ClientScripts::clientsAreKilled),
+    CLIENTS_PAUSE_BRIEFLY(cluster -> ClientScripts.clientsPause(cluster, ofSeconds(3))),
+    CLIENTS_PAUSE_BEYOND_TIMEOUT(cluster -> ClientScripts.clientsPause(cluster, ofSeconds(13))),
+    CLIENTS_SKIP_MESSAGES(ClientScripts::clientsSkipMessages),
+    CLIENTS_OUTLIVE_CLOSED_ENGINE(cluster -> ClientScripts.engineRestarts(cluster, cluster::stop)),
+    CLIENTS_REATTACH_BEFORE_CONFIRMATION(ClientScripts::engineRestartsBeforeConfirmation),
+    CLIENTS_OUTLIVE_KILLED_ENGINE(cluster -> ClientScripts.engineRestarts(cluster, cluster::kill)),
+
     FUTURE_DATED_WRITE(TableScripts::futureDatedWrite),
     BULK_LOAD_BEYOND_CAPACITY(TableScripts::bulkLoadBeyondCapacity),
     READ_AFTER_WRITE(TableScripts::readAfterWrite),

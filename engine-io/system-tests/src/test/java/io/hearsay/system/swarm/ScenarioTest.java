@@ -1,11 +1,14 @@
 package io.hearsay.system.swarm;
 
+import java.util.List;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /** Runs the scripted scenarios. */
 class ScenarioTest
@@ -45,7 +48,10 @@ class ScenarioTest
 
     private static Stream<Scenario> selected()
     {
-        final String name = System.getProperty("swarm.scenario");
-        return name == null ? Stream.of(Scenario.values()) : Stream.of(Scenario.valueOf(name));
+        final String pattern = System.getProperty("swarm.scenario", ".*");
+        final List<Scenario> scenarios =
+            Stream.of(Scenario.values()).filter(scenario -> scenario.name().matches(pattern)).toList();
+        assertFalse(scenarios.isEmpty(), "No scenario matches " + pattern);
+        return scenarios.stream();
     }
 }

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
+import io.hearsay.system.check.ClientHistory;
 import io.hearsay.system.check.History;
 import io.hearsay.system.check.NodeHistory;
 import io.hearsay.system.check.Operation;
@@ -27,6 +28,8 @@ final class Totals
     {
         final Totals totals = new Totals();
         totals.add("datagrams", datagrams);
+        history.clients.forEach(client -> client.events(ClientHistory.Kind.values())
+            .forEach(event -> totals.add("client events: " + event.kind(), 1)));
         totals.add("faults injected", history.faults.count());
         history.excuseCounts().forEach(totals::add);
         totals.add("one-way messages", history.oneWayMessages.size());
