@@ -55,6 +55,8 @@ final class Connector
     volatile Runnable wakeUpHandler;
     final MemberMap members;
     final JournalMark mark = new JournalMark();
+    /** Is null if the client ends with its engine. */
+    final ReadSequences readSequences;
     /** The client's journal reader, which is created on the first attach and reused after engine restarts. */
     private JournalReplay sharedReplay;
     private Path journalDirectory;
@@ -76,6 +78,7 @@ final class Connector
         flags = AttachOptions.flags(context) | (isNode ? ClientFileDescriptor.FLAG_THREE_RINGS : 0);
         this.preferred = preferred;
         followsEngineRestarts = preferred == null || !isNode;
+        readSequences = followsEngineRestarts && context.reattaches() ? new ReadSequences() : null;
         this.directory = directory;
         this.context = context;
         this.host = host;

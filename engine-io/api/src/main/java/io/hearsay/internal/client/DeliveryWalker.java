@@ -41,6 +41,8 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     private final MemberRecordHandler members;
     final DeliveredHeader header = new DeliveredHeader();
     JournalMark mark = new JournalMark();
+    /** Is null unless the ring can repeat the messages of an earlier engine. */
+    ReadSequences readSequences;
     private ControlledMessageHandler handler;
     private int[] topics;
     private Throwable thrown;
@@ -239,6 +241,8 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         header.hops = BatchFlyweight.hops(buffer, index);
         final int count = BatchFlyweight.count(buffer, index);
         final int end = index + length;
+        final boolean mayRepeat = readSequences != null && !BatchFlyweight.isPointToPoint(firstSequence);
+        final long readSequence = mayRepeat ? readSequences.get(header.origin) : ReadSequences.NONE;
         int entryOffset = index + (resumeOffset == 0 ? BatchFlyweight.HEADER_LENGTH : resumeOffset);
         int i = resumeCount;
         try
@@ -268,6 +272,14 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
                 {
                     continue;
                 }
+                if (mayRepeat && firstSequence + i - 1 <= readSequence)
+                {
+                    if (isFragment)
+                    {
+                        assembler.release();
+                    }
+                    continue;
+                }
 
                 remaining--;
                 header.lastSequence = firstSequence + i - 1;
@@ -286,6 +298,10 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
             thrown = ex;
         }
 
+        if (mayRepeat && i > 0 && firstSequence + i - 1 > readSequence)
+        {
+            readSequences.put(header.origin, firstSequence + i - 1);
+        }
         if (i < count)
         {
             resumeCount = i;

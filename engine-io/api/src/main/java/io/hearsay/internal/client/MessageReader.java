@@ -42,6 +42,7 @@ final class MessageReader implements AutoCloseable
         deliveryWalker =
             new DeliveryWalker(file.delivery(), connector.gapHandler, connector.requests, assembler, memberRecords);
         deliveryWalker.mark = connector.mark;
+        deliveryWalker.readSequences = connector.readSequences;
         deliveryWalker.header.senders = nodeId -> members.sender(nodeId, engineMembers);
     }
 
