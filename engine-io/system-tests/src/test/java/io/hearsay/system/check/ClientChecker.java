@@ -31,7 +31,7 @@ record ClientChecker(History history, ClientHistory client, Consumer<Violation> 
         checkDeliveries();
         history.nodes.forEach(this::checkPublications);
         client.engines().forEach(this::checkDetection);
-        client.events(Kind.CONNECT_FAILED, Kind.GAP, Kind.DISCONNECTED, Kind.ERROR)
+        client.events(Kind.CONNECT_FAILED, Kind.GAP, Kind.DISCONNECTED, Kind.ERROR, Kind.UNCONFIRMED)
             .filter(event -> !excusesOf(event).accept())
             .forEach(event -> report(Rule.NEEDLESS_CLIENT_ERROR, event.timeNs(), null, "reported " + event));
         client.events(Kind.KEY_ABSENT)
@@ -165,8 +165,9 @@ record ClientChecker(History history, ClientHistory client, Consumer<Violation> 
     private Excuses excusesOf(final Event event)
     {
         final Excuses excuses = history.excuses();
-        final Predicate<Interval> isRecent =
-            cause -> cause.startNs() <= event.timeNs() && event.timeNs() <= dueNs(cause.endNs(), SUMMARY_NS);
+        // The kill of a real process is recorded only after its exit.
+        final Predicate<Interval> isRecent = cause -> cause.startNs() <= event.timeNs() + history.schedulingDelayNs() &&
+            event.timeNs() <= dueNs(cause.endNs(), SUMMARY_NS);
         final boolean hasCause = event.kind() == Kind.GAP || event.kind() == Kind.ERROR;
         return switch (hasCause ? event.text().split(":")[0] : event.kind().name())
         {
@@ -190,8 +191,26 @@ record ClientChecker(History history, ClientHistory client, Consumer<Violation> 
                 .listener().gaps().stream().map(gap -> history.before(node, gap.timeNs(), 0)).anyMatch(isRecent)));
             case "OPERATIONS_FAILED" -> excuses.add(Excuse.CLIENT_OPERATION_FAILED, client.events(Kind.UNCONFIRMED)
                 .map(failure -> Interval.at(failure.timeNs()).extend(Timeouts.EVENT_DELAY_NS, 0)).anyMatch(isRecent));
+            case "UNCONFIRMED" -> receiptExcuses(event.timeNs(), isRecent);
             default -> excuses;
         };
+    }
+
+    private Excuses receiptExcuses(final long failedNs, final Predicate<Interval> isRecent)
+    {
+        final NodeHistory engine = client.engineAt(failedNs);
+        final Interval period = history.before(engine, failedNs, Timeouts.RECEIPT_NS);
+        return history.excuses()
+            .add(Excuse.CLIENT_ENGINE_ENDED, downtimes().anyMatch(isRecent))
+            .add(Excuse.CLIENT_TIMED_OUT, lasting(client.pauses(), SILENCE_NS).anyMatch(isRecent))
+            .add(Excuse.FUTURE_CLOSE_TIMED_OUT, failedNs - client.stopNs() >= Timeouts.CLOSE_NS - Timeouts.TOLERANCE_NS)
+            .add(Excuse.FUTURE_PENDING_AT_CLOCK_STEP, history.faults.has(engine, Fault.Kind.CLOCK_STEP, period))
+            .add(Excuse.RECEIPT_TABLE_FULL, history.mayRefuseWrite(period))
+            .add(Excuse.RECEIPT_BEFORE_JOIN, engine.seed() != null && engine.joinedNs() > period.startNs())
+            .addFallback(Excuse.RECEIPT_BELOW_MIN_MEMBERS, () -> history.hasTooFewMembers(engine, period))
+            .addFallback(Excuse.RECEIPT_NETWORK_SLOW, () -> history.faults.limitsThroughput(fault -> true, period))
+            .addFallback(Excuse.RECEIPT_MEMBER_UNREACHABLE, () -> history.nodes.stream()
+                .anyMatch(member -> history.isUnreachable(engine, member, period, Timeouts.SECOND_NS)));
     }
 
     /** Returns true if a client has used up its connect timeout, and no engine has run for the last second of it. */

@@ -5,9 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -59,8 +57,6 @@ class AttachmentCheck
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final List<Interval> bursts = new ArrayList<>();
     private final List<Long> engineKillsNs = new ArrayList<>();
-    /** The time that the latest process of each mode has needed to connect. */
-    private final Map<Mode, Long> connectNs = new EnumMap<>(Mode.class);
     private AttachedProcesses clients;
     private NodeProcess publisher;
     private NodeProcess engine;
@@ -85,8 +81,8 @@ class AttachmentCheck
         startEngine();
         publisher.call("constant");
         publisher.call("load true");
-        final AttachedProcess typed = connect(Mode.TYPED).awaitProgress();
-        final AttachedProcess polling = connect(Mode.REATTACHING).awaitProgress();
+        final AttachedProcess typed = clients.start(Mode.TYPED).awaitProgress();
+        final AttachedProcess polling = clients.start(Mode.REATTACHING).awaitProgress();
         final List<String> ofTyped = resourcesOf(typed);
         final List<String> ofPolling = resourcesOf(polling);
         final List<String> ofEngine = resourcesOf(engine);
@@ -167,23 +163,27 @@ class AttachmentCheck
         assertTrue(RealTime.await(() -> publisher.number("members") == 3, TIMEOUT), "The old engine is still listed");
     }
 
-    private AttachedProcess connect(final Mode mode) throws IOException
+    /** Waits until a connecting client has created its file, before which it has only loaded classes. */
+    private void awaitNewFile(final AttachedProcess client, final List<String> oldFiles)
     {
-        final AttachedProcess client = clients.start(mode);
-        final long startNs = RealTime.nowNs();
-        client.call("confirmed");
-        connectNs.put(mode, RealTime.nowNs() - startNs);
-        return client;
+        while (client.isAlive() && oldFiles.containsAll(fileNames()))
+        {
+            RealTime.pass(ofNanos(200_000));
+        }
     }
 
     private void killClient() throws IOException
     {
         final Mode mode = AttachedProcess.MODES.get(random.nextInt(AttachedProcess.MODES.size()));
-        final boolean isEarly = connectNs.containsKey(mode) && random.nextBoolean();
-        final AttachedProcess victim = isEarly ? clients.start(mode) : connect(mode);
-        // The first half of a connect only loads classes.
-        RealTime.pass(isEarly ?
-            ofNanos(random.nextLong(connectNs.get(mode) / 2, connectNs.get(mode))) : ofMillis(random.nextInt(500)));
+        final List<String> oldFiles = fileNames();
+        final AttachedProcess victim = clients.start(mode);
+        awaitNewFile(victim, oldFiles);
+        if (bursts.size() % 2 == 0)
+        {
+            victim.awaitProgress();
+        }
+        // The delays range from 0.3 to 300 ms on a logarithmic scale, so that kills interrupt each step of a connect.
+        RealTime.pass(ofNanos((long)(300_000 * Math.pow(1_000, random.nextDouble()))));
         final long killedNs = RealTime.nowNs();
         victim.kill();
         publisher.call(BURST);
@@ -209,9 +209,14 @@ class AttachmentCheck
             () -> owner + " still has " + surplus.get() + " in addition to " + before);
     }
 
+    private List<String> fileNames()
+    {
+        return List.of(engineDirectory().toFile().list());
+    }
+
     private List<String> files()
     {
-        return Stream.of(engineDirectory().toFile().list()).map(AttachmentCheck::withoutNumbers).toList();
+        return fileNames().stream().map(AttachmentCheck::withoutNumbers).toList();
     }
 
     /** Returns the mapped engine files and the descriptors of a process, except those of the lazily opened jars. */

@@ -18,6 +18,8 @@ import static java.time.Duration.ofNanos;
 final class ClientProcess implements ClientWorkload.Recorder
 {
     private static final long OPERATION_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
+    /** The interval after the last message, which keeps the retries during a long partition cheap. */
+    private static final long RETRY_INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long MIN_IDLE_NS = TimeUnit.MICROSECONDS.toNanos(40);
     private static final long MAX_IDLE_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int MAX_MESSAGES = 300;
@@ -152,7 +154,7 @@ final class ClientProcess implements ClientWorkload.Recorder
         }
         if (nowNs >= operationNs)
         {
-            operationNs = nowNs + OPERATION_INTERVAL_NS;
+            operationNs = nowNs + (messageCount < MAX_MESSAGES ? OPERATION_INTERVAL_NS : RETRY_INTERVAL_NS);
             workload.register();
             if (!cluster.isFinishing() && messageCount++ < MAX_MESSAGES)
             {
