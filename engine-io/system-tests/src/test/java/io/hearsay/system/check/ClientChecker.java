@@ -165,7 +165,7 @@ record ClientChecker(History history, ClientHistory client, Consumer<Violation> 
     private Excuses excusesOf(final Event event)
     {
         final Excuses excuses = history.excuses();
-        // The kill of a real process is recorded only after its exit.
+        // The kill of a real process is recorded only after the signal.
         final Predicate<Interval> isRecent = cause -> cause.startNs() <= event.timeNs() + history.schedulingDelayNs() &&
             event.timeNs() <= dueNs(cause.endNs(), SUMMARY_NS);
         final boolean hasCause = event.kind() == Kind.GAP || event.kind() == Kind.ERROR;
@@ -189,8 +189,6 @@ record ClientChecker(History history, ClientHistory client, Consumer<Violation> 
                 .add(Excuse.CLIENT_STALLED, lasting(client.pauses(), Timeouts.STALL_NS).anyMatch(isRecent));
             case "LOST" -> excuses.add(Excuse.CLIENT_SHARES_GAP, client.engines().stream().anyMatch(node -> node
                 .listener().gaps().stream().map(gap -> history.before(node, gap.timeNs(), 0)).anyMatch(isRecent)));
-            case "OPERATIONS_FAILED" -> excuses.add(Excuse.CLIENT_OPERATION_FAILED, client.events(Kind.UNCONFIRMED)
-                .map(failure -> Interval.at(failure.timeNs()).extend(Timeouts.EVENT_DELAY_NS, 0)).anyMatch(isRecent));
             case "UNCONFIRMED" -> receiptExcuses(event.timeNs(), isRecent);
             default -> excuses;
         };

@@ -191,7 +191,6 @@ public enum Excuse
     CLIENT_TIMED_OUT,
     CLIENT_STALLED,
     CLIENT_SHARES_GAP,
-    CLIENT_OPERATION_FAILED,
 
     // A node stayed unhealthy, or did not name the member that limited it.
     HEALTH_LIMIT_HAS_SEVERAL_CAUSES,

@@ -44,7 +44,6 @@ final class AttachedProcess extends ChildProcess
 
     void kill()
     {
-        destroy();
-        history.add(RealTime.nowNs(), ClientHistory.Kind.KILLED, "");
+        history.add(destroy(), ClientHistory.Kind.KILLED, "");
     }
 }

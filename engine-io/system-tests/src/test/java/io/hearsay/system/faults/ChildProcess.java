@@ -110,11 +110,16 @@ abstract class ChildProcess
         };
     }
 
-    /** Ends the process without recording that in the history. */
-    void destroy()
+    /**
+     * Ends the process without recording that in the history. Returns the time of the signal, because the exit can
+     * wait for the disk.
+     */
+    long destroy()
     {
         process.toHandle().destroyForcibly();
+        final long signaledNs = RealTime.nowNs();
         process.onExit().join();
+        return signaledNs;
     }
 
     /** Closes the node or client, after which the JVM must exit by itself. */

@@ -38,8 +38,7 @@ final class NodeProcess extends ChildProcess
         {
             throw failure("has exited", null);
         }
-        destroy();
-        history.onKilled(RealTime.nowNs());
+        history.onKilled(destroy());
     }
 
     Usage usage() throws IOException
