@@ -112,6 +112,9 @@ public enum Excuse
     READY_SOURCE_MISSED_WRITE,
     READY_VALUE_REPLACED,
 
+    // An entry expired early.
+    TABLE_DOWNTIME_MEASURED_BY_WRONG_CLOCK,
+
     // A confirmed write is missing.
     TABLE_ORDERED_BY_WRONG_CLOCK,
     TABLE_ALL_REPLICAS_LOST,

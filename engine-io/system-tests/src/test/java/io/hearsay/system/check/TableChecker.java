@@ -66,11 +66,21 @@ record TableChecker(History history, Consumer<Violation> report)
         final long earliestNs = writes.stream().filter(write -> write == put || write.endNs() >= put.startNs() ||
             !write.isConfirmed()).mapToLong(Operation::deadlineNs).min().orElseThrow();
         final long earlyNs = earliestNs - seenNs - Timeouts.SECOND_NS - EXPIRY_TOLERANCE_NS;
-        if (sighting.kind() == NodeHistory.Sighting.Kind.WATCHED_AS_EXPIRED && earlyNs > 0)
+        if (sighting.kind() == NodeHistory.Sighting.Kind.WATCHED_AS_EXPIRED && earlyNs > 0 && !history.excuses()
+            .add(Excuse.TABLE_DOWNTIME_MEASURED_BY_WRONG_CLOCK, earlyNs <= downtimeErrorNs(node, period))
+            .accept())
         {
             report.accept(new Violation(Rule.EXPIRED_EARLY, node, put, "expired at " + History.format(seenNs) +
                 " instead of " + History.format(put.deadlineNs())));
         }
+    }
+
+    /** A node with a journal measures its downtime from the system clock of its previous process. */
+    private long downtimeErrorNs(final NodeHistory node, final Interval period)
+    {
+        return node.lineage().skip(1)
+            .flatMap(process -> history.faults.at(process, EnumSet.of(Fault.Kind.WRONG_CLOCK), period))
+            .mapToLong(fault -> Math.max(0, -fault.amountNs())).sum();
     }
 
     private void compare(
