@@ -188,8 +188,7 @@ public final class ClientContext
      * If the client has no {@link GapHandler}, this error handler also receives a summary of lost messages, at most
      * once per second for each cause.
      * <p>
-     * The handler runs on a thread that uses the client, or on the thread that sends the heartbeats of all clients in
-     * the process, so it must not block.
+     * The handler runs on a thread that uses the client, or on a background thread, so it must be thread-safe.
      *
      * @param handler the error handler. By default, errors go to the {@link System.Logger} named "io.hearsay".
      * @return this context.

@@ -10,7 +10,7 @@ public enum CloseReason
     /** The value reported as the close reason when the engine has not closed the client. */
     NONE("the engine has not closed this client"),
 
-    /** Replaces {@link #ENGINE_CLOSED} if the engine closed before the client had read all journaled messages. */
+    /** Replaces {@link #ENGINE_CLOSED} if the engine closed while it still had a backlog for the client. */
     TOO_SLOW("the engine was closed before this client had read all messages"),
 
     /** The engine closed the client because their shared memory was corrupt. */
@@ -21,6 +21,9 @@ public enum CloseReason
      * restarts, or enable {@link ClientContext#reattach} to reconnect automatically.
      */
     ENGINE_CLOSED("the engine was closed"),
+
+    /** The engine's process has ended without closing. Enable {@link ClientContext#reattach} to outlive an engine. */
+    ENGINE_FAILED("the engine has died, so unconfirmed messages may be lost"),
 
     /** Close reason: the application itself closed the client. */
     CLIENT_CLOSED("this client was closed"),

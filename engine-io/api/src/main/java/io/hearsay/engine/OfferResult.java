@@ -47,7 +47,8 @@ public enum OfferResult
      * removals, and updates that keep or reduce the length of a value.
      */
     TABLE_FULL(GossipClient.TABLE_FULL,
-        "the table is full: remove keys, or set a larger hearsay.tableLength on all nodes");
+        "the table is full: remove keys, or set a larger hearsay.tableLength on all nodes if their file systems " +
+        "have space");
 
     private static final OfferResult[] VALUES = values();
 

@@ -14,6 +14,8 @@ import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.shm.ClientFile;
+import io.hearsay.internal.shm.ClientInfo;
 import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.HealthLine;
 import org.agrona.IoUtil;
@@ -60,6 +62,22 @@ class DirectoryLossTest
         final Path file = directory.resolve("table.dat");
         Files.move(Files.createFile(directory.resolve("other")), file, StandardCopyOption.ATOMIC_MOVE);
         awaitReport(file);
+    }
+
+    @Test
+    void shouldReportMessagesThatADeadEngineHasLeftUnread() throws IOException
+    {
+        engine.close();
+        Files.createDirectory(directory);
+        try (ClientFile file = ClientFile.create(directory, new ClientInfo(1, 1, 64 * 1024, 64 * 1024, 0, null)))
+        {
+            assertTrue(file.publication().write(1, TestEngines.bytes("a message"), 0, 9));
+            file.detach();
+        }
+
+        engine = GossipEngine.launch(TestEngines.context(directory).errorHandler(errors::add));
+
+        assertEquals(Warning.Code.CLIENT_MESSAGES_LOST, ((Warning)errors.get(0)).code());
     }
 
     @Test

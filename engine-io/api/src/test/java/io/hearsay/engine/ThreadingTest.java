@@ -9,6 +9,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.Await;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
@@ -18,6 +19,7 @@ import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.SleepingMillisIdleStrategy;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -119,6 +121,16 @@ class ThreadingTest
             assertTrue(client.isConnected());
             assertTrue(assertThrows(IllegalStateException.class, limited::newClient).getMessage().contains("limit"));
         }
+    }
+
+    @Test
+    @Tag("long")
+    void shouldReportAnAgentThatNeverRuns()
+    {
+        run(Runner.NEVER_RUNS, Place.BEFORE_START, () -> {});
+
+        Await.until(() -> !errors.isEmpty(), "the report");
+        assertEquals(Warning.Code.ENGINE_STUCK, ((Warning)errors.remove(0)).code());
     }
 
     /** Launches the engine, and runs an action once. Returns what the test's thread must call to keep it running. */

@@ -318,7 +318,10 @@ final class ClientSession
         if (!isDetaching())
         {
             counters.add(EngineField.CLOSE_ABANDONED, queuedCount());
-            port.onClosing(ClientPort.CLOSED_BY_ENGINE);
+            // A node's subscriptions end with the node, but a polling client would take its last message for the end.
+            hasMissedFinalMessages = ring != null && journal == null && !port.tracksJournal() && !delivery.isIdle() &&
+                ring.used() > port.delivery().capacity() / 2;
+            port.onClosing(hasMissedFinalMessages ? ClientPort.CLOSED_WITH_BACKLOG : ClientPort.CLOSED_BY_ENGINE);
             detachReason = ClientPort.CLOSED_BY_ENGINE;
             state = ring == null ? State.DETACHING : State.RECEIVING;
             if (ring != null && journal != null && !followsJournal && !port.skipsWhenSlow())

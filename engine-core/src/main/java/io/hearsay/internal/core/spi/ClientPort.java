@@ -27,7 +27,7 @@ public interface ClientPort
     int CLOSED_TIMED_OUT = 5;
 
     /**
-     * Close reason: the engine shut down before the client had read all journaled messages.
+     * Close reason: the engine shut down before the client had read its backlog.
      */
     int CLOSED_WITH_BACKLOG = 6;
 

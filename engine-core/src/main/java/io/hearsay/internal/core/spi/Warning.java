@@ -54,6 +54,7 @@ public final class Warning extends IllegalStateException
 
         // Clients
         CLIENT_DISCONNECTED(Level.ERROR),
+        CLIENT_MESSAGES_LOST(Level.ERROR),
         CLAIM_ABANDONED(Level.ERROR),
         CLIENT_STALLED(Level.ERROR),
         ATTACH_FAILED(Level.ERROR),

@@ -40,6 +40,8 @@ public final class TableLayout
 
     /** The number of bytes that current values occupy. */
     static final int USED_OFFSET = TAIL_OFFSET + Long.BYTES;
+    /** The used length at which the system has refused more memory, or 0. Clients may not exceed it. */
+    static final int REFUSED_OFFSET = USED_OFFSET + Long.BYTES;
     static final int DIRECTORY_OFFSET = 2 * BitUtil.CACHE_LINE_LENGTH;
 
     /** One segment is being filled, and compaction needs up to three more. */

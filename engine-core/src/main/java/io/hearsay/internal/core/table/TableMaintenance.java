@@ -123,6 +123,7 @@ public final class TableMaintenance
             formerIds.removeIfLong(id -> replica.vector().find(id) == null ||
                 !replica.vector().find(id).hasEphemeralValues());
         }
+        replica.store().retryGrowth();
         final boolean isNearlyFull =
             replica.usedLength() > layout.clientLimit() / 8 * 7 || replica.store().isOutOfMemory();
         if (lifetimes.updatePresence(isNearlyFull ? MAX_ABSENCE_WHEN_FULL_US : MAX_ABSENCE_US))

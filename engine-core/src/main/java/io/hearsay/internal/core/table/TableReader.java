@@ -110,7 +110,9 @@ public final class TableReader
     public boolean hasCapacity(final DirectBuffer entry, final int offset, final int length)
     {
         final long required = usedLength() + storedLength(length);
-        if (required <= layout.clientLimit() || EntryFlyweight.isRemoved(entry, offset) ||
+        final long refused = memory.getLongVolatile(TableLayout.REFUSED_OFFSET);
+        final long limit = refused == 0 ? layout.clientLimit() : Math.min(refused, layout.clientLimit());
+        if (required <= limit || EntryFlyweight.isRemoved(entry, offset) ||
             required <= layout.reservedLimit() && TableLimits.isReserved(entry, offset))
         {
             return true;
@@ -118,7 +120,7 @@ public final class TableReader
 
         final int known = lookup(entry, offset, true);
         final int growth = storedLength(length) - (known == NO_VALUE ? 0 : storedLength(known));
-        return growth <= 0 || usedLength() + growth <= layout.clientLimit();
+        return growth <= 0 || usedLength() + growth <= limit;
     }
 
     /** Returns true if the pending writes could fill the table halfway from the clients' limit to the engine's. */

@@ -104,6 +104,10 @@ final class TableStore
         while (isAdmitted && needed + needed / 64 > (log.segmentCount() - SPARE_SEGMENTS) * usable)
         {
             isAdmitted = grow();
+            if (!isAdmitted && isOutOfMemory())
+            {
+                memory.putLongRelease(TableLayout.REFUSED_OFFSET, valueLength);
+            }
         }
         return isAdmitted;
     }
@@ -127,9 +131,19 @@ final class TableStore
             return false;
         }
 
+        memory.putLongRelease(TableLayout.REFUSED_OFFSET, 0);
         log.addSegment();
         index.grow();
         return true;
+    }
+
+    /** Lets the clients add entries again if the system has memory now. */
+    void retryGrowth()
+    {
+        if (memory.getLong(TableLayout.REFUSED_OFFSET) != 0)
+        {
+            grow();
+        }
     }
 
     /**

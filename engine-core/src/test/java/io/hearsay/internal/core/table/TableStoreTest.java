@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static io.hearsay.internal.core.table.TestReplica.NAME;
 import static io.hearsay.internal.core.table.TestReplica.SECOND_US;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -113,6 +114,9 @@ class TableStoreTest
             count++;
         }
 
+        final TableReader client = new TableReader(replica.buffer(), DEFAULT, () -> 0, () -> 0);
+        final UnsafeBuffer entry = TestReplica.entry("larger", "d".repeat(10_000), 0, 0);
+        assertFalse(client.hasCapacity(entry, 0, entry.capacity()));
         assertTrue(count > 5_000, count + " keys");
         assertTrue(replica.errors.get(0).getMessage().contains("file system"), replica.errors::toString);
         for (int i = 0; i < count; i++)
@@ -125,6 +129,7 @@ class TableStoreTest
 
         replica.memoryLimit = Integer.MAX_VALUE;
         replica.run(2 * SECOND_US);
+        assertTrue(client.hasCapacity(entry, 0, entry.capacity()));
         assertNotNull(replica.put("larger", "d".repeat(10_000)));
         assertEquals(count + 1, replica.values().size());
     }

@@ -1,6 +1,7 @@
 package io.hearsay.internal.client;
 
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import io.hearsay.GapCause;
@@ -28,6 +29,9 @@ import org.agrona.DirectBuffer;
  */
 public final class Attachment implements AutoCloseable
 {
+    /** A client maps at most two connections. If it does not poll for this long, the newer one gives way to a third. */
+    private static final long MAX_UNREAD_NS = TimeUnit.SECONDS.toNanos(10);
+
     /** The helper that reconnects to the engine after the connection is lost, or null if reconnecting is disabled. */
     private final Reconnector reconnector;
     private final Connector connector;
@@ -51,6 +55,10 @@ public final class Attachment implements AutoCloseable
     final boolean isManualKeepAlive;
     private final Host host;
     private long heartbeatDeadlineNs;
+    /** The time at which {@link #polled} stopped being the current connection. */
+    private long supersededNs;
+    /** Is true if a connection was released with unread messages, and that gap has yet to be reported. */
+    private volatile boolean hasDiscarded;
     /**
      * The highest request ID issued before the client last reattached. Pending requests up to this ID must fail,
      * because their responses may have been lost with the old connection.
@@ -93,7 +101,7 @@ public final class Attachment implements AutoCloseable
     {
         connector = new Connector(directory, preferred, context, members, host, isNode);
         reconnector = context.reattaches() ? new Reconnector(connector) : null;
-        tables = new TableRecovery(host, context);
+        tables = new TableRecovery(host, context.reattaches(), connector.errorHandler);
         isPublishOnly = context.isPublishOnly();
         isManualKeepAlive = context.isManualKeepAlive();
         this.host = host;
@@ -144,7 +152,14 @@ public final class Attachment implements AutoCloseable
     /** Returns true if a poll may find messages or events. */
     boolean hasDeliveries()
     {
-        return polled != current || current.hasDeliveries();
+        return polled != current || current.hasDeliveries() || hasOrphanedRequests(current);
+    }
+
+    /** Returns true if no response can arrive any more. A node fails these requests itself when its engine ends. */
+    private boolean hasOrphanedRequests(final ClientConnection connection)
+    {
+        return connector.requests.hasPending() && connector.followsEngineRestarts && connection.isOver() &&
+            connection.isDrained();
     }
 
     /**
@@ -261,7 +276,14 @@ public final class Attachment implements AutoCloseable
         final ClientConnection connection = polled;
         if (connection == current)
         {
-            return connection.poll(handler, limit);
+            final int count = connection.poll(handler, limit);
+            final long lastId = connector.requests.lastId();
+            if (count == 0 && hasOrphanedRequests(connection) && !connector.requests.isOffering() &&
+                connection == current)
+            {
+                connector.requests.onDisconnected(lastId);
+            }
+            return count;
         }
 
         final long position = connection.deliveryPosition();
@@ -297,8 +319,9 @@ public final class Attachment implements AutoCloseable
                 previous.nodeId(), previous.isEngineClosed() ? Member.State.LEFT : Member.State.FAILED,
                 host.nanoTime());
         }
-        if (gapReportedFor != next && !AttachOptions.replays(context))
+        if (gapReportedFor != next && (hasDiscarded || !AttachOptions.replays(context)))
         {
+            hasDiscarded = false;
             gapReportedFor = next;
             connector.gapHandler.onGap(0, 1, 0, GapCause.DISCONNECTED);
         }
@@ -370,11 +393,14 @@ public final class Attachment implements AutoCloseable
         {
             reconnector.drop();
         }
-        else if (isPublishOnly || polled == connection || connection.isDrained())
+        else if (isPublishOnly || polled == connection || connection.isDrained() ||
+            nowNs - supersededNs >= MAX_UNREAD_NS)
         {
             final ClientConnection next = reconnector.step(connection, nowNs);
             if (next != null)
             {
+                supersededNs = polled == connection ? nowNs : supersededNs;
+                hasDiscarded |= polled != connection && !connection.isDrained();
                 replace(connection, next);
                 transition(State.CONNECTED);
             }
@@ -411,7 +437,7 @@ public final class Attachment implements AutoCloseable
         connector.signal.signal();
         if (loss != null)
         {
-            ErrorLogger.report(connector.context.errorHandler(), loss);
+            ErrorLogger.report(connector.errorHandler, loss);
         }
         return true;
     }
@@ -424,7 +450,8 @@ public final class Attachment implements AutoCloseable
             return new Warning(Warning.Code.ATTACH_FAILED, connector.rejectionMessage(connection));
         }
         if (connection.closeReason() == CloseReason.CLAIM_TIMEOUT ||
-            connection.isEngineClosed() && (reconnector != null || connection.handle.local() != null))
+            connection.isEngineClosed() && (reconnector != null ||
+            connection.handle.local() != null && connection.closeReason() != CloseReason.TOO_SLOW))
         {
             return null;
         }
@@ -432,11 +459,13 @@ public final class Attachment implements AutoCloseable
         final String cause = connection.reader.isCorrupt() ? "its delivery ring is corrupt" :
             connection.state() == ClientFileDescriptor.STATE_CLOSED ?
             ClientConnection.toCloseReason(connection.reason()).explanation() :
-            connection.hasEngineEnded() ? "the engine has died, so unconfirmed messages may be lost" :
+            connection.hasEngineEnded() ? CloseReason.ENGINE_FAILED.explanation() :
             "the engine has not run for hearsay.clientLivenessTimeout";
+        final String remedy = reconnector != null ? "The client reattaches when an engine runs there." :
+            connection.closeReason() == CloseReason.NONE ? "The client continues if that engine resumes." :
+            "Connect a new client, or set reattach(true).";
         return new Warning(Warning.Code.CLIENT_DISCONNECTED,
-            "Lost the connection to the engine in " + connector.directory + ": " + cause + (reconnector == null ?
-            ". Connect a new client, or set reattach(true)." : ". The client reattaches when an engine runs there."));
+            "Lost the connection to the engine in " + connector.directory + ": " + cause + ". " + remedy);
     }
 
     /**
@@ -479,7 +508,7 @@ public final class Attachment implements AutoCloseable
     /** Returns true if the client is closed, or is disconnected and will not reattach. */
     boolean isTerminated()
     {
-        return isClosed() || reconnector == null && current.isLost();
+        return isClosed() || reconnector == null && current.isOver();
     }
 
     /** Closes the current and the previous connection. Repeated calls have no effect. */
@@ -494,6 +523,7 @@ public final class Attachment implements AutoCloseable
         {
             release(ClientConnection::close);
             connector.gapReporter.close();
+            connector.errorHandler.flush();
         }
     }
 

@@ -87,7 +87,7 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
         reattaches = connector.context.reattaches();
         nodeId = engine.nodeId();
         final long timeoutNs = engine.info().livenessTimeoutNs();
-        claims = new OpenClaims(main, timeoutNs, connector.context.errorHandler());
+        claims = new OpenClaims(main, timeoutNs, connector.errorHandler);
         heartbeatIntervalNs = HeartbeatTiming.intervalNs(timeoutNs);
         heartbeatSlackNs = HeartbeatTiming.slackNs(timeoutNs);
         engineHeartbeat =
@@ -424,6 +424,12 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
     /** Returns the reason why this client has been closed, which is none if it is open or will reattach. */
     CloseReason closeReason()
     {
+        final boolean hasEnded = hasEngineEnded(); // A closing engine sets the state before it ends.
+        if (hasEnded && !reattaches && detachment == Detachment.NONE && state() <= ClientFileDescriptor.STATE_ATTACHED)
+        {
+            return CloseReason.ENGINE_FAILED;
+        }
+
         final boolean isClosedByEngine = uses.isClosed() || state() == ClientFileDescriptor.STATE_CLOSED;
         return detachment == Detachment.CLAIM_TIMEOUT ?
             CloseReason.CLAIM_TIMEOUT : toCloseReason(isClosedByEngine && !reattaches ? reason() : 0);
@@ -467,6 +473,13 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
     boolean isLost()
     {
         return state() == ClientFileDescriptor.STATE_CLOSED || !isEngineAlive() && !isRejected();
+    }
+
+    /** Returns true if the engine will deliver nothing more. Without a doorbell, a silent engine counts as dead. */
+    boolean isOver()
+    {
+        return hasEngineEnded() || !isEngineAlive() && !link.doorbell().isAvailable() ||
+            state() == ClientFileDescriptor.STATE_CLOSED && !isDraining();
     }
 
     /** Returns true if a running engine disconnected this client. */

@@ -17,6 +17,7 @@ import org.agrona.collections.ArrayUtil;
  */
 final class ClientHeartbeat implements Service
 {
+    private static final String THREAD_NAME = "hearsay-client";
     private static final long JOIN_TIMEOUT_MS = 1_000;
     private static final long MAX_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -88,6 +89,11 @@ final class ClientHeartbeat implements Service
         }
     }
 
+    static boolean isCurrentThread()
+    {
+        return THREAD_NAME.equals(Thread.currentThread().getName());
+    }
+
     private void wake()
     {
         LockSupport.unpark(thread);
@@ -136,7 +142,7 @@ final class ClientHeartbeat implements Service
     public Thread startThread(final Runnable loop)
     {
         final Thread shared =
-            SharedThreads.create(() -> new Thread(null, () -> supervise(loop), "hearsay-client", 0, false));
+            SharedThreads.create(() -> new Thread(null, () -> supervise(loop), THREAD_NAME, 0, false));
         shared.setDaemon(true);
         shared.start();
         return shared;

@@ -44,7 +44,8 @@ final class Connector
 
     /** The application's gap handler, or else the reporter. */
     final GapHandler gapHandler;
-    private final boolean followsEngineRestarts;
+    final ClientErrors errorHandler;
+    final boolean followsEngineRestarts;
     private final LocalEngine preferred;
     private final int flags;
 
@@ -85,7 +86,8 @@ final class Connector
         signal = new Signal(host);
         wakeUpHandler = signal::signal;
         requests = new Requests(context.requestHandler(), host, signal);
-        gapReporter = new GapReporter(context.errorHandler(), members::get, host);
+        errorHandler = new ClientErrors(context.errorHandler());
+        gapReporter = new GapReporter(errorHandler, members::get, host);
         gapHandler = Objects.requireNonNullElse(context.gapHandler(), gapReporter);
         this.members = members;
     }

@@ -111,7 +111,8 @@ public final class EngineClient implements GossipClient
         final long startNs = spaceWait.host().nanoTime();
         long token = Wait.FIRST;
         long result = offer(buffer, offset, length, topic, flags);
-        while ((result == BACK_PRESSURED || result == NOT_CONNECTED) && token != Wait.EXPIRED)
+        while ((result == BACK_PRESSURED || result == NOT_CONNECTED && !attachment().isTerminated()) &&
+            token != Wait.EXPIRED)
         {
             token = spaceWait.pause(token, startNs, timeoutNs);
             attachment().keepAlive();
@@ -405,7 +406,7 @@ public final class EngineClient implements GossipClient
     private long memberCount()
     {
         attachment().keepAlive();
-        return isClosed() ? Wait.CLOSED : attachment().current().view.field(EngineField.MEMBERS);
+        return attachment().isTerminated() ? Wait.CLOSED : attachment().current().view.field(EngineField.MEMBERS);
     }
 
     @Override

@@ -114,7 +114,7 @@ final class GapReporter implements GapHandler
             Warning.Code.CLIENT_GAP,
             losses.size() == 1 ? losses.keySet().iterator().nextLong() : 0,
             "Delivery gap: this client lost " + amounts + " (" + cause + ": " + cause.explanation() + "). " +
-            remedy(cause) + " Set a gapHandler to recover from lost messages.");
+            remedy(cause) + " Set a gapHandler to recover from lost messages. Each fragment counts as a message.");
     }
 
     private static String remedy(final GapCause cause)

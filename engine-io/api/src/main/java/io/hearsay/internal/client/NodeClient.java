@@ -7,7 +7,6 @@ import java.util.concurrent.atomic.AtomicLong;
 
 import io.hearsay.Member;
 import io.hearsay.NodeClosedException;
-import io.hearsay.engine.CloseReason;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.host.EventSource;
@@ -245,13 +244,6 @@ public final class NodeClient implements AutoCloseable
     public List<String> notices()
     {
         return attachment().current().view.notices();
-    }
-
-    /** Returns the reason why the engine has disconnected the client, or null if it has not. */
-    public CloseReason evictionReason()
-    {
-        final ClientConnection connection = attachment().current();
-        return connection.isEvicted() ? ClientConnection.toCloseReason(connection.reason()) : null;
     }
 
     /** Returns a counter of the engine, or 0 if the client is not connected. */

@@ -28,7 +28,7 @@ final class Reconnector
     Reconnector(final Connector connector)
     {
         this.connector = connector;
-        errorHandler = connector.context.errorHandler();
+        errorHandler = connector.errorHandler;
     }
 
     /**

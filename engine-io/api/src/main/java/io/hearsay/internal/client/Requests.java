@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 import io.hearsay.GapCause;
@@ -81,6 +82,7 @@ final class Requests
     /** The time from which deadlines are measured, so that they can be compared without overflow. */
     private final long startNs;
     private final PendingRequests pending;
+    private final AtomicInteger offeringCount = new AtomicInteger();
     private final RequestWatermarks received = new RequestWatermarks();
 
     /** The highest request ID that each node that has recently begun to close may execute. Guarded by this object. */
@@ -136,7 +138,9 @@ final class Requests
         final ResponseHandler responseHandler)
     {
         final long deadlineNs = nowNs() + Math.max(0, Math.min(timeoutNs, MAX_TIMEOUT_NS));
-        final long id = pending.add(nodeId, deadlineNs, Objects.requireNonNull(responseHandler, "handler"));
+        Objects.requireNonNull(responseHandler, "handler");
+        offeringCount.incrementAndGet();
+        final long id = pending.add(nodeId, deadlineNs, responseHandler);
         if (timeoutNs < MAX_SLEEP_NS)
         {
             signal.signal(); // The polling thread may be sleeping for longer.
@@ -158,6 +162,7 @@ final class Requests
             {
                 pending.remove(nodeId, id);
             }
+            offeringCount.decrementAndGet();
         }
     }
 
@@ -297,6 +302,12 @@ final class Requests
     boolean hasPending()
     {
         return pending.earliestDeadlineNs() != Long.MAX_VALUE;
+    }
+
+    /** Returns true while a pending request may still be rejected, in which case its handler must not be called. */
+    boolean isOffering()
+    {
+        return offeringCount.get() > 0;
     }
 
     private int handlerCount()

@@ -2,7 +2,6 @@ package io.hearsay.internal.client;
 
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.engine.ClientContext;
 import io.hearsay.internal.client.OwnedEntries.Entry;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.spi.Permissions;
@@ -63,11 +62,11 @@ final class TableRecovery
     private long syncedNs;
     private int refusedCount;
 
-    TableRecovery(final Host host, final ClientContext context)
+    TableRecovery(final Host host, final boolean reattaches, final ErrorHandler errorHandler)
     {
         this.host = host;
-        errorHandler = context.errorHandler();
-        reattaches = context.reattaches();
+        this.errorHandler = errorHandler;
+        this.reattaches = reattaches;
     }
 
     /** Returns true from a reattachment until the client reads the new replica and has restored its entries. */

@@ -87,6 +87,7 @@ public final class EngineLauncher
     public EmbeddedEngine launch()
     {
         inputs.use();
+        final boolean isInterrupted = Thread.interrupted(); // An interrupt would close the channels of the files.
         try
         {
             return assemble();
@@ -103,6 +104,13 @@ public final class EngineLauncher
             undo();
             DirectMemory.throwIfExhausted(ex);
             throw ex;
+        }
+        finally
+        {
+            if (isInterrupted)
+            {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 
@@ -300,7 +308,7 @@ public final class EngineLauncher
         // The monitor checks real files, threads and network interfaces, so simulations omit it.
         if (inputs.host == Host.REAL)
         {
-            new EngineMonitor(resources, discovery, member).start(agent.released());
+            new EngineMonitor(resources, discovery, member, inputs.isExternalAgent).start(agent.released());
         }
         return discovery;
     }
@@ -341,15 +349,7 @@ public final class EngineLauncher
             new EngineErrors(file.errorLog(), counterReader, inputs.errorHandler) :
             new EngineErrors(file.errorLog(), counterReader, errorQueue, inputs.errorHandler == null));
         final Journal journal = inputs.journal == null ? null : undoable(journal(errors));
-        if (files.failure() != null)
-        {
-            counterReader.set(CounterDescriptor.DIRECTORY_LOST, 1);
-            errors.onError(new Warning(Warning.Code.NO_ENGINE_DIRECTORY,
-                "Running without the engine directory " + inputs.directory + " (" +
-                FileFailure.describe(files.failure()) + "), so other processes and tools cannot attach. If they " +
-                "need to, enlarge the file system or set " + EngineProperty.DIRECTORY.key() + "."));
-        }
-
+        reportDirectory(files, counterReader, errors);
         return new EngineResources(
             files.directory(),
             file,
@@ -374,6 +374,26 @@ public final class EngineLauncher
         {
             throw new UncheckedIOException(
                 "Cannot open journal " + inputs.journal.directory() + ": " + FileFailure.describe(ex), ex);
+        }
+    }
+
+    private void reportDirectory(final EngineFiles files, final CounterReader counterReader, final ErrorHandler errors)
+    {
+        if (files.failure() != null)
+        {
+            counterReader.set(CounterDescriptor.DIRECTORY_LOST, 1);
+            errors.onError(new Warning(Warning.Code.NO_ENGINE_DIRECTORY,
+                "Running without the engine directory " + inputs.directory + " (" +
+                FileFailure.describe(files.failure()) + "), so other processes and tools cannot attach. If they " +
+                "need to, enlarge the file system or set " + EngineProperty.DIRECTORY.key() + "."));
+        }
+
+        if (files.directory().abandonedClientCount() > 0)
+        {
+            errors.onError(new Warning(Warning.Code.CLIENT_MESSAGES_LOST,
+                "The previous engine died before it had read the last messages of " +
+                files.directory().abandonedClientCount() + " closed clients, so those messages are lost. Call " +
+                "awaitConfirmed before closing a client."));
         }
     }
 }

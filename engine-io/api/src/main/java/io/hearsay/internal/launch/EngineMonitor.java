@@ -8,10 +8,12 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.engine.EngineResources;
 import io.hearsay.internal.host.ServiceTask;
+import io.hearsay.internal.shm.HeartbeatMonitor;
 
 /**
- * Periodically checks for deleted engine files, stalled address lookups and new network interfaces. The checks run on a
- * separate thread, because the engine thread must not allocate or wait for the file system.
+ * Periodically checks for an agent that nobody runs, deleted engine files, stalled address lookups and new network
+ * interfaces. The checks run on a separate thread, because the engine thread must not allocate or wait for the file
+ * system.
  */
 final class EngineMonitor
 {
@@ -20,13 +22,22 @@ final class EngineMonitor
     private final EngineResources resources;
     private final DiscoveryRefresh discovery;
     private final LocalMember member;
+    private final boolean isExternalAgent;
+    private final HeartbeatMonitor progress;
+    private boolean isStuck;
     private boolean isDirectoryLost;
 
-    EngineMonitor(final EngineResources resources, final DiscoveryRefresh discovery, final LocalMember member)
+    EngineMonitor(
+        final EngineResources resources,
+        final DiscoveryRefresh discovery,
+        final LocalMember member,
+        final boolean isExternalAgent)
     {
         this.resources = resources;
         this.discovery = discovery;
         this.member = member;
+        this.isExternalAgent = isExternalAgent;
+        progress = new HeartbeatMonitor(resources.file().info().livenessTimeoutNs(), 0, System.nanoTime());
     }
 
     /**
@@ -50,6 +61,7 @@ final class EngineMonitor
             {
                 if (!released.await(INTERVAL_MS, TimeUnit.MILLISECONDS))
                 {
+                    checkAgent();
                     checkDirectory();
                     discovery.reportStalledLookups();
                     member.recheckLoopbackAddress();
@@ -82,6 +94,20 @@ final class EngineMonitor
                     "The node keeps running, but other processes and tools cannot attach until it restarts. " +
                     "Exclude its directory from automatic cleanup." + Warning.KEEP_TABLES));
             }
+        }
+    }
+
+    /** The clients in this process have no timeout that would reveal this mistake. */
+    private void checkAgent()
+    {
+        final boolean wasStuck = isStuck;
+        isStuck = isExternalAgent &&
+            !progress.isAlive(resources.counterReader().get(CounterDescriptor.DUTY_CYCLES), System.nanoTime());
+        if (isStuck && !wasStuck)
+        {
+            resources.errors().onError(new Warning(Warning.Code.ENGINE_STUCK,
+                "The engine's agent has not run for hearsay.clientLivenessTimeout, so nothing is sent or received. " +
+                "Pass engine.agent() to an AgentRunner or AgentInvoker, and do not block that thread."));
         }
     }
 }

@@ -9,7 +9,6 @@ import java.util.function.BooleanSupplier;
 
 import io.hearsay.Health;
 import io.hearsay.Hearsay;
-import io.hearsay.engine.CloseReason;
 import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineField;
@@ -34,7 +33,7 @@ import org.agrona.ErrorHandler;
 final class HealthMonitor implements Component
 {
     private static final long ENGINE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
-    private static final String ENGINE_STUCK = "the engine's duty cycle is stuck, or the engine is not running";
+    private static final String ENGINE_STUCK = "the engine's duty cycle is stuck";
 
     private final NodeClient client;
 
@@ -151,7 +150,10 @@ final class HealthMonitor implements Component
     private void update(final long nowNs)
     {
         isPollFailing = hasFailedSinceTimer;
-        isEngineStuck = !engineProgress.isAlive(engine.counter(CounterDescriptor.DUTY_CYCLES), nowNs);
+        // The client has its own report of a lost connection, which names the cause.
+        final long cycleCount = engine.owned() != null || client.isConnected() ?
+            engine.counter(CounterDescriptor.DUTY_CYCLES) : nowNs;
+        isEngineStuck = !engineProgress.isAlive(cycleCount, nowNs);
         isReceiving = !isPollFailing && !isEngineStuck && !mailboxes.pool.isSaturated() &&
             engine.field(EngineField.CATCHING_UP) == 0;
 
@@ -225,11 +227,6 @@ final class HealthMonitor implements Component
         if (isPollFailing)
         {
             problems.add("polling the engine is failing");
-        }
-        final CloseReason reason = client.evictionReason();
-        if (reason != null)
-        {
-            problems.add("the client is reattaching after a disconnection: " + reason);
         }
 
         return problems;

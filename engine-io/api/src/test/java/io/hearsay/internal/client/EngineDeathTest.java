@@ -11,6 +11,7 @@ import java.util.function.BooleanSupplier;
 
 import io.hearsay.engine.ChildJvm;
 import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.CloseReason;
 import io.hearsay.engine.EngineProcess;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
@@ -40,6 +41,9 @@ class EngineDeathTest
     /** The clients must notice a killed engine without this timeout. */
     private static final String LIVENESS_TIMEOUT_NS = "600000000000";
 
+    /** The path of the socket exceeds the system's limit. */
+    private static final String ENGINE = "engine".repeat(20);
+
     @TempDir
     Path parent;
 
@@ -60,7 +64,7 @@ class EngineDeathTest
     {
         TestEngines.closeAll(closeables);
         // Start and close one more engine to clean up the directory of the killed engine.
-        engine("engine").close();
+        engine(ENGINE).close();
         // When its only peer is killed, the surviving node reports that it is waiting, and then unconfirmed messages.
         assertEquals(List.of(), errors.stream().map((error) -> String.valueOf(error.getMessage()))
             .filter((text) -> !text.startsWith("Publishing is slowed down by member"))
@@ -113,7 +117,7 @@ class EngineDeathTest
     private ChildJvm startEngine()
     {
         final ChildJvm engine = ChildJvm.start(
-            EngineProcess.class, parent.resolve("engine").toString(), LIVENESS_TIMEOUT_NS, peer.localAddress());
+            EngineProcess.class, parent.resolve(ENGINE).toString(), LIVENESS_TIMEOUT_NS, peer.localAddress());
         closeables.add(engine);
         return engine;
     }
@@ -127,7 +131,11 @@ class EngineDeathTest
 
     private ClientContext context()
     {
-        return new ClientContext().errorHandler(clientErrors::add);
+        return new ClientContext().errorHandler(error ->
+        {
+            clientErrors.add(error);
+            Await.until(() -> clientErrors.size() >= 3, "the other clients, which a blocked handler must not delay");
+        });
     }
 
     private <T extends AutoCloseable> T closeable(final T subject)
@@ -143,7 +151,7 @@ class EngineDeathTest
         peerClient = closeable(GossipClient.connect(peer.directory()));
         final ChildJvm[] engine = {startEngine()};
         final long[] nodeId = {nodeId(engine[0])};
-        final Path directory = parent.resolve("engine");
+        final Path directory = parent.resolve(ENGINE);
         offering = closeable(GossipClient.connect(directory, context().reattach(true).publishOnly(true)));
         polling = closeable(GossipClient.connect(
             directory, context().reattach(true).deliverLocal(true).history(History.inMemory())));
@@ -162,7 +170,7 @@ class EngineDeathTest
 
         awaitTraffic(nodeId[0], 100);
         assertFalse(nonReattaching.isConnected());
-        assertEquals(GossipClient.NOT_CONNECTED, nonReattaching.offer(message, 0, 1));
+        assertEquals(GossipClient.CLOSED, nonReattaching.offer(message, 0, 1, 0, 0, Long.MAX_VALUE));
         final SharedTable table = nonReattaching.table("t");
         while (table.awaitChange(Long.MAX_VALUE))
         {
@@ -188,7 +196,8 @@ class EngineDeathTest
         await(() -> !polling.isConnected() && !nonReattaching.isConnected(), "all clients to detect the crash");
         await(() -> clientErrors.size() >= 3, "the reports");
         clientErrors.forEach(error -> assertTrue(error.getMessage().contains("the engine has died"), error::toString));
-        assertFalse(offering.isClosed() || polling.isClosed() || nonReattaching.isClosed());
+        assertFalse(offering.isClosed() || polling.isClosed());
+        assertEquals(CloseReason.ENGINE_FAILED, nonReattaching.closeReason());
         assertEquals(List.of(), duplicates);
     }
 }

@@ -28,7 +28,7 @@ class ExplanationsTest
         assertEquals(CloseReason.TOO_SLOW, ClientConnection.toCloseReason(ClientPort.CLOSED_WITH_BACKLOG));
         assertEquals(CloseReason.UNKNOWN, ClientConnection.toCloseReason(ClientPort.CLOSED_WITH_BACKLOG + 1));
         assertEquals(
-            CloseReason.values().length - 1, // CLAIM_TIMEOUT has no code, because the client detects it.
+            CloseReason.values().length - 2, // The client itself detects CLAIM_TIMEOUT and ENGINE_FAILED.
             IntStream.rangeClosed(0, ClientPort.CLOSED_WITH_BACKLOG + 1)
                 .mapToObj(ClientConnection::toCloseReason).distinct().count());
     }

@@ -340,7 +340,7 @@ class ReattachTest
     {
         try (GossipClient client = connect(context()))
         {
-            for (int i = 0; i < 4; i++)
+            for (int i = 0; i < 2; i++)
             {
                 offer(client, "a");
                 invoker.invoke();

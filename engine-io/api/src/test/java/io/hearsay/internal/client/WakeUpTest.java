@@ -103,10 +103,14 @@ class WakeUpTest
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 99})
-    void shouldWakeAClientInAnotherProcessEvenIfThePathIsTooLongForASocket(final int nameLength)
+    @ValueSource(booleans = {true, false})
+    void shouldWakeAClientInAnotherProcessEvenWithoutASocket(final boolean hasSocket) throws IOException
     {
-        final GossipEngine engine = launch("e".repeat(nameLength));
+        final GossipEngine engine = launch("e");
+        if (!hasSocket)
+        {
+            Files.delete(engine.directory().resolve(EngineFileDescriptor.SOCKET_NAME));
+        }
         final GossipClient client = open(engine.newClient(new ClientContext().deliverLocal(true).topics(2)));
         try (ChildJvm echo = ChildJvm.start(WakeUpTest.class, engine.directory().toString()))
         {
@@ -114,7 +118,7 @@ class WakeUpTest
 
             exchange(client, 1, ROUND_TRIPS);
         }
-        assertEquals(nameLength == 1, Files.exists(engine.directory().resolve(EngineFileDescriptor.SOCKET_NAME)));
+        assertEquals(hasSocket, Files.exists(engine.directory().resolve(EngineFileDescriptor.SOCKET_NAME)));
     }
 
     @Test

@@ -276,7 +276,7 @@ final class AttachedClient implements ClientPort
         if (next != State.DETACHED)
         {
             // A client that finds itself closed and not draining must also find the final reason.
-            final boolean isDraining = next == State.DRAINING && reason == ClientPort.CLOSED_BY_ENGINE;
+            final boolean isDraining = next == State.DRAINING && reason != ClientPort.CLOSED_CORRUPT;
             announceJournal();
             file.draining(isDraining || file.isDraining());
             file.state(ClientFileDescriptor.STATE_CLOSED, closeReason);

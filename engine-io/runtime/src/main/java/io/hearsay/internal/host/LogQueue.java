@@ -7,7 +7,7 @@ import java.util.function.LongConsumer;
  * Runs calls of the logger in order on a daemon thread, because a logger may block. The thread exists only while calls
  * are queued, so it needs no owner and retains no class loader. Thread-safe.
  */
-final class LogQueue
+public final class LogQueue
 {
     static final int CAPACITY = 1_024;
 
@@ -20,12 +20,12 @@ final class LogQueue
     private Thread thread;
 
     /** Creates a queue whose thread passes the number of calls that did not fit to <code>dropReporter</code>. */
-    LogQueue(final LongConsumer dropReporter)
+    public LogQueue(final LongConsumer dropReporter)
     {
         this.dropReporter = dropReporter;
     }
 
-    synchronized void submit(final Runnable call)
+    public synchronized void submit(final Runnable call)
     {
         if (calls.size() < CAPACITY)
         {
@@ -39,7 +39,7 @@ final class LogQueue
     }
 
     /** Waits until the queued calls have run, or for a positive timeout. An earlier interrupt is only preserved. */
-    void flush(final long timeoutMs)
+    public void flush(final long timeoutMs)
     {
         final Thread running = ensureThread();
         if (running == null || running == Thread.currentThread())

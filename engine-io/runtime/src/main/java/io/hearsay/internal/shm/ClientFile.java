@@ -155,6 +155,17 @@ public final class ClientFile implements AutoCloseable
         return path == null;
     }
 
+    /** Returns true if a closed client has left messages in its file, and therefore cannot report their loss. */
+    static boolean hasAbandonedMessages(final Path directory, final long clientId) throws IOException
+    {
+        final Path path = directory.resolve(fileName(clientId));
+        try (FileChannel channel = MappedFiles.open(path);
+            ClientFile file = map(path, channel, validated(path, channel, clientId)))
+        {
+            return file.isDetached() && file.publications.stream().anyMatch(memory -> memory.ring().size() > 0);
+        }
+    }
+
     private static boolean isUsed(final ManyToOneRingBuffer ring)
     {
         return ring.producerPosition() != 0 || ring.consumerPosition() != 0;
@@ -483,6 +494,7 @@ public final class ClientFile implements AutoCloseable
         if (!isClosed)
         {
             isClosed = true;
+            delivery.buffer().wrap(0, 0); // A handler that has kept this buffer gets an exception instead of a crash.
             regions.forEach(Memory::release);
         }
     }

@@ -2,7 +2,6 @@ package io.hearsay.internal.shm;
 
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.ServerSocketChannel;
@@ -110,17 +109,16 @@ public final class Doorbell implements AutoCloseable
     }
 
     /**
-     * Accepts clients from other processes. They poll instead if the socket cannot be created, for example because its
-     * path would exceed the system's limit of about 100 bytes.
+     * Accepts clients from other processes. They poll instead if the socket cannot be created.
      */
     public void listen(final ChannelSelector selector, final int maxConnections)
     {
-        try
+        try (SocketPath socketPath = new SocketPath(directory))
         {
             buffer = ByteBuffer.allocateDirect(BUFFER_LENGTH);
             server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
             final Path path = directory.resolve(EngineFileDescriptor.SOCKET_NAME);
-            server.bind(UnixDomainSocketAddress.of(path), maxConnections);
+            server.bind(socketPath.address(), maxConnections);
             if (path.getFileSystem().supportedFileAttributeViews().contains("posix"))
             {
                 Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));

@@ -3,7 +3,6 @@ package io.hearsay.internal.shm;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.StandardProtocolFamily;
-import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedSelectorException;
 import java.nio.channels.SelectionKey;
@@ -53,11 +52,11 @@ public final class DoorbellLink implements AutoCloseable
     private SocketChannel connect(final Path path)
     {
         SocketChannel socket = null;
-        try
+        try (SocketPath socketPath = new SocketPath(path.getParent()))
         {
             socket = SocketChannel.open(StandardProtocolFamily.UNIX);
             socket.configureBlocking(false);
-            if (socket.connect(UnixDomainSocketAddress.of(path)))
+            if (socket.connect(socketPath.address()))
             {
                 return socket;
             }

@@ -50,6 +50,7 @@ public final class EngineDirectory implements AutoCloseable
     private volatile Path journal;
     private volatile String rules;
     private volatile boolean isClosed;
+    private int abandonedClientCount;
 
     private EngineDirectory(final Path path, final DirectoryLock lock)
     {
@@ -109,6 +110,7 @@ public final class EngineDirectory implements AutoCloseable
         try
         {
             markOldClosed(path);
+            directory.countAbandonedClients();
             directory.deleteFiles();
             return directory;
         }
@@ -243,6 +245,31 @@ public final class EngineDirectory implements AutoCloseable
             // Ignore a missing or invalid engine.dat. No client can be using that file, so it does not need to be
             // marked as closed.
         }
+    }
+
+    private void countAbandonedClients() throws IOException
+    {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(path, "client-*.dat"))
+        {
+            for (final Path file : files)
+            {
+                try
+                {
+                    final long clientId = Long.parseLong(file.getFileName().toString().replaceAll("\\D", ""));
+                    abandonedClientCount += ClientFile.hasAbandonedMessages(path, clientId) ? 1 : 0;
+                }
+                catch (final IOException | NumberFormatException ignore)
+                {
+                    // No engine has accepted this file.
+                }
+            }
+        }
+    }
+
+    /** Returns the number of closed clients whose last messages the previous engine has not read. */
+    public int abandonedClientCount()
+    {
+        return abandonedClientCount;
     }
 
     private void deleteFiles() throws IOException

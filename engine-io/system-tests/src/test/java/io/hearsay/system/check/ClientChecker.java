@@ -178,10 +178,7 @@ record ClientChecker(History history, ClientHistory client, Consumer<Violation> 
                     client.mode() != Mode.EMBEDDED && lasting(enginePauses(), SILENCE_NS).anyMatch(isRecent))
                 .add(Excuse.CLIENT_TIMED_OUT,
                     client.mode() != Mode.EMBEDDED && lasting(client.pauses(), SILENCE_NS).anyMatch(isRecent));
-            case "DELIVERY_IMPAIRED" -> excuses
-                .add(Excuse.CLIENT_TIMED_OUT, lasting(client.pauses(), SILENCE_NS).anyMatch(isRecent));
             case "ENGINE_STUCK" -> excuses
-                .add(Excuse.CLIENT_ENGINE_ENDED, downtimes().anyMatch(isRecent))
                 .add(Excuse.CLIENT_ENGINE_PAUSED, enginePauses().stream().anyMatch(isRecent));
             case "ATTACH_FAILED" -> excuses
                 .add(Excuse.CLIENT_ENGINE_TIMED_OUT, lasting(enginePauses(), Timeouts.CONNECT_NS).anyMatch(isRecent));

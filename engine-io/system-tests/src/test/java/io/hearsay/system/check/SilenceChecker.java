@@ -145,7 +145,8 @@ record SilenceChecker(History history, Consumer<Violation> report)
         final long untilNs = node.afterRunning(extended.endNs(), Timeouts.EVENT_DELAY_NS + history.schedulingDelayNs());
         final boolean wasCutOff = node.killedNs() <= node.afterRunning(period.endNs(), history.schedulingDelayNs()) ||
             node.stopNs() <= untilNs && history.faults.has(node, Fault.SLOW_READERS, period);
-        return wasCutOff || subscriber.gaps().stream()
+        // A durable subscription of a closing node receives the gap in the next process.
+        return wasCutOff || node.hasJournal() && node.stopNs() <= period.endNs() || subscriber.gaps().stream()
             .anyMatch(gap -> period.startNs() <= gap.timeNs() && gap.timeNs() <= untilNs);
     }
 

@@ -15,17 +15,20 @@ import java.util.stream.Stream;
 import io.hearsay.Hearsay;
 import io.hearsay.MemberUnreachableException;
 import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.CloseReason;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.system.fixture.PollingFixture;
 import org.agrona.CloseHelper;
+import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -39,6 +42,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** Applies each fault to each side of an attachment between two processes, through both APIs. */
 class AttachmentTest extends PollingFixture
 {
+    private static final DirectBuffer MESSAGE = TestEngines.bytes("m");
     private static final Duration PROMPT = ofMillis(200);
     private static final Duration BEYOND_TIMEOUT = ofSeconds(15);
 
@@ -214,6 +218,79 @@ class AttachmentTest extends PollingFixture
         simulation.run(ofSeconds(1));
         assertEquals(List.of("DISCONNECTED", "JOINED d", "LEFT c", "removed=null"), events.stream().sorted().toList());
         awaitHealthy(b);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POLLING,KILL", "POLLING,CLOSE", "REATTACHING,KILL", "REATTACHING,CLOSE"})
+    void shouldFailPendingRequestsWhenTheEngineEnds(final Api api, final Fault fault)
+    {
+        attach(peer, new ClientContext().requestHandler((buffer, offset, length, header) -> {}));
+        final GossipEngine engine = launch(false);
+        final GossipClient client = connectPolling(api);
+        client.request(peer.self().nodeId(), MESSAGE, 0, 1, TOPIC, NEVER.toNanos(),
+            (outcome, buffer, offset, length) -> events.add(outcome.name()));
+
+        inject(fault, "engine-1", engine);
+        while (client.awaitDelivery(0))
+        {
+            client.poll((buffer, offset, length, header) -> {}, 1);
+        }
+
+        assertEquals(List.of("DISCONNECTED"), List.copyOf(events));
+    }
+
+    @Test
+    void shouldFailTheRequestsOfANodeWhoseEngineHasDied()
+    {
+        peer.endpoint("slow").serveSync(request -> block());
+        final GossipEngine engine = launch(false);
+        final Application application = connect(Api.TYPED);
+        assertWorks(application);
+        final CompletableFuture<String> request = request((Hearsay)application.client, "peer", "slow", "", NEVER);
+
+        inject(Fault.KILL, "engine-1", engine);
+
+        assertTrue(request.isCompletedExceptionally());
+    }
+
+    @Test
+    void shouldKeepReattachingAClientThatNeverPolls()
+    {
+        GossipEngine engine = launch(false);
+        final Application application = connect(Api.REATTACHING);
+        for (int i = 0; i < 4; i++)
+        {
+            assertWorks(application);
+            get(peer.topic("unread").publish(""));
+            engine.close();
+            engine = launch(false);
+        }
+    }
+
+    @Test
+    void shouldReportABacklogThatTheClosingEngineDiscards()
+    {
+        final GossipEngine engine = launch(false);
+        final GossipClient client =
+            engine.newClient(new ClientContext().deliveryRingLength(64 * 1024).errorHandler(errors::add));
+        assertTrue(peer.awaitMembers(2, LONG));
+        IntStream.range(0, 100).forEach(i -> get(peer.topic("t").publish("x".repeat(1_000))));
+        final DirectBuffer[] retained = new DirectBuffer[1];
+
+        engine.close();
+        client.poll((buffer, offset, length, header) -> retained[0] = buffer, 1);
+        client.close();
+
+        assertEquals(CloseReason.TOO_SLOW, client.closeReason());
+        assertTrue(hasWarning(Warning.Code.CLIENT_DISCONNECTED));
+        assertThrows(IndexOutOfBoundsException.class, () -> retained[0].getByte(0));
+    }
+
+    private GossipClient connectPolling(final Api api)
+    {
+        final Application application = connect(api);
+        assertWorks(application);
+        return (GossipClient)application.client;
     }
 
     private void inject(final Fault fault, final String process, final AutoCloseable resource)
