@@ -59,14 +59,14 @@ class FileFaultTest
 
     @Tag("system")
     @Test
-    void shouldFailLaunchIfFilesCannotBeAllocated()
+    void shouldUsePrivateMemoryIfFilesCannotBeAllocated()
     {
         for (final int limitKb : new int[]{1_100, 2_048, 4_096})
         {
             final ChildJvm engine = startEngine(limitKb);
             final String line = engine.line();
-            assertTrue(line.startsWith("failed ") && line.contains("are available: File too large"), line);
-            assertEquals(1, engine.exitCode());
+            assertTrue(line.contains("Running without") && line.contains("are available: File too large"), line);
+            assertTrue(engine.line().startsWith("ready "));
             assertFalse(Files.exists(parent.resolve("engine")), "The engine directory was not deleted");
         }
     }

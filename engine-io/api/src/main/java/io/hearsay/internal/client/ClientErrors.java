@@ -11,6 +11,8 @@ import org.agrona.ErrorHandler;
  */
 final class ClientErrors implements ErrorHandler
 {
+    static final String HEARTBEAT_THREAD = "hearsay-client";
+
     private static final long FLUSH_TIMEOUT_MS = 1_000;
 
     private final ErrorHandler handler;
@@ -26,7 +28,7 @@ final class ClientErrors implements ErrorHandler
     @Override
     public void onError(final Throwable error)
     {
-        if (ClientHeartbeat.isCurrentThread())
+        if (HEARTBEAT_THREAD.equals(Thread.currentThread().getName()))
         {
             queue.submit(() -> ErrorLogger.report(handler, error));
         }

@@ -11,13 +11,14 @@ import io.hearsay.internal.host.SharedThreads;
 import org.agrona.LangUtil;
 import org.agrona.collections.ArrayUtil;
 
+import static io.hearsay.internal.client.ClientErrors.HEARTBEAT_THREAD;
+
 /**
  * The service that sends the heartbeats of all polling clients of a host, and reconnects them to their engines. It
  * serves all clients in one cycle, so more clients cause no more wake-ups. An error never terminates it.
  */
 final class ClientHeartbeat implements Service
 {
-    private static final String THREAD_NAME = "hearsay-client";
     private static final long JOIN_TIMEOUT_MS = 1_000;
     private static final long MAX_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -89,11 +90,6 @@ final class ClientHeartbeat implements Service
         }
     }
 
-    static boolean isCurrentThread()
-    {
-        return THREAD_NAME.equals(Thread.currentThread().getName());
-    }
-
     private void wake()
     {
         LockSupport.unpark(thread);
@@ -142,7 +138,7 @@ final class ClientHeartbeat implements Service
     public Thread startThread(final Runnable loop)
     {
         final Thread shared =
-            SharedThreads.create(() -> new Thread(null, () -> supervise(loop), THREAD_NAME, 0, false));
+            SharedThreads.create(() -> new Thread(null, () -> supervise(loop), HEARTBEAT_THREAD, 0, false));
         shared.setDaemon(true);
         shared.start();
         return shared;

@@ -157,6 +157,7 @@ class EngineDeathTest
             directory, context().reattach(true).deliverLocal(true).history(History.inMemory())));
         nonReattaching = closeable(GossipClient.connect(directory, context()));
 
+        await(() -> peerClient.table("t").awaitInitialSync(0), "the cluster to be founded");
         Seeded.run(Seeded.count(1, 3), random ->
         {
             killAndAwaitNotConnected(engine[0], nodeId[0], random);

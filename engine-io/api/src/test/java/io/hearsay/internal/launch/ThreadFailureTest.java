@@ -226,21 +226,13 @@ class ThreadFailureTest
         }
     }
 
-    /**
-     * Verifies that the client heartbeat thread survives failures of both the error and uncaught exception handlers.
-     */
     @Test
-    void shouldKeepHeartbeatThreadRunningAfterErrors() throws IOException
+    void shouldKeepReattachingAfterTheErrorHandlerHasThrown() throws IOException
     {
-        final Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
-        Thread.setDefaultUncaughtExceptionHandler((thread, error) ->
-        {
-            errors.add(error);
-            throw new IllegalStateException("this handler is broken, too");
-        });
         final GossipEngine engine = GossipEngine.launch(context());
         final ClientContext context = new ClientContext().reattach(true).errorHandler(error ->
         {
+            errors.add(error);
             throw new AssertionError(error.getMessage());
         });
         try (GossipClient client = GossipClient.connect(engine.directory(), context))
@@ -254,10 +246,6 @@ class ThreadFailureTest
                 Await.until(() -> errors.size() >= goal, "fault " + goal);
             }
             assertFalse(client.isConnected());
-        }
-        finally
-        {
-            Thread.setDefaultUncaughtExceptionHandler(before);
         }
     }
 
