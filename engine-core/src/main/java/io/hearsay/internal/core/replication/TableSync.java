@@ -480,12 +480,16 @@ public final class TableSync
             clock.nowNs() < SEED_DEADLINE_NS && !table.hasSynced() && peers.discovery().silentSeedCount() > 0;
     }
 
-    /** A node that is not a seed lets its older seed found the cluster, because that seed may be waiting for others. */
+    /**
+     * A node that is not a seed lets its seed found the cluster, because that seed may be waiting for others. Two nodes
+     * can list only each other, so a younger seed gets only the time that it needs to make contact.
+     */
     private boolean isFounder(final Peer peer)
     {
-        return clock.nowNs() < SEED_DEADLINE_NS && peers.discovery().isConfigured(peer.address()) &&
-            !peers.discovery().isSeed() && sources.entries().apply(peer.id()).startedMs() <
-            sources.entries().apply(sources.localNode().id()).startedMs();
+        return peers.discovery().isConfigured(peer.address()) && !peers.discovery().isSeed() &&
+            (clock.nowNs() - peer.liveSinceNs() < contactDeadlineNs - CycleClock.START_NS ||
+            clock.nowNs() < SEED_DEADLINE_NS && sources.entries().apply(peer.id()).startedMs() <
+            sources.entries().apply(sources.localNode().id()).startedMs());
     }
 
     /** Combines a peer's digest with the local digest into a value that is never 0. */

@@ -215,7 +215,7 @@ public final class Attachment implements AutoCloseable
         final int length,
         final int topic)
     {
-        requests().onSending();
+        requests().onSending(header, topic);
         if (isPublishOnly)
         {
             throw new IllegalStateException(

@@ -268,10 +268,12 @@ final class Requests
         return status == STATUS_UNDELIVERED || status == STATUS_ABANDONED;
     }
 
-    /** Records that the client is sending a point-to-point message. */
-    void onSending()
+    /** Records that the client is sending a point-to-point message. Every client declines, so that does not count. */
+    void onSending(final DirectBuffer header, final int topic)
     {
-        if (!hasSent)
+        final boolean isDecline =
+            topic == RESPONSE_TOPIC && header.capacity() > ID_LENGTH && header.getByte(ID_LENGTH) == STATUS_DECLINED;
+        if (!hasSent && !isDecline)
         {
             hasSent = true;
         }

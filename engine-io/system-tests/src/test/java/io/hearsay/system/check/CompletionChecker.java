@@ -125,6 +125,7 @@ record CompletionChecker(History history, Consumer<Violation> report)
             .add(Excuse.REQUEST_SERVER_UNREACHABLE, history.isUnreachable(node, server, period, Timeouts.SECOND_NS))
             .add(Excuse.REQUEST_SERVER_CHANGED_ID, history.faults.has(server, Fault.Kind.CLOCK_STEP, period))
             .add(Excuse.REQUEST_HANDLER_SLOW, hasTimedOut && !handlerFaults.isEmpty())
+            .add(Excuse.REQUEST_NOT_DECLINED_BY_PAUSED_CLIENT, hasTimedOut && awaitsPausedClient(request, server))
             .add(Excuse.REQUEST_HANDLER_THREW,
                 handlerFaults.stream().anyMatch(fault -> fault.kind() == Fault.Kind.THROWING_CALLBACK))
             .add(Excuse.REQUEST_HANDLER_OVERLOADED, request.failure().contains("handler is overloaded") &&
@@ -134,6 +135,14 @@ record CompletionChecker(History history, Consumer<Violation> report)
             .add(Excuse.REQUEST_PATH_SLOW,
                 hasTimedOut && history.faults.delayNs(isOnPath, period) >= Timeouts.SECOND_NS)
             .accept();
+    }
+
+    /** A request that nobody serves fails in any case, but early only if every attached node declines it. */
+    private boolean awaitsPausedClient(final Operation request, final NodeHistory server)
+    {
+        return request.key().equals(Responder.UNREGISTERED.name()) && history.clients.stream()
+            .filter(client -> client.mode() == ClientHistory.Mode.TYPED && client.engines().contains(server))
+            .flatMap(client -> client.pauses().stream()).anyMatch(request.period()::overlaps);
     }
 
     private boolean mayReceiptFail(final Operation operation, final Excuses excuses)

@@ -57,6 +57,8 @@ class SwarmTest
         "851016, a missing session counted as a wrong key",
         "851028, a closing node waited to supply a message that it never had",
         "851040, a seed crashed after it had learned of a stream but before it had reached the publisher",
+        "860172, a node founded a cluster before its restarted seed could reach a member",
+        "860229, a client that had only declined requests reported undeliverable messages",
         "604823, advertisements flooded a starved member",
         "500474, a restart repeated messages for the faster of two listeners",
         "500607, a loss failed the receipts of later evicted messages",
