@@ -20,6 +20,7 @@ public final class EntryReceiver
     private final PeerClocks clocks;
     private long publisherId;
     private long publisherUs;
+    private boolean isClockUnknown;
     private boolean hasRejected;
 
     public EntryReceiver(
@@ -37,6 +38,7 @@ public final class EntryReceiver
     {
         publisherId = stream.publisher();
         publisherUs = clocks.nowUs(publisherId, buffer, batch);
+        isClockUnknown = clocks.isUnknown(publisherId, buffer, batch);
         hasRejected = false;
         reader.read(stream.id(), buffer, batch);
         if (hasRejected)
@@ -49,6 +51,13 @@ public final class EntryReceiver
     {
         final boolean isByPublisher =
             length >= EntryFlyweight.HEADER_LENGTH && EntryFlyweight.writer(buffer, entry) == publisherId;
+        if (isByPublisher && isClockUnknown && EntryFlyweight.hasExpiry(buffer, entry))
+        {
+            // The entry may have expired already. A sync supplies it with a deadline on the clock of a peer.
+            hasRejected = true;
+            return;
+        }
+
         final MergeResult result =
             isByPublisher ? replica.apply(buffer, entry, length, publisherUs) : MergeResult.INVALID;
         hasRejected |= result.isRejected();

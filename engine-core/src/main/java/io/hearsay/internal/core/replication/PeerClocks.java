@@ -9,6 +9,8 @@ import org.agrona.DirectBuffer;
 /** Reads the clocks of other nodes, to which the deadlines in their table entries refer. */
 public record PeerClocks(CycleClock clock, PeerTable peers)
 {
+    private static final long MAX_LEAD_US = 1_000_000;
+
     /**
      * Returns the current time of a batch's publisher in microseconds since the epoch. A publisher that is not a peer
      * is assumed to agree with this node. The time cannot precede the batch's publication.
@@ -18,5 +20,17 @@ public record PeerClocks(CycleClock clock, PeerTable peers)
         final Peer peer = peers.find(publisherId);
         final long nowUs = peer != null && peer.hasTimestamp() ? peer.clockUs(clock.nowNs()) : clock.nowUs();
         return Math.max(nowUs, BatchFlyweight.publishedMs(buffer, batch) * 1_000);
+    }
+
+    /** Returns true if a batch's publisher is not a peer, and the batch shows that its clock is ahead of this node. */
+    boolean isUnknown(final long publisherId, final DirectBuffer buffer, final int batch)
+    {
+        if (BatchFlyweight.publishedMs(buffer, batch) * 1_000 <= clock.nowUs() + MAX_LEAD_US)
+        {
+            return false;
+        }
+
+        final Peer peer = peers.find(publisherId);
+        return peer == null || !peer.hasTimestamp();
     }
 }
