@@ -118,6 +118,7 @@ public enum Excuse
 
     // A confirmed write is missing.
     TABLE_ORDERED_BY_WRONG_CLOCK,
+    TABLE_TOMBSTONE_PURGED,
     TABLE_ALL_REPLICAS_LOST,
 
     // A member was declared failed.

@@ -3,6 +3,8 @@ package io.hearsay.system.check;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 import io.hearsay.BackPressureException;
 
@@ -34,6 +36,7 @@ public final class Operation
     private long nodeId;
     private String failure;
     private String response;
+    private Operation replaced;
     private NodeHistory server;
     private boolean isForAnyServer;
     private int executionCount;
@@ -218,6 +221,18 @@ public final class Operation
     public long deadlineNs()
     {
         return deadlineNs;
+    }
+
+    /** Records the write whose value this operation's node read just before this write, or null. */
+    public void onReplacing(final Operation previous)
+    {
+        replaced = previous;
+    }
+
+    /** Returns true if this write is known to have replaced another write, directly or indirectly. */
+    boolean hasReplaced(final Operation other)
+    {
+        return Stream.iterate(replaced, Objects::nonNull, write -> write.replaced).anyMatch(write -> write == other);
     }
 
     /** Returns the text of the exception with which the future failed, or null. */

@@ -361,6 +361,7 @@ final class Application
     /** Puts and removes distinct keys, which are long so that their tombstones are soon purged. */
     void churnKeys(final int count)
     {
+        history.onKeyChurn();
         final String prefix = "churn-" + history.operations.size() + "-" + node + "-".repeat(200);
         for (int i = 0; i < count; i++)
         {
@@ -396,6 +397,7 @@ final class Application
         {
             final Operation operation = begin(type, key, length);
             final String before = table.get(key);
+            operation.onReplacing(before == null ? null : history.find(before));
             track(operation, action.apply(operation.payload()));
             if (type == Operation.Type.PUT)
             {

@@ -59,6 +59,8 @@ class SwarmTest
         "851040, a seed crashed after it had learned of a stream but before it had reached the publisher",
         "860172, a node founded a cluster before its restarted seed could reach a member",
         "860229, a client that had only declined requests reported undeliverable messages",
+        "860265, a late write from an unknown clock started its time to live again",
+        "860366, a tombstone was purged before it met a value from the other side of a partition",
         "604823, advertisements flooded a starved member",
         "500474, a restart repeated messages for the faster of two listeners",
         "500607, a loss failed the receipts of later evicted messages",
