@@ -194,8 +194,6 @@ public final class EngineAgent implements Agent
         if (nowNs - heartbeatDeadlineNs >= 0)
         {
             heartbeatDeadlineNs = nowNs + HEARTBEAT_INTERVAL_NS;
-            nodeId = protocol.nodeId().getAsLong();
-            file.nodeId(nodeId);
             file.activityMs(resources.clock().milliTime());
             clients.checkHeartbeats(nowNs);
             clients.collectCounters();
@@ -206,6 +204,11 @@ public final class EngineAgent implements Agent
         }
 
         work += protocol.agent().doWork();
+        if (nodeId != protocol.nodeId().getAsLong())
+        {
+            nodeId = protocol.nodeId().getAsLong();
+            file.nodeId(nodeId);
+        }
         wakeups.onCycle();
         return work;
     }
@@ -440,7 +443,7 @@ public final class EngineAgent implements Agent
         return released;
     }
 
-    /** Returns a cached copy of the node ID, which is refreshed at every engine heartbeat. Thread-safe. */
+    /** Returns a cached copy of the node ID, which is refreshed in every duty cycle. Thread-safe. */
     public long nodeId()
     {
         return nodeId;

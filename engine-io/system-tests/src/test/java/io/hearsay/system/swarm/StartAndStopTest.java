@@ -92,6 +92,25 @@ class StartAndStopTest
     }
 
     @Test
+    void shouldReturnTheNewNodeIdAsSoonAsItHasChanged()
+    {
+        verify(cluster ->
+        {
+            final GossipEngine engine = GossipEngine.of(cluster.start(2).node(0).hearsay());
+            for (int i = 1; i <= 2; i++)
+            {
+                final long formerId = engine.nodeId();
+
+                cluster.skewClock(0, ofSeconds(10L * i), ofSeconds(5));
+                cluster.node(0).publish(1, 100);
+                cluster.run(ofMillis(20));
+
+                assertNotEquals(formerId, engine.nodeId());
+            }
+        });
+    }
+
+    @Test
     void shouldBecomeReadyWithoutAMemberThatDoesNotRespond()
     {
         verify(cluster ->
