@@ -383,7 +383,12 @@ public final class Attachment implements AutoCloseable
         final ClientConnection connection = current;
         connection.heartbeat(nowNs);
         connector.gapReporter.reportIfDue();
-        transition(stateOf(connection));
+        final State observed = stateOf(connection);
+        // Whether the close of an embedded engine is an error depends on the backlog that remains at its end.
+        if (observed != State.FAILED || connection.handle.local() == null || !connection.isDraining())
+        {
+            transition(observed);
+        }
         if (reconnector == null)
         {
             return;

@@ -186,6 +186,10 @@ record ClientChecker(History history, ClientHistory client, Consumer<Violation> 
                 .add(Excuse.CLIENT_STALLED, lasting(client.pauses(), Timeouts.STALL_NS).anyMatch(isRecent));
             case "LOST" -> excuses.add(Excuse.CLIENT_SHARES_GAP, client.engines().stream().anyMatch(node -> node
                 .listener().gaps().stream().map(gap -> history.before(node, gap.timeNs(), 0)).anyMatch(isRecent)));
+            case "io.hearsay.TableFullException", "OPERATIONS_FAILED" -> excuses
+                .add(Excuse.CLIENT_TABLE_FULL, event.text().contains("TableFullException") &&
+                    client.events(Kind.UNCONFIRMED).map(failure -> Interval.at(failure.timeNs()))
+                    .filter(isRecent).anyMatch(history::mayRefuseWrite));
             case "UNCONFIRMED" -> receiptExcuses(event.timeNs(), isRecent);
             default -> excuses;
         };

@@ -84,6 +84,9 @@ record SilenceChecker(History history, Consumer<Violation> report)
             case CLOSED_BEFORE_HANDOVER -> excuses
                 .add(Excuse.WARNING_HANDOVER_TO_IMPAIRED_MEMBER, node.hasExceededCloseTimeout() &&
                     memberOf(warning).filter(member -> isImpaired(node, member, period)).isPresent());
+            case CLOSED_UNDELIVERED -> excuses
+                .add(Excuse.WARNING_CLIENT_PAUSED_AT_CLOSE, warning.getMessage().contains("before a client has read") &&
+                    node.hasJournal() && hasPausedClientAtClose(node, period.endNs()));
             case OLDER_CLUSTER -> excuses
                 .add(Excuse.WARNING_OLDER_CLUSTER, node.seed() == null &&
                     memberOf(warning).filter(member -> member.startNs() < node.startNs()).isPresent());
@@ -121,6 +124,14 @@ record SilenceChecker(History history, Consumer<Violation> report)
     {
         return history.operations.stream().anyMatch(
             operation -> operation.node() == node && !operation.isConfirmed() && operation.period().overlaps(period));
+    }
+
+    private boolean hasPausedClientAtClose(final NodeHistory node, final long timeNs)
+    {
+        final long fromNs = timeNs - Timeouts.FINAL_STALL_NS;
+        return node.stopNs() <= fromNs && history.clients.stream()
+            .filter(client -> client.engineAt(fromNs) == node && client.stopNs() >= timeNs)
+            .flatMap(client -> client.pauses().stream()).anyMatch(pause -> pause.covers(fromNs, timeNs));
     }
 
     private boolean hasImpairedMember(final NodeHistory node, final Interval period)

@@ -18,6 +18,8 @@ final class Timeouts
     static final long JOURNAL_SYNC_NS = SECOND_NS;
     /** The time for which a reader may hold others back without progress before it skips ahead with a gap. */
     static final long STALL_NS = 5 * SECOND_NS;
+    /** The time for which a closing engine with a journal waits for a client that reads nothing. */
+    static final long FINAL_STALL_NS = SECOND_NS / 2;
 
     /** The imprecision of a timer. */
     static final long TOLERANCE_NS = SECOND_NS / 2;

@@ -1,5 +1,6 @@
 package io.hearsay.system.lifecycle;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -7,6 +8,7 @@ import io.hearsay.Codec;
 import io.hearsay.GapCause;
 import io.hearsay.Hearsay;
 import io.hearsay.Member;
+import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.CloseReason;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
@@ -231,5 +233,23 @@ class GracefulCloseTest extends PollingFixture
         {
             client.awaitReceived(500);
         }
+    }
+
+    @Test
+    void shouldReportABacklogToAClientThatHasAlreadyNoticedTheClose()
+    {
+        final Client publisher = attach(join("a"));
+        final Hearsay b = join("b", context -> context.journal(simulation.directory().resolve("journal")));
+        final List<Throwable> reported = new ArrayList<>();
+        final ClientContext context = new ClientContext().deliveryRingLength(64 * 1024).errorHandler(reported::add);
+        try (GossipClient client = GossipEngine.of(b).newClient(context))
+        {
+            publisher.publish(TOPIC, 500).awaitConfirmed();
+            close(b);
+            assertEquals(CloseReason.TOO_SLOW, client.closeReason());
+        }
+
+        assertEquals(1, reported.size(), reported::toString);
+        assertTrue(reported.get(0).getMessage().contains(CloseReason.TOO_SLOW.explanation()));
     }
 }
