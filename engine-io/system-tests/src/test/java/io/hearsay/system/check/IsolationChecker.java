@@ -80,10 +80,20 @@ record IsolationChecker(History history, Consumer<Violation> report)
                 history.nodes.stream().anyMatch(member -> history.mayAwaitFormerId(node, member, period)))
             .addFallback(Excuse.DELAY_MEMBER_STARVED, () ->
                 history.nodes.stream().anyMatch(member -> history.faults.isStarved(member, period)))
+            .addFallback(Excuse.DELAY_PROBING_FAILED_MEMBER, () -> mayProbeFailedMemberAlone(node, period))
             .accept())
         {
             report(Rule.SLOW_RECEIPT, node, operation, period);
         }
+    }
+
+    /** A new node confirms nothing alone until it has probed the address of a member that others consider failed. */
+    private boolean mayProbeFailedMemberAlone(final NodeHistory node, final Interval period)
+    {
+        return period.endNs() <= node.startNs() + Timeouts.PEER_NS + Timeouts.TOLERANCE_NS &&
+            history.nodes.stream().anyMatch(member -> member.killedNs() < node.startNs()) &&
+            history.nodes.stream().noneMatch(member ->
+            member != node && member.startNs() < period.startNs() && member.stopNs() > period.endNs());
     }
 
     /** Returns the excuses that deliveries, responses and receipts share. */
