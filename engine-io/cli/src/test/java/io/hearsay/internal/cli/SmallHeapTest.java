@@ -79,7 +79,7 @@ class SmallHeapTest
 
     @Tag("long")
     @ParameterizedTest
-    @ValueSource(strings = {"32k", "100k"})
+    @ValueSource(strings = {"32k", "80k"})
     void shouldReportDirectMemoryExhaustionDuringLaunch(final String limit) throws IOException, InterruptedException
     {
         final Path key = directory.resolve("key");

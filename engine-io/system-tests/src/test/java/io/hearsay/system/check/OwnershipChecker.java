@@ -24,9 +24,20 @@ record OwnershipChecker(History history, Consumer<Violation> report)
     private void compare(final NodeHistory node, final ClientTraces.Kind kind, final List<String> expected)
     {
         final List<String> actual = node.clientTraces.get(kind);
-        expected.stream().distinct().filter(name -> !actual.contains(name)).forEach(name -> report.accept(
-            new Violation(Rule.OWNERSHIP_NOT_RESTORED, node, null, "is missing the " + kind + " " + name)));
+        expected.stream().distinct().filter(name -> !actual.contains(name))
+            .filter(name -> !history.excuses()
+                .add(Excuse.CLIENT_TABLE_FULL, kind == ClientTraces.Kind.ENTRY && isStillRefused(name)).accept())
+            .forEach(name -> report.accept(
+                new Violation(Rule.OWNERSHIP_NOT_RESTORED, node, null, "is missing the " + kind + " " + name)));
         actual.stream().filter(name -> !expected.contains(name)).forEach(name -> report.accept(
             new Violation(Rule.OWNERSHIP_NOT_WITHDRAWN, node, null, "still has the " + kind + " " + name)));
+    }
+
+    /** A client repeats its first write until it is confirmed, which a full table can prevent until the end. */
+    private boolean isStillRefused(final String key)
+    {
+        return history.clients.stream().flatMap(client -> client.events(ClientHistory.Kind.UNCONFIRMED))
+            .anyMatch(event -> event.text().equals(key) && history.endNs() - event.timeNs() <= Timeouts.SECOND_NS &&
+            history.mayRefuseWrite(Interval.at(event.timeNs())));
     }
 }
