@@ -149,7 +149,7 @@ public final class ClientContext
      * The {@link #history(History)} option determines which past messages the client receives from a new engine:
      * <ul>
      * <li>With no history, the client misses messages that arrived while it was detached.</li>
-     * <li>With in-memory history, the client may receive messages from other nodes twice.</li>
+     * <li>With in-memory history, the client also receives what the new engine has retained, without duplicates.</li>
      * <li>With journal history, messages are neither missed nor repeated.</li>
      * </ul>
      * <p>

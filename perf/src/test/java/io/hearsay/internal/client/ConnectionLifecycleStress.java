@@ -19,8 +19,8 @@ import org.openjdk.jcstress.infra.results.II_Result;
 
 /**
  * Stress tests that close a client connection while another thread uses it. The files are really mapped, so an access
- * after unmapping crashes the JVM and fails the test. The engine must receive every accepted message and exactly one
- * detach command.
+ * after unmapping crashes the JVM and fails the test. The engine must receive every accepted message, and the client
+ * must detach.
  */
 public final class ConnectionLifecycleStress
 {
@@ -48,7 +48,7 @@ public final class ConnectionLifecycleStress
     /** One thread offers messages while another thread closes the connection. */
     @JCStressTest
     @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "all accepted messages published")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "lost message, or not exactly one detach command")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "lost message, or not detached")
     @State
     public static class OfferAndClose extends Connected
     {
@@ -81,11 +81,13 @@ public final class ConnectionLifecycleStress
     /** One thread alternately commits and aborts claims while another thread closes the connection. */
     @JCStressTest
     @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "all committed messages published")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "lost message, or not exactly one detach command")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "lost message, or not detached")
     @State
     public static class ClaimAndClose extends Connected
     {
         private final RingClaim claim = new RingClaim();
+        /** A commit that races with the close returns false, and its message may still be published. */
+        private boolean isLastUnknown;
 
         @Actor
         public void publisher()
@@ -105,7 +107,8 @@ public final class ConnectionLifecycleStress
                 isPublished = !isPublished;
                 if (isPublished)
                 {
-                    accepted += claim.commit() ? 1 : 0;
+                    isLastUnknown = !claim.commit();
+                    accepted += isLastUnknown ? 0 : 1;
                 }
                 else
                 {
@@ -124,13 +127,14 @@ public final class ConnectionLifecycleStress
         public void engine(final II_Result result)
         {
             report(result);
+            result.r1 = isLastUnknown && result.r1 == -1 ? 0 : result.r1;
         }
     }
 
     /** The connection closes while another thread is polling a batch of messages. */
     @JCStressTest
     @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "messages intact and in order")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "corrupt message, or not exactly one detach command")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "corrupt message, or not detached")
     @State
     public static class PollAndClose extends Connected
     {
@@ -183,7 +187,7 @@ public final class ConnectionLifecycleStress
     /** The connection closes while the heartbeat thread uses it. The heartbeat thread then closes it again. */
     @JCStressTest
     @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "closed once")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "not exactly one detach command")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "not detached")
     @State
     public static class HeartbeatAndClose extends Connected
     {

@@ -11,7 +11,7 @@ import io.hearsay.internal.host.ServiceTask;
 import io.hearsay.internal.shm.HeartbeatMonitor;
 
 /**
- * Periodically checks for an agent that nobody runs, deleted engine files, stalled address lookups and new network
+ * Periodically checks for an agent that is not run, deleted engine files, stalled address lookups and new network
  * interfaces. The checks run on a separate thread, because the engine thread must not allocate or wait for the file
  * system.
  */

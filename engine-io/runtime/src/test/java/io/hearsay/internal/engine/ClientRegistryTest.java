@@ -227,7 +227,7 @@ class ClientRegistryTest
         command(CommandDescriptor.ATTACH_TYPE_ID, 3);
         assertEquals(100, Files.size(directory.resolve("client-2.dat")));
         assertEquals(3, engine.counters.get(CounterDescriptor.CLIENTS_REJECTED));
-        assertEquals(2, engine.errors.size(), "A client without a file has given up, which is no error.");
+        assertEquals(2, engine.errors.size(), "A client without a file has timed out, which is no error.");
 
         engine.maxClients = 0;
         try (ClientFile tooMany = attach(4))
