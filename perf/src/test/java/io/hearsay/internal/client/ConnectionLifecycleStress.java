@@ -218,9 +218,8 @@ public final class ConnectionLifecycleStress
 
     /** The engine closes the client and deletes its file while the client closes itself. */
     @JCStressTest
-    @Outcome(id = "0, 0", expect = Expect.ACCEPTABLE, desc = "the engine closed first and provided a reason")
-    @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "the client closed first and notified the engine")
-    @Outcome(expect = Expect.FORBIDDEN, desc = "closed without a reason, or detached more than once")
+    @Outcome(id = "0, 1", expect = Expect.ACCEPTABLE, desc = "detached, and with a reason if the engine was first")
+    @Outcome(expect = Expect.FORBIDDEN, desc = "closed without a reason, or not detached")
     @State
     public static class CloseByBoth extends Connected
     {
@@ -230,7 +229,7 @@ public final class ConnectionLifecycleStress
         public void engine()
         {
             stressed.engineEnd.state(ClientFileDescriptor.STATE_CLOSED, ClientPort.CLOSED_BY_ENGINE);
-            stressed.release();
+            stressed.deleteFile();
         }
 
         @Actor
@@ -248,6 +247,7 @@ public final class ConnectionLifecycleStress
         {
             result.r1 = closedWithoutReason;
             result.r2 = stressed.detaches();
+            stressed.engineEnd.close();
         }
     }
 
@@ -261,21 +261,18 @@ public final class ConnectionLifecycleStress
     public static class CommitAndTimeout extends Connected
     {
         private final RingClaim claim = new RingClaim();
+        private final int index = (int)connection.main.claim(SMALL, 0, GossipClient.RELIABLE);
         private int published;
-
-        public CommitAndTimeout()
-        {
-            if (connection.enter())
-            {
-                final long index = connection.main.claim(SMALL, 0, GossipClient.RELIABLE);
-                claim.open(connection, (int)index, SMALL);
-            }
-        }
 
         @Actor
         public void client()
         {
-            accepted = claim.commit() ? 1 : 0;
+            // Only the thread that opens a claim may commit it.
+            if (connection.enter())
+            {
+                claim.open(connection, index, SMALL);
+                accepted = claim.commit() ? 1 : 0;
+            }
         }
 
         @Actor

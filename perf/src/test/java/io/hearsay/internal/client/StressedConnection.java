@@ -148,6 +148,12 @@ final class StressedConnection implements ControlledMessageHandler
     /** Deletes the client file and closes the engine's mapping of it. */
     void release()
     {
+        deleteFile();
+        engineEnd.close();
+    }
+
+    void deleteFile()
+    {
         try
         {
             engineEnd.delete();
@@ -155,10 +161,6 @@ final class StressedConnection implements ControlledMessageHandler
         catch (final IOException ex)
         {
             throw new UncheckedIOException(ex);
-        }
-        finally
-        {
-            engineEnd.close();
         }
     }
 

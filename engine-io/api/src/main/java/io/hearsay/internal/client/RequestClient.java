@@ -8,46 +8,22 @@ import io.hearsay.Member;
 import io.hearsay.NotAuthorizedException;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.ResponseHandler;
-import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.Permissions;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /** The operations with which a {@link NodeClient} sends and serves requests. Thread-safe. */
-public final class RequestClient
+public final class RequestClient extends ClientView
 {
-    private final NodeClient client;
-
     RequestClient(final NodeClient client)
     {
-        this.client = client;
+        super(client);
     }
 
     public boolean isStarted()
     {
         return client.isStarted();
-    }
-
-    public boolean isConnected()
-    {
-        return client.isConnected();
-    }
-
-    public void wakePoller()
-    {
-        client.wakePoller();
-    }
-
-    public int maxMessageLength()
-    {
-        return client.api().maxMessageLength();
-    }
-
-    /** Returns true if the engine has begun a graceful shutdown. */
-    public boolean isEngineClosing()
-    {
-        return client.field(EngineField.CLOSING) != 0;
     }
 
     public long nodeId()
@@ -146,10 +122,5 @@ public final class RequestClient
     public boolean hasPendingRequests()
     {
         return attachment().requests().hasPending();
-    }
-
-    private Attachment attachment()
-    {
-        return client.attachment();
     }
 }

@@ -2,40 +2,16 @@ package io.hearsay.internal.client;
 
 import io.hearsay.Member;
 import io.hearsay.engine.GossipClient;
-import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.host.Wait;
 import org.agrona.DirectBuffer;
 
 /** The operations of a {@link NodeClient} on its publication rings. Thread-safe. */
-public final class RingClient
+public final class RingClient extends ClientView
 {
-    private final NodeClient client;
-
     RingClient(final NodeClient client)
     {
-        this.client = client;
-    }
-
-    public boolean isConnected()
-    {
-        return client.isConnected();
-    }
-
-    public void wakePoller()
-    {
-        client.wakePoller();
-    }
-
-    public int maxMessageLength()
-    {
-        return client.api().maxMessageLength();
-    }
-
-    /** Returns true if the engine has begun a graceful shutdown. */
-    public boolean isEngineClosing()
-    {
-        return client.field(EngineField.CLOSING) != 0;
+        super(client);
     }
 
     /** Returns a way to wait for space in a publication ring. */
@@ -110,10 +86,5 @@ public final class RingClient
     public void close()
     {
         client.close();
-    }
-
-    private Attachment attachment()
-    {
-        return client.attachment();
     }
 }

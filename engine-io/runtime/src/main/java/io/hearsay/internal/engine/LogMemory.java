@@ -2,7 +2,7 @@ package io.hearsay.internal.engine;
 
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.Unit;
-import org.agrona.UnsafeApi;
+import io.hearsay.internal.host.Memory;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -11,6 +11,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class LogMemory implements AutoCloseable
 {
+    private final Memory memory;
     private final UnsafeBuffer buffer;
     private boolean isFreed;
 
@@ -23,9 +24,10 @@ public final class LogMemory implements AutoCloseable
     {
         try
         {
-            buffer = new UnsafeBuffer(UnsafeApi.allocateMemory(logLength), logLength);
+            memory = Memory.allocate(logLength);
+            buffer = memory.buffer();
         }
-        catch (final OutOfMemoryError ex)
+        catch (final IllegalStateException ex)
         {
             throw new IllegalStateException(
                 "Cannot allocate memory for the message log (" + EngineOption.LOG_LENGTH.key() + "=" +
@@ -45,7 +47,7 @@ public final class LogMemory implements AutoCloseable
         if (!isFreed)
         {
             isFreed = true;
-            UnsafeApi.freeMemory(buffer.addressOffset());
+            memory.release();
         }
     }
 }
