@@ -16,7 +16,7 @@ final class SharedOptions
 {
     /** Options that should have the same value on all nodes of a cluster. */
     private static final List<EngineOption> SHARED_OPTIONS =
-        List.of(EngineOption.PEER_TIMEOUT, EngineOption.TABLE_LENGTH);
+        List.of(EngineOption.PEER_TIMEOUT, EngineOption.TABLE_LENGTH, EngineOption.MAX_LAG);
 
     private final Settings settings;
     private final ErrorHandler errorHandler;

@@ -27,6 +27,9 @@ public enum EngineOption
     MIN_MEMBERS("minMembers", COUNT, 1, 1, 65_536,
         "Minimum number of members, including the publisher, that must have a broadcast message or table write for " +
         "its delivery to be confirmed."),
+    MAX_LAG("maxLag", TIME, 0, 0, 3_600_000_000_000L,
+        "Time by which a member may trail the majority before broadcasts and their receipts stop waiting for it. " +
+        "That member can then get gaps. Use 0s to wait for every member that responds."),
     CLIENT_LIVENESS_TIMEOUT("clientLivenessTimeout", TIME, 10_000_000_000L, 10_000_000L, 3_600_000_000_000L,
         "Time after which a silent client in another process, or one with an open claim, is disconnected."),
     CLOSE_TIMEOUT("closeTimeout", TIME, 5_000_000_000L, 0, 3_600_000_000_000L,
@@ -67,7 +70,7 @@ public enum EngineOption
         "Age after which journal segments are deleted. Use 0s for no age limit.");
 
     private static final Set<EngineOption> SUPPORTED = EnumSet.of(
-        PEER_TIMEOUT, DELIVERY_TIMEOUT, MIN_MEMBERS, CLOSE_TIMEOUT, LOG_LENGTH, TABLE_LENGTH, JOURNAL_LENGTH,
+        PEER_TIMEOUT, DELIVERY_TIMEOUT, MIN_MEMBERS, MAX_LAG, CLOSE_TIMEOUT, LOG_LENGTH, TABLE_LENGTH, JOURNAL_LENGTH,
         JOURNAL_AGE);
 
     /** Prefix of all option keys. */
