@@ -94,7 +94,7 @@ final class ReceiveWiring
             node.clock, node.localNode, pull.lifecycle, pull.startPositions, pull.requester, leases, replier);
         final SyncReceiver syncReceiver = new SyncReceiver(
             node.counters, membership.tableSync, membership.memberSync, pull.suspicions, statusReceiver, replier,
-            membership.handover);
+            membership.handover, membership.readiness);
 
         return new PacketDispatcher(
             messageReceiver, ackReceiver, syncReceiver, requestReceiver, probeReceiver, probes.security,

@@ -23,7 +23,6 @@ public final class NetworkPath
     private static final int ACKS_PER_WINDOW = 4;
     private static final int MAX_CONTROL_PACKETS = 4;
     private static final int QUEUEING_VALIDITY_FACTOR = 64;
-    private static final int RESPONSES_PER_PUSH = 2;
     private static final int RANDOM_LOSS_LENGTH = 8 * Cubic.DATAGRAM_LENGTH;
 
     /** A suspended path forgets older packets, because its peer may remain a member without ever acknowledging. */
@@ -55,12 +54,9 @@ public final class NetworkPath
     private long windowLimitedNs;
     private int receiveWindow = INITIAL_RECEIVE_WINDOW;
     private int pushWindow = INITIAL_RECEIVE_WINDOW;
-    private long reorderLimitedNs;
     private long waitingSinceNs;
     private long ackedNs;
-    private long pushWaitingNs = Long.MIN_VALUE / 2;
     private long responseWaitingNs = Long.MIN_VALUE / 2;
-    private int responseCount;
     private boolean wasResponseLast;
     private boolean isResponsive = true;
     private long largestAcked;
@@ -160,21 +156,7 @@ public final class NetworkPath
     /** Returns true if a packet with requested messages may be sent now. */
     public boolean canRespond(final long nowNs)
     {
-        return canSend(receiveWindow, nowNs) && !areResponsesHeld(nowNs);
-    }
-
-    private boolean areResponsesHeld(final long nowNs)
-    {
-        return responseCount >= RESPONSES_PER_PUSH && nowNs - pushWaitingNs <= RETRY_NS;
-    }
-
-    /**
-     * Records that a push is waiting for responses on this or another path. A push needs space on all of its paths at
-     * once, which it would never find if responses took each window as soon as it opened.
-     */
-    public void onPushWaiting(final long nowNs)
-    {
-        pushWaitingNs = nowNs;
+        return canSend(receiveWindow, nowNs);
     }
 
     /** Records that a response has found no space in the windows. */
@@ -189,20 +171,18 @@ public final class NetworkPath
      */
     public boolean isResponseNext(final long nowNs)
     {
-        return !wasResponseLast && nowNs - responseWaitingNs <= RETRY_NS && !areResponsesHeld(nowNs);
+        return !wasResponseLast && nowNs - responseWaitingNs <= RETRY_NS;
     }
 
     /** Records that a push has been sent, so that it is the turn of the responses. */
-    public void onPushed(final boolean isBroadcast)
+    public void onPushed()
     {
         wasResponseLast = false;
-        responseCount = isBroadcast ? 0 : responseCount;
     }
 
     public void onResponded()
     {
         wasResponseLast = true;
-        responseCount = Math.min(RESPONSES_PER_PUSH, responseCount + 1);
     }
 
     /**
@@ -212,15 +192,6 @@ public final class NetworkPath
     public long pacedUntilNs(final long limitNs, final long nowNs)
     {
         return pacer.isDue(nowNs) ? limitNs : Math.min(limitNs, pacer.dueNs());
-    }
-
-    /**
-     * Returns true if the peer's space for out-of-order messages has been limiting pushes for longer than the repair of
-     * a lost packet takes, and for at least the given time.
-     */
-    public boolean isReorderLimited(final long minDurationNs, final long nowNs)
-    {
-        return reorderLimitedNs != 0 && nowNs - reorderLimitedNs >= persistentNs(minDurationNs);
     }
 
     /** Returns true unless the path is suspended or the peer has closed its receive window. */
@@ -284,12 +255,10 @@ public final class NetworkPath
         }
     }
 
-    public void onWindowUpdate(final int newReceiveWindow, final int newPushWindow, final long nowNs)
+    public void onWindowUpdate(final int newReceiveWindow, final int newPushWindow)
     {
         receiveWindow = newReceiveWindow;
         pushWindow = newPushWindow;
-        final boolean isLimited = pushWindow < Math.min(receiveWindow, congestion.window());
-        reorderLimitedNs = !isLimited ? 0 : reorderLimitedNs == 0 ? nowNs : reorderLimitedNs;
     }
 
     /**

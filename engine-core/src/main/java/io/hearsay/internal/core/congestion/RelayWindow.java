@@ -67,22 +67,10 @@ public final class RelayWindow
         return head == tail;
     }
 
-    /** Returns the message count that all members that are keeping up have reached. */
-    public long delivered()
-    {
-        return delivered;
-    }
-
     /** Returns the delivery time of the last round, or 0 before the first round has ended. */
     public long deliveryNs()
     {
         return deliveryNs;
-    }
-
-    /** Returns the send time of the oldest packet in flight, or {@code nowNs} if there is none. */
-    public long oldestSentNs(final long nowNs)
-    {
-        return isEmpty() ? nowNs : sentNs[slot(tail)];
     }
 
     /** Returns true if the congestion window, the pacer and the smallest receive window allow another packet. */
@@ -138,12 +126,6 @@ public final class RelayWindow
         {
             endRound(ackIntervalNs);
         }
-    }
-
-    /** Falls back to the initial window, because the current one was measured without a member on a congested path. */
-    public void restart()
-    {
-        window = Math.min(window, INITIAL_WINDOW);
     }
 
     /** Discards the packets in flight, because their stream has been replaced. */

@@ -33,6 +33,9 @@ import static io.hearsay.internal.core.options.ProtocolParameters.ACK_TIMEOUT_NS
  */
 public final class Readiness
 {
+    /** The time for which a lag notice is valid. It covers several lost notices and the queue of a slow link. */
+    private static final long LAG_NOTICE_NS = 1_000 * CycleClock.MS_NS;
+
     private final CycleClock clock;
     private final Timer timer;
     private final TableReplica table;
@@ -44,6 +47,7 @@ public final class Readiness
     private final MemberSync members;
     private final JournalCheckpoints checkpoints;
     private final long peerTimeoutNs;
+    private final long maxLagNs;
 
     /** The sequence number that each stream must reach in the current round. */
     private final Long2LongHashMap targets = new Long2LongHashMap(Long.MIN_VALUE);
@@ -51,6 +55,8 @@ public final class Readiness
     /** The streams to which catching up is limited once the node is ready. */
     private final BitSet interrupted = new BitSet();
     private long roundStartNs;
+    /** The time until which a publisher may be confirming messages without this node. */
+    private long lagEndNs;
     private long statusDeadlineNs = CycleClock.NEVER;
     private boolean isCatchingUp;
     private boolean hadPeers;
@@ -68,7 +74,7 @@ public final class Readiness
     {
         this.members = members;
         clock = env.clock();
-        timer = env.timer(TimerId.READINESS).handler(this::onCycle).poller(this::pollTable);
+        timer = env.timer(TimerId.READINESS).handler(this::onCycle).poller(this::poll);
         this.table = table;
         this.origins = origins;
         this.peers = peers;
@@ -77,6 +83,7 @@ public final class Readiness
         this.requester = requester;
         this.checkpoints = checkpoints;
         peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
+        maxLagNs = env.settings().get(EngineOption.MAX_LAG);
     }
 
     /** Records that the node has resumed streams from its journal, and whether it had peers before its restart. */
@@ -99,6 +106,22 @@ public final class Readiness
         }
     }
 
+    /**
+     * Records that a publisher may confirm messages without this node because of <code>maxLag</code>.
+     *
+     * @param isOutOfSync true if the publisher has also stopped retaining messages for this node.
+     */
+    public void onLagging(final Peer publisher, final boolean isOutOfSync)
+    {
+        final Origin origin = origins.find(publisher.id());
+        if (origin != null && isOutOfSync)
+        {
+            origin.sync.onLagging(clock.nowNs() + LAG_NOTICE_NS);
+        }
+        lagEndNs = isReady() ? clock.nowNs() + LAG_NOTICE_NS : lagEndNs;
+        onContact(publisher.id());
+    }
+
     /** Returns true once the initial sync has ended. */
     public boolean isReady()
     {
@@ -111,8 +134,16 @@ public final class Readiness
         return readyNs;
     }
 
-    private void pollTable()
+    private void poll()
     {
+        if (maxLagNs > 0 && clock.receiveDelayNs() > maxLagNs)
+        {
+            // The socket may have dropped the notices that arrived during this pause.
+            for (int i = 0; i < peers.ring().all().size(); i++)
+            {
+                onLagging(peers.ring().all().get(i), false);
+            }
+        }
         if (isReady() ? isCatchingUp : table.isComplete())
         {
             timer.retry();
@@ -127,7 +158,7 @@ public final class Readiness
         }
 
         final boolean isJoining = !isReady() && awaitsStatus();
-        isCatchingUp = isCatchingUp && (isJoining || !hasCaughtUp());
+        isCatchingUp = isCatchingUp && (isJoining || clock.nowNs() < lagEndNs || !hasCaughtUp());
         if (!isCatchingUp)
         {
             interrupted.clear();

@@ -15,10 +15,11 @@ public final class LogBudget
     private final MessageLog log;
     private final long pinnable;
     private long broadcast;
+    private long backlogLimit;
 
     /**
-     * The raised limit for broadcasts while a member that has returned is catching up. It falls half as fast as the
-     * backlog, so publishing continues at half of the member's rate.
+     * The limit for broadcasts while their backlog exceeds {@link #backlogLimit}. It falls half as fast as the backlog,
+     * so publishing continues at half of the slowest member's rate.
      */
     private long catchUpLimit;
     private long pointToPoint;
@@ -29,6 +30,7 @@ public final class LogBudget
     {
         this.log = log;
         pinnable = log.usableLength() - Math.max(2 * MessageLog.MAX_RECORD_LENGTH, log.usableLength() / UNPINNED_SHARE);
+        backlogLimit = broadcastShare();
     }
 
     /** Returns the footprint in bytes of a record with the given length and number of messages. */
@@ -51,7 +53,20 @@ public final class LogBudget
     {
         return unpinned() > 0 && (stream.isPointToPoint() ?
             pointToPoint + stream.sendWindow().retainedFootprint() < pinnable / 4 :
-                broadcast < Math.max(pinnable / 2, catchUpLimit));
+                broadcast < Math.max(backlogLimit, catchUpLimit));
+    }
+
+    /** Returns the largest footprint of the retained broadcasts at which another one can be admitted. */
+    public long broadcastShare()
+    {
+        return pinnable / 2;
+    }
+
+    /** Limits the retained broadcasts to less than their share. A limit below their footprint applies gradually. */
+    public void limitBacklog(final long footprint)
+    {
+        catchUpLimit = Math.max(catchUpLimit, Math.min(broadcast, backlogLimit));
+        backlogLimit = Math.min(broadcastShare(), footprint);
     }
 
     /** Returns true if the point-to-point streams have not used up their common share. */

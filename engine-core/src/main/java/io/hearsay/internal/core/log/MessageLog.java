@@ -234,8 +234,14 @@ public final class MessageLog
         final int length = aligned(RecordDescriptor.length(buffer, from));
         buffer.putBytes(to, buffer, from, length);
         RecordDescriptor.flags(buffer, to, RecordDescriptor.flags(buffer, to) & ~clearedFlags);
-        Unchecked.putByte(buffer, from + RecordDescriptor.KIND_OFFSET, PADDING);
+        discard(from);
         head += length;
+    }
+
+    /** Turns a record into padding, which neither the readers nor the eviction handler see. */
+    void discard(final int offset)
+    {
+        Unchecked.putByte(buffer, offset + RecordDescriptor.KIND_OFFSET, PADDING);
     }
 
     /**

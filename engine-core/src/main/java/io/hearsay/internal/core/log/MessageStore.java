@@ -224,6 +224,24 @@ public final class MessageStore implements EvictionHandler
         return true;
     }
 
+    /** Discards the messages that a stream holds after its first hole, so that one gap can replace all holes. */
+    public void discardHeld(final Origin origin)
+    {
+        final long highest = origin.window.highest();
+        long first = index.next(origin.index(), origin.window.contiguous() + 1, highest);
+        while (first <= highest)
+        {
+            final int record = index.get(origin.index(), first);
+            final int count = BatchFlyweight.count(log.buffer(), record + RecordDescriptor.BODY_OFFSET);
+            budget.onReordered(-budget.footprint(record));
+            index.remove(origin.index(), first, count);
+            origin.evicted(index, first, count);
+            origin.window.discard(count);
+            log.discard(record);
+            first = index.next(origin.index(), first + count, highest);
+        }
+    }
+
     /** Claims space for a record in the log and its index. Returns the record's offset, or {@link MessageLog#FULL}. */
     public int claim(final int recordLength, final int sequenceCount)
     {

@@ -183,6 +183,12 @@ public final class ReceiveWindow
         }
     }
 
+    /** Records that held messages have been removed from the log's index, so that they are missing again. */
+    void discard(final int count)
+    {
+        acceptedCount -= count;
+    }
+
     /** Stops waiting for the start of the first hole, up to the given sequence number. */
     void skipTo(final long last)
     {

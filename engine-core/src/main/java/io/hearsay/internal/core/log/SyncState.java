@@ -7,12 +7,14 @@ public final class SyncState
     private boolean isRepairing;
     private long reportedUpTo;
     private long reportEnd;
+    private long lagEndNs;
 
     void reset()
     {
         isChanged = false;
         isRepairing = false;
         reportedUpTo = 0;
+        lagEndNs = 0;
     }
 
     /** Returns true if the stream has received messages since a periodic sync last advertised it. */
@@ -76,5 +78,16 @@ public final class SyncState
     public long reportedUpTo()
     {
         return reportedUpTo;
+    }
+
+    /** Records that the publisher does not retain messages for this node, at least until the given time. */
+    public void onLagging(final long endNs)
+    {
+        lagEndNs = endNs;
+    }
+
+    public boolean isLagging(final long nowNs)
+    {
+        return nowNs < lagEndNs;
     }
 }

@@ -181,6 +181,16 @@ public final class Peer extends Liveness<Peer>
         return consecutiveLosses == MAX_CONSECUTIVE_LOSSES || isBelowMinimumMtu();
     }
 
+    /**
+     * Returns true if a broadcast may be pushed to this peer now. A peer that is behind gets its pull responses first,
+     * so that its link carries the stream in order.
+     */
+    public boolean acceptsBroadcast(final long nowNs)
+    {
+        return path.canPush(nowNs) &&
+            (broadcastProgress.isBehind() ? responseSlot == NONE : !path.isResponseNext(nowNs));
+    }
+
     /** Returns true if the path MTU is too low for some messages. */
     public boolean isBelowMinimumMtu()
     {

@@ -1,19 +1,32 @@
 package io.hearsay.internal.core.peer;
 
+import io.hearsay.internal.core.env.CycleClock;
+
 /**
  * The progress of one member in one stream that this node publishes. The design follows {@code tracker.Progress}
  * in etcd's Raft library.
  * <ul>
  * <li>{@link #acked()} never decreases, and only the member's own ACKs raise it.</li>
  * <li>{@link #start()} is set once, when this node first considers the member live.</li>
- * <li>A member is <em>in sync</em> unless it is missing messages that have settled without it, because it has resumed
- * from a journal or returned after a failure. This follows Kafka's in-sync replicas.</li>
  * </ul>
  */
 public final class PeerProgress
 {
+    /** Determines what waits for a member, like Kafka's set of in-sync replicas. */
+    public enum Sync
+    {
+        /** Receipts wait for the member, and the log retains its messages. */
+        IN_SYNC,
+        /** The member lacks messages that settled without it. The log retains them, but receipts do not wait. */
+        CATCHING_UP,
+        /** The member has exceeded <code>maxLag</code>, so neither receipts nor the log wait for it. */
+        LAGGING
+    }
+
     private static final long UNKNOWN = -1;
 
+    private final Lag positionLag = new Lag();
+    private final Lag receiveLag = new Lag();
     private long start = UNKNOWN;
     private long acked = UNKNOWN;
     private long highestSkipped;
@@ -22,15 +35,14 @@ public final class PeerProgress
     private boolean needsStart = true;
     /** The position after which the member has started, if that is no later than the assigned one. */
     private long actualStart;
-    private boolean isCatchingUp;
-    private long lagMark;
+    private long lastOmitted;
+    private boolean wasTrailingAtAck;
     private long received;
     private long receivedNs;
-    private int retransmitted;
-
-    /** The position that the member must reach to be in sync, or {@link #UNKNOWN} if it is in sync. */
-    private long syncTarget = UNKNOWN;
-    private long syncTargetNs;
+    private Sync sync = Sync.IN_SYNC;
+    private boolean isLate;
+    private long setbackNs;
+    private long noticeDueNs = CycleClock.NEVER;
 
     /** Discards the member's progress, because the stream has been replaced. */
     public void reset()
@@ -42,32 +54,73 @@ public final class PeerProgress
         received = 0;
         needsStart = true;
         actualStart = 0;
-        isCatchingUp = false;
-        syncTarget = UNKNOWN;
+        lastOmitted = 0;
+        sync = Sync.IN_SYNC;
     }
 
     public boolean isInSync()
     {
-        return syncTarget == UNKNOWN;
+        return sync == Sync.IN_SYNC;
     }
 
-    /** Takes the member out of sync if it needs messages up to a position that has already settled. */
-    public void onResumed(final long settled, final long nowNs)
+    public boolean isLagging()
     {
-        syncTarget = acked != UNKNOWN && acked < settled ? settled : UNKNOWN;
-        syncTargetNs = nowNs;
+        return sync == Sync.LAGGING;
     }
 
-    /**
-     * Returns the member to sync once it has acknowledged what had settled a short time earlier. It cannot be required
-     * to reach the current position, which faster members keep advancing.
-     */
-    public void updateSync(final long settled, final long maxLagNs, final long nowNs)
+    public Sync sync()
     {
-        if (!isInSync() && acked >= syncTarget)
-        {
-            onResumed(nowNs - syncTargetNs <= maxLagNs ? acked : settled, nowNs);
-        }
+        return sync;
+    }
+
+    public void sync(final Sync value)
+    {
+        sync = value;
+    }
+
+    /** Returns the lag of {@link #position()}, which determines {@link #sync()}. */
+    public Lag positionLag()
+    {
+        return positionLag;
+    }
+
+    /** Returns the lag of {@link #received()}, which determines {@link #isLate()}. */
+    public Lag receiveLag()
+    {
+        return receiveLag;
+    }
+
+    /** Returns true if messages reach the member much later than the majority, so that no push waits for it. */
+    public boolean isLate()
+    {
+        return isLate;
+    }
+
+    public void isLate(final boolean value)
+    {
+        isLate = value;
+    }
+
+    /** Returns the last time at which the member reported a gap, or had too much lag to return to sync. */
+    public long setbackNs()
+    {
+        return setbackNs;
+    }
+
+    public void onSetback(final long nowNs)
+    {
+        setbackNs = nowNs;
+    }
+
+    /** Returns the time at which the member has to be told of its lag, or {@link CycleClock#NEVER}. */
+    public long noticeDueNs()
+    {
+        return noticeDueNs;
+    }
+
+    public void noticeDueNs(final long value)
+    {
+        noticeDueNs = value;
     }
 
     /**
@@ -76,6 +129,8 @@ public final class PeerProgress
     public void onLive(final long position, final long nowNs)
     {
         start = start == UNKNOWN ? position : start;
+        positionLag.reset(0);
+        receiveLag.reset(0);
         waitingSinceNs = nowNs;
     }
 
@@ -113,20 +168,6 @@ public final class PeerProgress
         received = Math.max(received, count);
     }
 
-    /** Counts messages that the member has pulled from this node. */
-    public void onRetransmitted(final int count)
-    {
-        retransmitted += count;
-    }
-
-    /** Returns the number of messages that the member has pulled from this node since the previous call. */
-    public int pollRetransmitted()
-    {
-        final int count = retransmitted;
-        retransmitted = 0;
-        return count;
-    }
-
     /** Returns the time since which the member has been behind without receiving any message. */
     public long stalledSinceNs()
     {
@@ -139,17 +180,28 @@ public final class PeerProgress
         return needsStart;
     }
 
-    /** Records whether the member is catching up, given the highest sequence number that has been sent. */
-    public void onPush(final boolean isBehind, final long sent)
+    /** Records that the push of a message has omitted the member. */
+    public void onOmitted(final long sequence)
     {
-        lagMark = isCatchingUp ? lagMark : 2 * sent - position();
-        isCatchingUp = isBehind;
+        lastOmitted = sequence;
     }
 
-    /** Returns true if the member has advanced at least twice as far as the stream since it began to catch up. */
-    public boolean isGaining(final long sent)
+    /** Returns true until the member has pulled the pushes that omitted it. */
+    public boolean isBehind()
     {
-        return 2 * sent - position() - lagMark <= 0;
+        return position() < lastOmitted;
+    }
+
+    /** Returns true if the member is behind or late, so that its backlog limits the stream instead of its windows. */
+    public boolean isTrailing()
+    {
+        return isLate || isBehind();
+    }
+
+    /** Returns true if the member was already trailing when its position last advanced. */
+    public boolean wasTrailingAtAck()
+    {
+        return wasTrailingAtAck;
     }
 
     /** Records a cumulative ACK, and returns true if it advances the member's position. */
@@ -162,8 +214,10 @@ public final class PeerProgress
         }
         // A member that has changed its ID keeps the earlier start position of its former ID.
         actualStart = acked == UNKNOWN && skipped <= start ? skipped : actualStart;
+        setbackNs = skipped > acked ? nowNs : setbackNs;
         highestSkipped = skipped > acked && skipped != actualStart ? Math.min(skipped, contiguous) : highestSkipped;
         acked = contiguous;
+        wasTrailingAtAck = isTrailing();
         waitingSinceNs = nowNs;
         return true;
     }

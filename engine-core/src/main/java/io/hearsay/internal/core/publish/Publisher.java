@@ -3,7 +3,6 @@ package io.hearsay.internal.core.publish;
 import java.util.ArrayList;
 import java.util.function.BooleanSupplier;
 
-import io.hearsay.internal.core.congestion.NetworkPath;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
@@ -13,6 +12,7 @@ import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.OriginLifecycle;
+import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.reliability.BroadcastStream;
 import io.hearsay.internal.core.reliability.OutboundStream;
 import io.hearsay.internal.core.reliability.OutboundStreams;
@@ -219,8 +219,9 @@ public final class Publisher
         long limit = (long)MAX_QUEUED_DATAGRAMS * sender.batchCapacity();
         for (int i = 0; i < stream.members().size() && unsent < limit; i++)
         {
-            final NetworkPath path = stream.members().get(i).path();
-            limit = path.isResponsive() ? Math.min(limit, path.lengthPer(queueNs)) : limit;
+            final Peer member = stream.members().get(i);
+            final boolean isAwaited = member.path().isResponsive() && !stream.progressOf(member).isTrailing();
+            limit = isAwaited ? Math.min(limit, member.path().lengthPer(queueNs)) : limit;
         }
         return unsent >= limit;
     }
@@ -229,8 +230,9 @@ public final class Publisher
     {
         for (int i = 0; i < stream.members().size(); i++)
         {
-            final NetworkPath path = stream.members().get(i).path();
-            if (path.isResponsive() && path.pushWindow() == 0)
+            final Peer member = stream.members().get(i);
+            if (member.path().isResponsive() && member.path().pushWindow() == 0 &&
+                !stream.progressOf(member).isTrailing())
             {
                 return true;
             }

@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.pull;
 
+import java.util.BitSet;
+
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
@@ -8,6 +10,8 @@ import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.peer.MemberRing;
+import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 
@@ -17,7 +21,8 @@ import static io.hearsay.internal.core.options.ProtocolParameters.GAP_TIMEOUT_NS
  * Decides when the first hole of one stream can no longer be filled, and notifies clients of the gap. Messages are lost
  * in either of two cases:
  * <ul>
- * <li>The publisher no longer has them, and no other peer has advertised them during a grace period.</li>
+ * <li>The publisher no longer has them, and no other peer has advertised them during a grace period. That
+ * period ends early once every peer has been asked for them, and lacks them.</li>
  * <li>Requests have not filled any part of the hole for the gap timeout.</li>
  * </ul>
  * If only another peer's status shows that the messages exist, the gap is reported but the receive window does not
@@ -46,6 +51,11 @@ final class LossDetector
     private long stalledUpTo;
     private long unavailableNs;
     private long skippedNs;
+    private long begunNs;
+
+    /** The addresses of the peers that have shown during the grace period that they lack the first missing message. */
+    private final BitSet lacking = new BitSet(0);
+    private int askedCount;
 
     /** True if an advertised hole has timed out, so that advertisements do not delay the other overdue holes. */
     private boolean isAdvertisingFutile;
@@ -58,6 +68,29 @@ final class LossDetector
         counters = env.counters();
         this.availability = availability;
         graceNs = Math.min(GAP_TIMEOUT_NS, env.settings().get(EngineOption.PROBE_INTERVAL));
+    }
+
+    /** Starts a repair. */
+    void begin()
+    {
+        begunNs = clock.nowNs();
+        restartGrace();
+    }
+
+    /** Returns the next peer to ask for a message that its publisher no longer has, or null if there is none. */
+    Peer pollUnasked()
+    {
+        return unavailableNs != 0 && askedCount < peers.ring().all().size() ?
+            peers.ring().all().get(askedCount++) : null;
+    }
+
+    /** Records a status that does not include the first missing message. */
+    void onLacking(final Peer peer)
+    {
+        if (MemberRing.indexOf(peers.ring().all(), peer.position()) < askedCount)
+        {
+            lacking.set(peer.address());
+        }
     }
 
     /** Restarts the timeout, because the stream has advanced or this node was unable to request messages. */
@@ -73,6 +106,8 @@ final class LossDetector
     void restartGrace()
     {
         unavailableNs = 0;
+        lacking.clear();
+        askedCount = 0;
     }
 
     /**
@@ -97,6 +132,13 @@ final class LossDetector
         if (isUnavailable && !isAdvertised &&
             (origin.isPointToPoint() || peers.peerCount() <= 1 || isGraceOver(nowNs - unavailableNs)))
         {
+            if (skippedNs > begunNs && origin.sync.isLagging(nowNs))
+            {
+                // Eviction has overtaken this node twice, so following the log's tail would cause a gap per packet.
+                store.discardHeld(origin);
+                availability.dropAdvertiser();
+                return declare(origin, origin.window.highest());
+            }
             return declare(origin, availability.unavailableUpTo());
         }
         if (nowNs - (isAdvertised && !isAdvertisingFutile ?
@@ -116,7 +158,8 @@ final class LossDetector
 
     private boolean isGraceOver(final long elapsedNs)
     {
-        return elapsedNs >= graceNs || elapsedNs >= graceNs / 2 && !peers.hasUnreachablePeer();
+        return elapsedNs >= graceNs ||
+            (elapsedNs >= graceNs / 2 || lacking.cardinality() >= peers.livePeerCount()) && !peers.hasUnreachablePeer();
     }
 
     private boolean declare(final Origin origin, final long limit)

@@ -116,6 +116,14 @@ public final class SyncWriter
         digestCount++;
     }
 
+    /** Adds a {@linkplain RangeFlyweight#LAG lag notice}. Like a digest, it must be added before any stream. */
+    public void addLagNotice(final boolean isOutOfSync)
+    {
+        RangeFlyweight.put(buffer, at, isOutOfSync ? 1 : 0, RangeFlyweight.LAG, RangeFlyweight.LAG);
+        at += RangeFlyweight.LENGTH;
+        digestCount++;
+    }
+
     /**
      * Adds the status of a broadcast stream for any receiver. Returns false if this node knows no message of the
      * stream.

@@ -24,13 +24,15 @@ import static io.hearsay.internal.core.options.ProtocolParameters.ACK_TIMEOUT_NS
 /**
  * The probe timeout (PTO) of RFC 9002, section 6.2. A member whose ACK is overdue is sent a PullSync with the status of
  * this node's streams and a request for an ACK. If messages were lost, the member pulls them. If only the ACK was lost,
- * the new ACK replaces it. The same packet probes a closed receive window and a suspended path.
+ * the new ACK replaces it. The same packet probes a closed receive window and a suspended path. A member that is near
+ * or beyond <code>maxLag</code> is sent that status periodically, with a notice of its lag.
  */
 public final class ProbeTimer
 {
     private static final int MEMBERS_PER_SCAN = 64;
     private static final long NOT_WAITING = Long.MAX_VALUE;
-    /** An outage ends the retention for a member, so random loss must not plausibly defeat all probes before it. */
+    private static final long LAG_NOTICE_INTERVAL_NS = 100 * CycleClock.MS_NS;
+    /** An outage suspends the pushes to a member, so random loss must not plausibly defeat all probes before it. */
     private static final long MAX_BACKOFF_NS = ACK_TIMEOUT_NS / 10;
 
     private final CycleClock clock;
@@ -76,7 +78,7 @@ public final class ProbeTimer
             {
                 member.path().onOutage(clock.nowNs());
             }
-            sent += check(member, broadcastWaitingSinceNs(member));
+            sent += check(member, broadcastWaitingSinceNs(member)) + sendLagNotice(member);
         }
         for (int i = 1; i < streams.size(); i++)
         {
@@ -166,6 +168,22 @@ public final class ProbeTimer
         member.onAckTimeout(clock.nowNs());
         peers.detector().suspect(member, clock.nowNs());
         writer.begin();
+        writer.addLocalStreams(member);
+        writer.sendWithAckRequest(member);
+        return 1;
+    }
+
+    private int sendLagNotice(final Peer member)
+    {
+        final PeerProgress progress = member.broadcastProgress();
+        if (clock.nowNs() < progress.noticeDueNs() || !sender.isReady(clock.nowNs()))
+        {
+            return 0;
+        }
+
+        progress.noticeDueNs(clock.nowNs() + LAG_NOTICE_INTERVAL_NS);
+        writer.begin();
+        writer.addLagNotice(progress.isLagging());
         writer.addLocalStreams(member);
         writer.sendWithAckRequest(member);
         return 1;

@@ -9,6 +9,7 @@ import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.Topology;
+import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.reliability.AckWindows;
@@ -40,6 +41,7 @@ public final class PushWriter
     private final BatchSlice slice = new BatchSlice();
     private final Peer[] targets;
     private int targetCount;
+    private boolean mayMulticast;
     private int length;
     private int entriesLength;
 
@@ -66,6 +68,7 @@ public final class PushWriter
     boolean begin()
     {
         targetCount = 0;
+        mayMulticast = true;
         length = 0;
         entriesLength = 0;
         return ackWindows.hasCapacity() && peers.sentPackets().freeCount() >= targets.length &&
@@ -80,12 +83,18 @@ public final class PushWriter
         }
     }
 
+    /** Keeps the packet from a member. Multicast would flood that member's link, unless it has stopped anyway. */
+    void omit(final Peer peer)
+    {
+        mayMulticast &= !peer.isMulticastReachable() || MemberState.of(peer, clock.nowNs()).isSilent();
+    }
+
     /** Returns true if the path of every recipient allows a push now. */
     boolean canPushToTargets()
     {
         for (int i = 0; i < targetCount; i++)
         {
-            if (!targets[i].path().canPush(clock.nowNs()))
+            if (!targets[i].path().canRespond(clock.nowNs()))
             {
                 return false;
             }
@@ -179,7 +188,7 @@ public final class PushWriter
         }
         final long nowNs = clock.nowNs();
         final long number = sender.seal(PacketFlyweight.PUSH_MESSAGE, length, requestsAck, clock.nowUs());
-        final boolean isMulticast = multicastCount > 1;
+        final boolean isMulticast = mayMulticast && multicastCount > 1;
         if (isMulticast)
         {
             sender.sendTo(PacketTransport.MULTICAST, nowNs);

@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.push;
 
+import java.util.ArrayList;
+
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
@@ -14,6 +16,7 @@ import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.pull.Advertiser;
 import io.hearsay.internal.core.reliability.OutboundStream;
 import io.hearsay.internal.core.reliability.OutboundStreams;
+import io.hearsay.internal.core.reliability.Quorum;
 import io.hearsay.internal.core.reliability.SlowMemberMonitor;
 import io.hearsay.internal.core.security.signing.BroadcastSigner;
 
@@ -21,13 +24,14 @@ import io.hearsay.internal.core.security.signing.BroadcastSigner;
  * Pushes the new messages of the streams that this node publishes. Each message is pushed once; a member that misses it
  * pulls it.
  * <p>
- * A direct push goes to all reachable members, so the member with the smallest window sets the pace.
+ * A direct push needs space in the windows of a majority. It waits for another member's full window only until that
+ * majority has acknowledged all earlier pushes, or the member is late. It then omits the member, which is
+ * <em>behind</em> until it has pulled the omitted messages, and is not waited for in the meantime.
  * {@link RelayControl} decides when broadcasts go through relays instead.
  */
 public final class Pusher
 {
     private static final int MAX_PACKETS_PER_CYCLE = 32;
-    private static final int MAX_UNPUSHED_MESSAGES = 64;
 
     private final CycleClock clock;
     private final Timer timer;
@@ -38,7 +42,6 @@ public final class Pusher
     private final SlowMemberMonitor monitor;
     private final RelayControl relayControl;
     private final BroadcastSigner signer;
-    private final StragglerPacer stragglers;
 
     /** The stream after the last one that has sent, so that streams take turns in a window that they share. */
     private int next;
@@ -62,7 +65,6 @@ public final class Pusher
         this.monitor = monitor;
         this.relayControl = relayControl;
         this.signer = signer;
-        stragglers = relayControl.stragglers();
     }
 
     private int onCycle()
@@ -105,89 +107,98 @@ public final class Pusher
         {
             final boolean canSend = relayControl.canSend();
             timer.arm(canSend ? CycleClock.NEVER : relayControl.pacedUntilNs(CycleClock.NEVER));
-            return canSend && isPacerDue();
+            return canSend;
         }
 
-        final long sent = stream.origin().sendWindow().sent();
-        final boolean isBroadcast = !stream.origin().isPointToPoint();
-        if (isBroadcast)
+        return stream.origin().isPointToPoint() ?
+            stream.members().isEmpty() || selectDestination(stream.members().get(0)) : selectMembers(stream);
+    }
+
+    /** Ignores the push window, which a backlog of broadcasts can close although requests are not behind it. */
+    private boolean selectDestination(final Peer member)
+    {
+        final long nowNs = clock.nowNs();
+        final MemberState state = MemberState.of(member, nowNs);
+        if (state.isReachable() && member.path().canRespond(nowNs) && !member.path().isResponseNext(nowNs))
         {
-            relayControl.beginPacing();
+            writer.addTarget(member);
         }
+        else if (state.isAwaited())
+        {
+            waitFor(member);
+            return false;
+        }
+        member.path().onPushed();
+        return true;
+    }
+
+    private boolean selectMembers(final OutboundStream stream)
+    {
+        final long sent = stream.origin().sendWindow().sent();
+        final Peer awaited = awaitedMember(stream.members(), sent);
+        if (awaited != null)
+        {
+            waitFor(awaited);
+            relayControl.checkBacklog();
+            return false;
+        }
+
         for (int i = 0; i < stream.members().size(); i++)
         {
             final Peer member = stream.members().get(i);
-            final MemberState state = MemberState.of(member, clock.nowNs());
-            stream.progressOf(member).onPush(state == MemberState.CATCHING_UP, sent);
-            if (state.isReachable() && member.path().canPush(clock.nowNs()) &&
-                !member.path().isResponseNext(clock.nowNs()))
+            if (MemberState.of(member, clock.nowNs()).isReachable() && member.acceptsBroadcast(clock.nowNs()))
             {
                 writer.addTarget(member);
+                member.path().onPushed();
             }
-            else if (state.isAwaited() && (state != MemberState.CATCHING_UP || !mayLeaveToPull(stream, member)))
+            else
             {
-                timer.arm(member.path().pacedUntilNs(CycleClock.NEVER, clock.nowNs()));
-                monitor.onLimited(member, member.path().pushWindow() == 0);
-                if (isBroadcast)
-                {
-                    relayControl.checkBacklog();
-                    holdResponses(stream, member);
-                }
-                return false;
+                writer.omit(member);
+                member.broadcastProgress().onOmitted(sent + 1);
             }
-            else if (isBroadcast)
-            {
-                stragglers.onSkipped(member, state, clock.nowNs());
-            }
-        }
-        if (isBroadcast && !isPacerDue())
-        {
-            return false;
-        }
-        for (int i = 0; i < stream.members().size(); i++)
-        {
-            stream.members().get(i).path().onPushed(isBroadcast);
         }
         return true;
     }
 
-    /** All streams share a member's push window, so a backlog of broadcasts must not stop its requests. */
-    private static boolean mayLeaveToPull(final OutboundStream stream, final Peer member)
+    /** Returns a member for which the next broadcast has to wait, or null if it may be sent. */
+    private Peer awaitedMember(final ArrayList<Peer> members, final long sent)
     {
-        final long sent = stream.origin().sendWindow().sent();
-        final PeerProgress progress = stream.progressOf(member);
-        return progress.isGaining(sent) ||
-            stream.origin().isPointToPoint() && sent - progress.position() < MAX_UNPUSHED_MESSAGES;
-    }
-
-    private boolean isPacerDue()
-    {
-        final boolean isDue = stragglers.dueNs() <= clock.nowNs();
-        if (!isDue)
+        int voterCount = 0;
+        int readyCount = 0;
+        int idleCount = 0;
+        Peer full = null;
+        Peer trailing = null;
+        for (int i = 0; i < members.size(); i++)
         {
-            timer.arm(stragglers.dueNs());
-            monitor.onLimited(stragglers.slowest(), false);
-        }
-        return isDue;
-    }
-
-    /** Pushes precede responses in each cycle, so they have to compete only if several members are pulling. */
-    private void holdResponses(final OutboundStream stream, final Peer blocking)
-    {
-        if (blocking.responseSlot() == Peer.NONE || blocking.path().pushWindow() == 0)
-        {
-            return;
-        }
-
-        for (int i = 0; i < stream.members().size(); i++)
-        {
-            final Peer other = stream.members().get(i);
-            if (other != blocking && other.responseSlot() != Peer.NONE)
+            final Peer member = members.get(i);
+            final PeerProgress progress = member.broadcastProgress();
+            if (progress.isInSync() && MemberState.of(member, clock.nowNs()).isAwaited())
             {
-                blocking.path().onPushWaiting(clock.nowNs());
-                other.path().onPushWaiting(clock.nowNs());
+                voterCount++;
+                if (member.acceptsBroadcast(clock.nowNs()))
+                {
+                    readyCount++;
+                    idleCount += progress.position() >= sent ? 1 : 0;
+                }
+                else if (progress.isTrailing())
+                {
+                    trailing = member;
+                }
+                else
+                {
+                    full = member;
+                }
             }
         }
+
+        final int majority = Math.min(voterCount, Quorum.majorityOf(members.size()));
+        return full != null && idleCount < majority ? full : readyCount < majority ? trailing : null;
+    }
+
+    private void waitFor(final Peer member)
+    {
+        timer.arm(member.path().pacedUntilNs(CycleClock.NEVER, clock.nowNs()));
+        monitor.onLimited(member, member.path().pushWindow() == 0);
     }
 
     private boolean isRelayed(final Origin origin)
@@ -213,10 +224,6 @@ public final class Pusher
             sent += added;
         }
         window.onSent(sent, writer.entriesLength());
-        if (!origin.isPointToPoint())
-        {
-            stragglers.onSent(writer.length(), clock.nowNs());
-        }
         if (isRelayed(origin))
         {
             relayControl.send(sent, writer.length());

@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.push;
 
 import java.util.ArrayList;
+import java.util.List;
 
 import io.hearsay.internal.core.congestion.NetworkPath;
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -58,7 +59,7 @@ public final class Relay
     /** The batches of the current push. Sealing encrypts in place, so each packet needs a new copy. */
     private final UnsafeBuffer batches = new UnsafeBuffer(new byte[PacketFlyweight.MAX_PACKET_LENGTH]);
     private final ArrayList<Peer> leaves = new ArrayList<>();
-    private final UnrelayedMembers unrelayed = new UnrelayedMembers();
+    private final int[] omittedTags = new int[RouteFlyweight.MAX_OMITTED];
     private int length;
     private int reserve;
     private long publisher;
@@ -84,18 +85,18 @@ public final class Relay
         this.ackWindows = ackWindows;
     }
 
-    UnrelayedMembers unrelayed()
-    {
-        return unrelayed;
-    }
-
     /**
      * Sends this node's batches, which are at the start of the sender's packet body, to all zones.
      *
      * @param hasBacklog true to optimize for throughput, in which case the publisher sends only one copy per zone.
+     * @param omitted the members to which no relay may send the batches.
      */
-    void publish(final int batchesLength, final int burstNumber, final boolean hasBacklog)
+    void publish(final int batchesLength, final int burstNumber, final boolean hasBacklog, final List<Peer> omitted)
     {
+        for (int i = 0; i < omittedTags.length; i++)
+        {
+            omittedTags[i] = i < omitted.size() ? RouteFlyweight.tag(omitted.get(i).position()) : 0;
+        }
         begin(sender.packet(), PacketFlyweight.BODY_OFFSET, batchesLength, burstNumber);
         reserve = 0;
         final ArrayList<Peer> local = ring.local();
@@ -118,15 +119,26 @@ public final class Relay
         {
             addLeaf(ring.unassigned().get(i));
         }
-        for (int i = 0; i < unrelayed.members().size(); i++)
-        {
-            final Peer member = unrelayed.members().get(i);
-            if (peers.isLive(member) && !leaves.contains(member))
-            {
-                addLeaf(member);
-            }
-        }
         end();
+    }
+
+    /** Sends the batches of the last {@link #publish} to an omitted member. Returns false if that is not possible. */
+    boolean pushTo(final Peer member)
+    {
+        final long nowNs = clock.nowNs();
+        if (!MemberState.of(member, nowNs).isReachable() || !member.acceptsBroadcast(nowNs) ||
+            member.isBelowMinimumMtu() || !sender.isReady(nowNs))
+        {
+            return false;
+        }
+
+        sender.packet().putBytes(PacketFlyweight.BODY_OFFSET, batches, 0, length);
+        final boolean requestsAck = member.path().needsAck(length);
+        final long number = sender.seal(PacketFlyweight.PUSH_MESSAGE, length, requestsAck, clock.nowUs());
+        counters.add(CounterDescriptor.PUSHES_SENT, sender.sendTo(member.address(), nowNs) ? 1 : 0);
+        member.path().onSent(number, length, requestsAck, nowNs);
+        member.path().onPushed();
+        return true;
     }
 
     /** Forwards the valid body of a routed push to the arc in its route. */
@@ -135,6 +147,10 @@ public final class Relay
         final int burstNumber = RouteFlyweight.burst(buffer, body);
         begin(buffer, body + RouteFlyweight.LENGTH, bodyLength - RouteFlyweight.LENGTH, burstNumber);
         reserve = RESERVED_PACKETS;
+        for (int i = 0; i < omittedTags.length; i++)
+        {
+            omittedTags[i] = RouteFlyweight.omitted(buffer, body, i);
+        }
         for (int at = 0; at < length; at = PacketValidator.endOfBatch(batches, at, length))
         {
             BatchFlyweight.hops(batches, at, Math.min(BatchFlyweight.hops(batches, at) + 1, 255));
@@ -241,6 +257,13 @@ public final class Relay
 
     private boolean isReachable(final Peer peer)
     {
+        for (int i = 0; i < omittedTags.length && omittedTags[i] != 0; i++)
+        {
+            if (omittedTags[i] == RouteFlyweight.tag(peer.position()))
+            {
+                return false;
+            }
+        }
         return peer.id() != publisher && MemberState.of(peer, clock.nowNs()).isReachable();
     }
 
@@ -248,8 +271,7 @@ public final class Relay
     private long expectedDelayNs(final Peer peer)
     {
         final NetworkPath path = peer.path();
-        final boolean isUnrelayed = reserve == 0 && unrelayed.members().contains(peer); // Only for local broadcasts.
-        final boolean mayLosePacket = MemberState.of(peer, clock.nowNs()).isSilent() || isUnrelayed ||
+        final boolean mayLosePacket = MemberState.of(peer, clock.nowNs()).isSilent() ||
             RouteFlyweight.LENGTH + length > sender.bodyLength(sender.pathMtu(peer));
 
         return path.recentQueueingNs(clock.nowNs()) + (mayLosePacket ? LOSS_PENALTY_NS : 0) +
@@ -273,6 +295,10 @@ public final class Relay
             return false;
         }
         RouteFlyweight.put(sender.packet(), PacketFlyweight.BODY_OFFSET, first, last, fanout, burst);
+        for (int i = 0; i < omittedTags.length && omittedTags[i] != 0; i++)
+        {
+            RouteFlyweight.omitted(sender.packet(), PacketFlyweight.BODY_OFFSET, i, omittedTags[i]);
+        }
         sender.packet().putBytes(BATCHES_OFFSET, batches, 0, length);
 
         return true;

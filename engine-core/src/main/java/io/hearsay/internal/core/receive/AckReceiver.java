@@ -92,8 +92,7 @@ public final class AckReceiver
         final int delivered = path.delivered();
         final long delayNs =
             Math.min(ACK_TIMEOUT_NS, Integer.toUnsignedLong(AckFlyweight.delayUs(buffer, body)) * 1_000);
-        path.onWindowUpdate(
-            AckFlyweight.receiveWindow(buffer, body), AckFlyweight.pushWindow(buffer, body), clock.nowNs());
+        path.onWindowUpdate(AckFlyweight.receiveWindow(buffer, body), AckFlyweight.pushWindow(buffer, body));
         path.onAck(largest, AckFlyweight.received(buffer, body), delayNs, onPacketResolved, clock.receivedNs());
         if (path.inFlight() < inFlight)
         {

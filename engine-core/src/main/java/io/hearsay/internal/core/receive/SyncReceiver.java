@@ -3,6 +3,7 @@ package io.hearsay.internal.core.receive;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.lifecycle.Handover;
+import io.hearsay.internal.core.lifecycle.Readiness;
 import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.probe.Suspicions;
@@ -21,6 +22,7 @@ public final class SyncReceiver
     private final StatusReceiver statusReceiver;
     private final SyncReplier replier;
     private final Handover handover;
+    private final Readiness readiness;
 
     public SyncReceiver(
         final EngineCounters counters,
@@ -29,7 +31,8 @@ public final class SyncReceiver
         final Suspicions suspicions,
         final StatusReceiver statusReceiver,
         final SyncReplier replier,
-        final Handover handover)
+        final Handover handover,
+        final Readiness readiness)
     {
         this.counters = counters;
         this.tableSync = tableSync;
@@ -38,6 +41,7 @@ public final class SyncReceiver
         this.statusReceiver = statusReceiver;
         this.replier = replier;
         this.handover = handover;
+        this.readiness = readiness;
     }
 
     void onSync(final Packet packet)
@@ -70,6 +74,10 @@ public final class SyncReceiver
             else if (RangeFlyweight.first(buffer, at) == RangeFlyweight.HANDOVER)
             {
                 isQueried = handover.onRecord(peer, RangeFlyweight.origin(buffer, at));
+            }
+            else if (RangeFlyweight.first(buffer, at) == RangeFlyweight.LAG)
+            {
+                readiness.onLagging(peer, (RangeFlyweight.origin(buffer, at) & 1) != 0);
             }
             else
             {

@@ -78,7 +78,7 @@ public final class BroadcastStream extends OutboundStream
     }
 
     @Override
-    public boolean retainsAll()
+    boolean retainsAll()
     {
         return peers.hasHadContact() && clock.nowNs() - peers.firstContactNs() < MAX_JOIN_RETENTION_NS &&
             isJoining.getAsBoolean();

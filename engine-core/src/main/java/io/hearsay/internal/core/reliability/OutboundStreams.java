@@ -4,6 +4,8 @@ import java.util.ArrayList;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
+import io.hearsay.internal.core.counters.NodeState;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
@@ -21,8 +23,6 @@ import io.hearsay.internal.core.wire.AckFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.ArrayListUtil;
 
-import static io.hearsay.internal.core.options.ProtocolParameters.ACK_TIMEOUT_NS;
-
 /**
  * Holds the streams that this node publishes, and applies cumulative ACKs and the failure detector's verdicts to them.
  * A point-to-point stream is held only while it has retained messages.
@@ -30,7 +30,7 @@ import static io.hearsay.internal.core.options.ProtocolParameters.ACK_TIMEOUT_NS
 public final class OutboundStreams implements PeerHandler
 {
     /** The precision with which an idle agent applies the timeouts of unacknowledged messages. */
-    private static final long TIMEOUT_PRECISION_NS = 10 * CycleClock.MS_NS;
+    static final long TIMEOUT_PRECISION_NS = 10 * CycleClock.MS_NS;
 
     private final Env env;
     private final CycleClock clock;
@@ -43,6 +43,8 @@ public final class OutboundStreams implements PeerHandler
     private final EngineCounters counters;
     private final BroadcastStream broadcast;
     private final SlowMemberMonitor monitor;
+    private final LagLimit lagLimit;
+    private final BacklogLimit backlogLimit = new BacklogLimit();
 
     /** The broadcast stream, followed by the active point-to-point streams. */
     private final ArrayList<OutboundStream> streams = new ArrayList<>();
@@ -68,6 +70,7 @@ public final class OutboundStreams implements PeerHandler
         broadcast = new BroadcastStream(env, store, peers, sender);
         broadcast.begin(localNode.origin());
         streams.add(broadcast);
+        lagLimit = new LagLimit(env, broadcast, store.budget());
     }
 
     public BroadcastStream broadcast()
@@ -128,7 +131,7 @@ public final class OutboundStreams implements PeerHandler
     {
         peer.onLive(clock.nowNs());
         peer.broadcastProgress().onLive(broadcast.startPosition(), clock.nowNs());
-        peer.broadcastProgress().onResumed(broadcast.settled(), clock.nowNs());
+        lagLimit.onResumed(peer.broadcastProgress());
         broadcast.members().add(peer);
         broadcast.origin().onBegun(clock.nowNs());
         timer.wake();
@@ -159,9 +162,8 @@ public final class OutboundStreams implements PeerHandler
         boolean hasAdvanced = onAck(progress, localNode.origin(), buffer, body + AckFlyweight.BROADCAST_OFFSET);
         if (isFirst && isResumed && progress.position() < progress.start())
         {
-            progress.onResumed(broadcast.settled(), clock.nowNs());
+            lagLimit.onResumed(progress);
         }
-        progress.updateSync(broadcast.settled(), ACK_TIMEOUT_NS + peer.path().rtt().smoothedNs(), clock.nowNs());
         final long contiguous = AckFlyweight.contiguous(buffer, body + AckFlyweight.BROADCAST_OFFSET);
         final long outOfOrder = AckFlyweight.outOfOrder(buffer, body, length);
         if (contiguous >= 0 && outOfOrder > 0 && outOfOrder < localNode.origin().window.highest() - contiguous)
@@ -252,7 +254,7 @@ public final class OutboundStreams implements PeerHandler
             }
         }
 
-        if (streams.size() > 1 || !broadcast.isDrained())
+        if (streams.size() > 1 || !broadcast.isDrained() || lagLimit.hasLag())
         {
             // Without members, any change of the known addresses can settle the messages.
             timer.armDeferrable(broadcast.members().isEmpty() ? 0 : CycleClock.MS_NS);
@@ -265,9 +267,23 @@ public final class OutboundStreams implements PeerHandler
     {
         assert areMembersTheLivePeers() : "The members of the broadcast stream differ from the live peers";
         assert isProgressWithinStream() : "A member's progress is outside the broadcast stream";
+        lagLimit.update();
+        final long retained = store.budget().outbound();
         final int work = broadcast.update();
+        backlogLimit.onReleased(retained - store.budget().outbound(), clock.nowNs());
+        final Peer slowest = broadcast.slowest();
+        final boolean isLimited = slowest != null && slowest.broadcastProgress().isTrailing() &&
+            !broadcast.isSilent(slowest) && !lagLimit.mayDropMember() && !isClosing();
+        store.budget().limitBacklog(isLimited ? backlogLimit.lengthFor(slowest, clock.nowNs()) : Long.MAX_VALUE);
         broadcast.onUpdated();
         return work;
+    }
+
+    /** A closing node has to pass its last messages to the majority, from which a slow member can pull them later. */
+    private boolean isClosing()
+    {
+        return counters.get(EngineField.CLOSING) != 0 ||
+            counters.get(EngineField.NODE_STATE) == NodeState.CLOSED.ordinal();
     }
 
     private boolean areMembersTheLivePeers()

@@ -58,6 +58,12 @@ public final class RangeFlyweight
     /** The departing sender has not delivered all point-to-point messages that it has acknowledged. */
     public static final int UNDELIVERED = 8;
 
+    /**
+     * Identifies the record with which a publisher tells a member that it trails the majority. The origin field is 1 if
+     * the member has exceeded <code>maxLag</code>, and otherwise 0.
+     */
+    public static final long LAG = HANDOVER + 1;
+
     /** Length of the destination node ID that precedes the records of a PullRequest. */
     public static final int TO_LENGTH = Long.BYTES;
 

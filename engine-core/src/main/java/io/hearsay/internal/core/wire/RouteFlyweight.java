@@ -15,6 +15,7 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
  *      4       4  last position, unsigned
  *      8       2  fanout: the number of parts into which the receiver cuts the arc, or 0 if it does not relay
  *     10       2  burst number: packets with the same number take the same relays
+ *     12      16  the tags of up to 8 members that the relays omit, followed by zeros
  * </pre>
  */
 public final class RouteFlyweight
@@ -23,7 +24,9 @@ public final class RouteFlyweight
     public static final int LAST_OFFSET = FIRST_OFFSET + Integer.BYTES;
     public static final int FANOUT_OFFSET = LAST_OFFSET + Integer.BYTES;
     public static final int BURST_OFFSET = FANOUT_OFFSET + Short.BYTES;
-    public static final int LENGTH = BURST_OFFSET + Short.BYTES;
+    public static final int OMITTED_OFFSET = BURST_OFFSET + Short.BYTES;
+    public static final int MAX_OMITTED = 8;
+    public static final int LENGTH = OMITTED_OFFSET + MAX_OMITTED * Short.BYTES;
 
     public static final long MAX_POSITION = 0xFFFF_FFFFL;
 
@@ -49,6 +52,7 @@ public final class RouteFlyweight
         buffer.putInt(offset + LAST_OFFSET, (int)last, BIG_ENDIAN);
         buffer.putShort(offset + FANOUT_OFFSET, (short)fanout, BIG_ENDIAN);
         buffer.putShort(offset + BURST_OFFSET, (short)burst, BIG_ENDIAN);
+        buffer.setMemory(offset + OMITTED_OFFSET, LENGTH - OMITTED_OFFSET, (byte)0);
     }
 
     public static long first(final DirectBuffer buffer, final int offset)
@@ -69,5 +73,22 @@ public final class RouteFlyweight
     public static int burst(final DirectBuffer buffer, final int offset)
     {
         return Short.toUnsignedInt(buffer.getShort(offset + BURST_OFFSET, BIG_ENDIAN));
+    }
+
+    /** Returns the tag of a position, from 1 to 65,535. Several positions have the same tag. */
+    public static int tag(final long position)
+    {
+        return (int)(position % 0xFFFF) + 1;
+    }
+
+    /** Returns the tag of an omitted member, or 0 at the end of the list. */
+    public static int omitted(final DirectBuffer buffer, final int offset, final int index)
+    {
+        return Short.toUnsignedInt(buffer.getShort(offset + OMITTED_OFFSET + index * Short.BYTES, BIG_ENDIAN));
+    }
+
+    public static void omitted(final MutableDirectBuffer buffer, final int offset, final int index, final int tag)
+    {
+        buffer.putShort(offset + OMITTED_OFFSET + index * Short.BYTES, (short)tag, BIG_ENDIAN);
     }
 }

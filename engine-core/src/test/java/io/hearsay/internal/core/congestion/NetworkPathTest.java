@@ -35,12 +35,10 @@ class NetworkPathTest
             path.onResponded();
             path.onResponseWaiting(nowNs);
             assertFalse(path.isResponseNext(nowNs));
-            path.onPushed(false);
+            path.onPushed();
             assertTrue(path.isResponseNext(nowNs));
         }
 
-        path.onPushWaiting(nowNs);
-        assertFalse(path.isResponseNext(nowNs), "A broadcast must not wait for the responses that it holds back");
     }
 
     @Test
@@ -156,7 +154,7 @@ class NetworkPathTest
     void shouldChargeDatagramOverheadToAdvertisedWindows()
     {
         final int charged = LENGTH + NetworkPath.DATAGRAM_OVERHEAD;
-        path.onWindowUpdate(3 * charged, 2 * charged, nowNs);
+        path.onWindowUpdate(3 * charged, 2 * charged);
 
         assertEquals(2 * LENGTH, fill());
         assertTrue(path.canRespond(nowNs));
@@ -167,10 +165,10 @@ class NetworkPathTest
     @Test
     void shouldSendOnePacketIntoAnyOpenWindow()
     {
-        path.onWindowUpdate(0, 0, nowNs);
+        path.onWindowUpdate(0, 0);
         assertFalse(path.isOpen() || path.canPush(nowNs) || path.canRespond(nowNs));
 
-        path.onWindowUpdate(1, 1, nowNs);
+        path.onWindowUpdate(1, 1);
         assertTrue(path.isOpen());
         assertEquals(LENGTH, fill());
     }
@@ -178,7 +176,7 @@ class NetworkPathTest
     @Test
     void shouldRequestAckAfterEachQuarterOfWindow()
     {
-        path.onWindowUpdate(8 * LENGTH, 8 * LENGTH, nowNs);
+        path.onWindowUpdate(8 * LENGTH, 8 * LENGTH);
         for (int i = 1; i <= 6; i++)
         {
             assertEquals(i % 2 == 0, path.needsAck(LENGTH));
@@ -196,19 +194,6 @@ class NetworkPathTest
         assertFalse(path.isTimedOut(0, deadlineNs - 1));
         assertTrue(path.isTimedOut(0, deadlineNs));
         assertFalse(path.isTimedOut(SECOND_NS, deadlineNs));
-    }
-
-    @Test
-    void shouldBeReorderLimitedOnlyIfPushWindowStaysSmall()
-    {
-        final long minDurationNs = 1_000 * RTT_NS;
-        path.onWindowUpdate(100 * LENGTH, LENGTH, nowNs);
-        path.onWindowUpdate(100 * LENGTH, 0, nowNs + 1);
-        assertFalse(path.isReorderLimited(minDurationNs, nowNs + minDurationNs - 1));
-        assertTrue(path.isReorderLimited(minDurationNs, nowNs + minDurationNs));
-
-        path.onWindowUpdate(0, 0, nowNs + minDurationNs);
-        assertFalse(path.isReorderLimited(minDurationNs, nowNs + 3 * minDurationNs));
     }
 
     @Test

@@ -38,18 +38,6 @@ class PeerProgressTest
     }
 
     @Test
-    void shouldBeGainingWhileMemberAdvancesTwiceAsFastAsStream()
-    {
-        progress.onAck(10, 0, 1);
-        progress.onPush(true, 100);
-        progress.onAck(30, 0, 2);
-        progress.onPush(true, 105);
-
-        assertTrue(progress.isGaining(110));
-        assertFalse(progress.isGaining(111));
-    }
-
-    @Test
     void shouldNeedStartPositionUnlessLatestAckReportedPosition()
     {
         assertTrue(progress.needsStart());

@@ -340,7 +340,7 @@ class JournalResponderTest
         node.peers.discovery().discover(address);
         final Peer peer = node.peers.onPacket(address, id, 100, 0);
         final int window = 1 << 20;
-        peer.path().onWindowUpdate(window, window, 1);
+        peer.path().onWindowUpdate(window, window);
         peer.path().onSent(0, window, true, -MINUTE_NS);
         peer.path().onAck(0, window, 0, (ignore) -> {}, -MINUTE_NS + 1);
         return peer;

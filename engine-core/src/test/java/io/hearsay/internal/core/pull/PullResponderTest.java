@@ -76,12 +76,12 @@ class PullResponderTest
     {
         retain(addStream(9), 1);
         final Peer peer = addPeer(3, 77);
-        peer.path().onWindowUpdate(0, 0, 1);
+        peer.path().onWindowUpdate(0, 0);
         request(peer, 9, 1, 1);
         responder.onCycle();
         assertEquals(List.of(), responses());
 
-        peer.path().onWindowUpdate(1, 0, 1);
+        peer.path().onWindowUpdate(1, 0);
         responder.onCycle();
         assertEquals(List.of("3: 1"), responses());
     }

@@ -135,7 +135,7 @@ class OutboundStreamsTest
 
         silent.path().onOutage(fixture.nowNs());
         run(MS_NS);
-        assertEquals(5, broadcast.responsiveWatermark());
+        assertEquals(5, broadcast.origin().sendWindow().released());
         assertEquals(5, window.released());
         assertOutcomes(0, 0);
 

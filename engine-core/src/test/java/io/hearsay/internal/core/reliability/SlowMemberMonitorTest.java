@@ -55,7 +55,7 @@ class SlowMemberMonitorTest
         limit(slow, false, 4_000);
         assertEquals(LimitCause.CPU, LimitCause.of(fixture.count(CounterDescriptor.LIMIT_CAUSE)));
 
-        slow.path().onWindowUpdate(0, 0, fixture.nowNs());
+        slow.path().onWindowUpdate(0, 0);
         limit(slow, true, 1);
         assertEquals(LimitCause.READER, LimitCause.of(fixture.count(CounterDescriptor.LIMIT_CAUSE)));
 

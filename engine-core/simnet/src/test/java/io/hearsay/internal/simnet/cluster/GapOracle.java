@@ -10,6 +10,7 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
+import io.hearsay.internal.core.wire.RangeFlyweight;
 import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
@@ -24,6 +25,7 @@ import static io.hearsay.internal.core.options.ProtocolParameters.GAP_TIMEOUT_NS
  * <li>The messages precede the start position of a stream that is older than the node.</li>
  * <li>The publisher no longer has them, the grace period has passed, and no live peer advertises them.</li>
  * <li>They have been missing for the gap timeout.</li>
+ * <li>The publisher has told the node that it exceeds <code>maxLag</code>.</li>
  * </ul>
  * The oracle reconstructs the evidence from the received datagrams and the node's clock. In doubtful cases it accepts
  * the gap, because it keeps only recent PullSync packets and cannot know which packets the node rejected.
@@ -45,6 +47,7 @@ final class GapOracle
     private final Long2ObjectHashMap<SequenceHistory> unavailable = new Long2ObjectHashMap<>();
     private final Long2LongHashMap firstLost = new Long2LongHashMap(Long.MAX_VALUE);
     private final Long2LongHashMap respondedNs = new Long2LongHashMap(NEVER);
+    private final Long2LongHashMap lagNoticesNs = new Long2LongHashMap(NEVER);
     private long[] declarationTimesNs;
     private int declarationCount;
     private long declaredCount;
@@ -84,6 +87,12 @@ final class GapOracle
             }
             syncs.add(new Sync(node.clock().nanoTime(), sender, packet));
             onAdvertised(sender, packet);
+            final int record = PacketFlyweight.BODY_OFFSET + StatusFlyweight.DIGEST_COUNT_LENGTH;
+            if (firstStatus() > record && record + RangeFlyweight.LENGTH <= packet.length &&
+                RangeFlyweight.first(view, record) == RangeFlyweight.LAG && RangeFlyweight.origin(view, record) == 1)
+            {
+                lagNoticesNs.put(sender, node.clock().nanoTime());
+            }
         }
         else if (PacketFlyweight.hasBatches(type))
         {
@@ -166,6 +175,10 @@ final class GapOracle
         {
             return "no later message was received, and no peer advertised this message";
         }
+        if (lagNoticesNs.get(origin) >= missingNs - 1_000_000_000L)
+        {
+            return null;
+        }
         // A publisher's message is also unavailable if its MAC predates the node's admission.
         if (atNs - missingNs >= GAP_TIMEOUT_NS || precedesStart(origin, sequence) ||
             node.counter(CounterDescriptor.REJECTED_SIGNATURE) > 0)
@@ -180,13 +193,35 @@ final class GapOracle
         }
         // One grace period covers all holes of a repair.
         final long graceStartNs = firstNs(unavailable, origin, firstLost.get(origin));
-        if (liveCount > 1 && graceStartNs != LONG_AGO && atNs - graceStartNs < shortestGraceNs)
+        if (liveCount > 1 && graceStartNs != LONG_AGO && atNs - graceStartNs < shortestGraceNs &&
+            lackingCount(origin, graceStartNs) < liveCount)
         {
             return "other peers had only " + (atNs - graceStartNs) + " ns to advertise the message";
         }
 
         final int advertisers = hasAcceptedAllSyncs() ? advertiserCount(origin, sequence, atNs) : 0;
         return advertisers > 0 ? advertisers + " live peers still advertise the message" : null;
+    }
+
+    /** Counts the peers that have sent a status without the first lost message since a given time. */
+    private int lackingCount(final long origin, final long sinceNs)
+    {
+        final LongHashSet lacking = new LongHashSet();
+        final long sequence = firstLost.get(origin);
+        for (final Sync sync : syncs)
+        {
+            view.wrap(sync.packet);
+            final int end = sync.atNs >= sinceNs ? ClearProtection.endOfBody(sync.packet) : 0;
+            for (int at = firstStatus(); at + StatusFlyweight.LENGTH <= end; at += StatusFlyweight.LENGTH)
+            {
+                if (StatusFlyweight.origin(view, at) == origin &&
+                    (StatusFlyweight.first(view, at) > sequence || StatusFlyweight.highest(view, at) < sequence))
+                {
+                    lacking.add(sync.sender);
+                }
+            }
+        }
+        return lacking.size();
     }
 
     private boolean precedesStart(final long id, final long sequence)

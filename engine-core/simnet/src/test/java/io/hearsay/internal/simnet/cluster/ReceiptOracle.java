@@ -77,7 +77,7 @@ final class ReceiptOracle
         for (int i = 0; i < state.peers.candidateCount(); i++)
         {
             final Peer peer = state.peers.candidatePeer(i);
-            if (peer != null)
+            if (peer != null && !peer.broadcastProgress().isLagging())
             {
                 count++;
                 knownCount += live.containsKey(peer) ? 1 : 0;
@@ -92,7 +92,7 @@ final class ReceiptOracle
         for (int i = 0; i < state.peers.candidateCount(); i++)
         {
             final Peer peer = state.peers.candidatePeer(i);
-            if (peer != null)
+            if (peer != null && !peer.broadcastProgress().isLagging())
             {
                 now.put(peer, live.getOrDefault(peer, peerScan));
             }

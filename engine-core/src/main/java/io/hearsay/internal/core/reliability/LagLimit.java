@@ -1,0 +1,164 @@
+package io.hearsay.internal.core.reliability;
+
+import java.util.ArrayList;
+
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.log.LogBudget;
+import io.hearsay.internal.core.log.SendWindow;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerProgress;
+import io.hearsay.internal.core.peer.PeerProgress.Sync;
+
+import static io.hearsay.internal.core.options.ProtocolParameters.ACK_TIMEOUT_NS;
+
+/**
+ * Measures the time by which each member trails the majority in the broadcast stream, and decides which members are
+ * {@linkplain PeerProgress#isLate() late} and which are {@linkplain Sync in sync}.
+ * <ul>
+ * <li>A member that returns after messages have settled without it is catching up until its lag is short.</li>
+ * <li>With <code>maxLag</code>, a minority that exceeds that lag is lagging. To prevent oscillation, such a member
+ * returns only after it has had no gap and at most a quarter of that lag for <code>maxLag</code>.</li>
+ * </ul>
+ */
+final class LagLimit
+{
+    /** The lag, in addition to two round trips, that scheduling and the queues of a busy network can explain. */
+    private static final long LATE_NS = Long.getLong("late", 15) * CycleClock.MS_NS;
+    private static final long INTERVAL_NS = CycleClock.MS_NS;
+    private static final long MAX_INTERVAL_NS = 2 * OutboundStreams.TIMEOUT_PRECISION_NS;
+
+    private final CycleClock clock;
+    private final BroadcastStream stream;
+    private final LogBudget budget;
+    private final long maxLagNs;
+    private final Quorum positions = new Quorum();
+    private final Quorum counts = new Quorum();
+
+    private long updatedNs;
+    /** A clock that excludes the pauses of this node, for which no member is to blame. */
+    private long runningNs;
+    private int laggingCount;
+    private boolean hasLag;
+
+    LagLimit(final Env env, final BroadcastStream stream, final LogBudget budget)
+    {
+        clock = env.clock();
+        this.stream = stream;
+        this.budget = budget;
+        maxLagNs = env.settings().get(EngineOption.MAX_LAG);
+    }
+
+    /** Takes a returning member out of sync if it needs messages that have already settled. */
+    void onResumed(final PeerProgress progress)
+    {
+        if (!progress.isLagging() && progress.acked() >= 0 && progress.acked() < stream.settled())
+        {
+            progress.sync(Sync.CATCHING_UP);
+        }
+        progress.positionLag().reset(progress.isInSync() ? 0 : Long.MAX_VALUE);
+        hasLag = true;
+    }
+
+    /** Returns true if the stream could stop waiting for one more member. */
+    boolean mayDropMember()
+    {
+        return laggingCount < maxLaggingCount();
+    }
+
+    /** Returns true while {@link #update()} has to be called even if the stream is drained. */
+    boolean hasLag()
+    {
+        return hasLag;
+    }
+
+    void update()
+    {
+        final long elapsedNs = clock.nowNs() - updatedNs;
+        if (elapsedNs < INTERVAL_NS)
+        {
+            return;
+        }
+        updatedNs = clock.nowNs();
+        runningNs += Math.min(elapsedNs, clock.receiveDelayNs() > 0 ? INTERVAL_NS : MAX_INTERVAL_NS);
+
+        final ArrayList<Peer> members = stream.members();
+        positions.clear();
+        counts.clear();
+        laggingCount = 0;
+        for (int i = 0; i < members.size(); i++)
+        {
+            final PeerProgress progress = members.get(i).broadcastProgress();
+            positions.add(progress.position());
+            counts.add(progress.received());
+            laggingCount += progress.isLagging() ? 1 : 0;
+        }
+
+        final long position = Math.max(stream.settled(), positions.lowestIgnoring(minority()));
+        final long count = counts.lowestIgnoring(minority());
+        hasLag = false;
+        for (int i = 0; i < members.size(); i++)
+        {
+            final Peer member = members.get(i);
+            final PeerProgress progress = member.broadcastProgress();
+            final long lateNs = progress.receiveLag().update(progress.received(), count, runningNs);
+            progress.isLate(lateNs > LATE_NS + 2 * member.rttNs());
+            updateSync(member, progress, position);
+            hasLag |= !progress.isInSync() || progress.position() < position || progress.received() < count;
+        }
+    }
+
+    private void updateSync(final Peer member, final PeerProgress progress, final long reference)
+    {
+        final long nowNs = clock.nowNs();
+        // A full log keeps the lag from growing, so a round does not end while the member is filling the log.
+        final long position = maxLagNs > 0 && isFillingLog(progress, reference) ? 0 : progress.position();
+        final long lagNs = progress.positionLag().update(position, reference, runningNs);
+        final long roundNs = progress.positionLag().roundNs(runningNs);
+        final boolean isShort = lagNs <= (maxLagNs == 0 ?
+            ACK_TIMEOUT_NS + member.path().rtt().smoothedNs() : maxLagNs / 4 + Math.min(maxLagNs / 4, member.rttNs()));
+        if (!isShort)
+        {
+            progress.onSetback(nowNs);
+        }
+
+        final Sync next = switch (progress.sync())
+        {
+            case IN_SYNC, CATCHING_UP ->
+                roundNs > maxLagNs && mayDropMember() ? Sync.LAGGING : isShort ? Sync.IN_SYNC : progress.sync();
+            case LAGGING -> laggingCount > maxLaggingCount() ? Sync.CATCHING_UP :
+                nowNs - progress.setbackNs() >= maxLagNs && !progress.isBehind() ? Sync.IN_SYNC : Sync.LAGGING;
+        };
+        if (next != progress.sync())
+        {
+            laggingCount += next == Sync.LAGGING ? 1 : progress.isLagging() ? -1 : 0;
+            progress.sync(next);
+        }
+
+        // An early notice lets the member bypass its caches before anything is confirmed without it.
+        final boolean needsNotice = maxLagNs > 0 && (!progress.isInSync() || lagNs > maxLagNs / 2 && mayDropMember());
+        progress.noticeDueNs(
+            !needsNotice ? CycleClock.NEVER : progress.noticeDueNs() == CycleClock.NEVER ? 0 : progress.noticeDueNs());
+    }
+
+    /** Returns true if the messages that only this member lacks take about half of the stream's share of the log. */
+    private boolean isFillingLog(final PeerProgress progress, final long reference)
+    {
+        final SendWindow window = stream.origin().sendWindow();
+        final double retainedCount = stream.origin().window.highest() - window.released();
+        final long missingCount = reference - Math.max(window.released(), progress.position());
+        return missingCount > 0 &&
+            missingCount / retainedCount * window.retainedFootprint() > budget.broadcastShare() / 2;
+    }
+
+    private int minority()
+    {
+        return stream.members().size() - Quorum.majorityOf(stream.members().size());
+    }
+
+    private int maxLaggingCount()
+    {
+        return maxLagNs == 0 ? 0 : Math.min(minority(), stream.members().size() - stream.minInSyncCount());
+    }
+}
