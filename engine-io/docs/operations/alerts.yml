@@ -77,6 +77,14 @@ groups:
           summary: "Member {{ $labels.member }} limits topic {{ $labels.topic }} of {{ $labels.instance }}: {{ $labels.cause }}."
           description: "The log of the publishing node has the remedy."
 
+      - alert: HearsayMemberOutOfSync
+        expr: max by (job, peer) (max_over_time(hearsay_peer_lagging[5m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "The member at {{ $labels.peer }} has exceeded maxLag, and can miss messages."
+          description: "Check its network link, CPU and readers."
+
       - alert: HearsaySlowClient
         expr: hearsay_client_lag_bytes > ignoring (client, process) group_left () hearsay_log_length_bytes / 4
         for: 5m

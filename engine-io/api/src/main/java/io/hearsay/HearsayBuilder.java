@@ -354,6 +354,18 @@ public interface HearsayBuilder
     }
 
     /**
+     * Lets the majority continue at full speed beside a member that stays slow. Broadcasts and receipts stop
+     * waiting for a minority that trails by this time, which can then get gaps. Use the same value on all nodes.
+     *
+     * @param lag a time from 50 ms to 1 h, or zero (the default) to wait for every member that responds.
+     * @return this builder.
+     */
+    default HearsayBuilder maxLag(final Duration lag)
+    {
+        return option(EngineOption.MAX_LAG.key(), TimeUnit.NANOSECONDS.convert(lag));
+    }
+
+    /**
      * Sets the size of the log that retains messages for delivery and repair, which is 16 MiB by default.
      *
      * @param bytes a power of two from 64 KiB to 1 GiB.

@@ -1,9 +1,11 @@
 package io.hearsay.engine;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import io.hearsay.Discovery;
@@ -479,6 +481,18 @@ public interface GossipEngine extends AutoCloseable
         public Context minMembers(final int count)
         {
             return option(EngineOption.MIN_MEMBERS.key(), count);
+        }
+
+        /**
+         * Lets the majority continue at full speed beside a member that stays slow. Broadcasts and receipts stop
+         * waiting for a minority that trails by this time, which can then get gaps. Use the same value on all nodes.
+         *
+         * @param lag a time from 50 ms to 1 h, or zero (the default) to wait for every member that responds.
+         * @return this context.
+         */
+        public Context maxLag(final Duration lag)
+        {
+            return option(EngineOption.MAX_LAG.key(), TimeUnit.NANOSECONDS.convert(lag));
         }
 
         /**

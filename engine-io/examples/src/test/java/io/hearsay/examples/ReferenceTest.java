@@ -60,8 +60,8 @@ class ReferenceTest
     @Test
     void shouldLimitSupportedOptionsAndMetrics()
     {
-        assertTrue(options(true).size() <= 27, "More than 27 options are supported");
-        assertTrue(supportedMetrics().size() <= 41, "More than 41 metrics are supported");
+        assertTrue(options(true).size() <= 28, "More than 28 options are supported");
+        assertTrue(supportedMetrics().size() <= 42, "More than 42 metrics are supported");
     }
 
     @Test

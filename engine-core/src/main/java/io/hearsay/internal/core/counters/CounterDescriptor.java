@@ -105,6 +105,10 @@ public enum CounterDescriptor
         "reader, 3 = a link, 4 = a CPU, 5 = a silent member."),
     LIMIT_MEMBER(GAUGE, 601, "limit-member", "id", "Node ID of the member that limits this node's publishing."),
     LIMIT_TOPIC(GAUGE, 602, "limit-topic", "id", "Number of the busiest topic while publishing is limited."),
+    LAGGING(GAUGE, 605, "lagging", "boolean",
+        "1 while a publisher does not wait for this node, because the node has exceeded maxLag, otherwise 0."),
+    LAGGING_MEMBERS(GAUGE, 606, "lagging-members", "members",
+        "Members for which this node does not wait, because they have exceeded maxLag."),
     RECEIPT_FAILURE_CAUSE(GAUGE, 603, "receipt-failure-cause", "enum",
         "Cause of the latest failed receipt: 1 = no member, 2 = timeout, 3 = loss, 4 = table write refused, " +
         "5 = rejected locally, 6 = node ID changed."),
@@ -199,7 +203,7 @@ public enum CounterDescriptor
     JOURNAL_DISK_HUNG(GAUGE, 164, "journal-disk-hung", "boolean",
         "1 if the journal has been waiting for its disk for 3 s, otherwise 0."),
     CATCHING_UP(GAUGE, 165, "catching-up", "boolean",
-        "1 while the node is fetching messages that it missed during a restart or an outage, otherwise 0."),
+        "1 while the node is fetching messages that it missed during a restart, an outage or a lag, otherwise 0."),
     NODE_STATE(GAUGE, 251, "node-state", "code",
         "State of the node that owns the engine: 1 syncing, 2 running, 3 degraded, 4 closed, 5 failed, or 0 for none."),
     SYNCED(GAUGE, 254, "synced", "boolean", "1 once the engine has finished its initial sync, otherwise 0."),
@@ -229,6 +233,8 @@ public enum CounterDescriptor
         "Time for which publishing waited for the peer. The peer with the fastest increase slows this node down."),
     PEER_LAG(PEER, GAUGE, 220, "lag", "messages",
         "Local broadcasts that the peer has not acknowledged."),
+    PEER_LAGGING(PEER, GAUGE, 223, "lagging", "boolean",
+        "1 while this node does not wait for the peer, because the peer has exceeded maxLag, otherwise 0."),
     PEER_RECEIVE_WINDOW(PEER, GAUGE, 221, "receive-window", "bytes",
         "Window for pushes that the peer last advertised."),
     PEER_CONGESTION_WINDOW(PEER, GAUGE, 222, "congestion-window", "bytes",
@@ -263,7 +269,8 @@ public enum CounterDescriptor
         DELIVERY_TIMEOUTS, PEER_LIMITING_TIME, BEST_EFFORT_DROPPED, CLIENT_STALLS,
         CERTIFICATE_EXPIRY, DISCOVERY_FAILURES, MEMBERS, LOG_LENGTH, UNACKED_BYTES, TABLE_USED, TABLE_CAPACITY,
         TABLE_DEGRADED, JOURNAL_LENGTH, JOURNAL_DISK_FULL, JOURNAL_FAILED, JOURNAL_SKIPPED, JOURNAL_DAMAGED,
-        DIRECTORY_LOST, THREADS_FAILED, PEER_RTT, MEMBER_STATE, MEMBER_UNREACHABLE_MEMBERS, CLIENT_LAG, SILENT_SEEDS);
+        DIRECTORY_LOST, THREADS_FAILED, PEER_RTT, MEMBER_STATE, MEMBER_UNREACHABLE_MEMBERS, CLIENT_LAG, SILENT_SEEDS,
+        PEER_LAGGING);
 
     private final CounterScope scope;
     private final CounterKind kind;

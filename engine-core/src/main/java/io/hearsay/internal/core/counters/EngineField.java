@@ -46,10 +46,19 @@ public enum EngineField
     REQUEST_HANDLERS(88, null),
 
     /** Is 1 while the key files are unusable. An engine that then loses all members regards itself as excluded. */
-    KEY_FILE_REFUSED(96, CounterDescriptor.KEY_FILE_REFUSED);
+    KEY_FILE_REFUSED(96, CounterDescriptor.KEY_FILE_REFUSED),
+
+    /** The option <code>maxLag</code> in nanoseconds, which also applies to attached nodes. */
+    MAX_LAG(104, null),
+
+    /** With <code>maxLag</code>, the Unix time in milliseconds up to which the engine has handled its input. */
+    CURRENT_AT(112, null);
 
     /** The length of the region that contains the fields, including reserved space. */
     public static final int REGION_LENGTH = 256;
+
+    /** The minimum number of times per <code>maxLag</code> that {@link #CURRENT_AT} is written and read. */
+    public static final int UPDATES_PER_LAG = 8;
 
     private final int offset;
     private final CounterDescriptor copy;

@@ -57,6 +57,8 @@ public final class Readiness
     private long roundStartNs;
     /** The time until which a publisher may be confirming messages without this node. */
     private long lagEndNs;
+    private long outrunningPublisher;
+    private long outrunNs;
     private long statusDeadlineNs = CycleClock.NEVER;
     private boolean isCatchingUp;
     private boolean hadPeers;
@@ -117,9 +119,17 @@ public final class Readiness
         if (origin != null && isOutOfSync)
         {
             origin.sync.onLagging(clock.nowNs() + LAG_NOTICE_NS);
+            outrunningPublisher = publisher.id();
+            outrunNs = clock.nowNs();
         }
         lagEndNs = isReady() ? clock.nowNs() + LAG_NOTICE_NS : lagEndNs;
         onContact(publisher.id());
+    }
+
+    /** Returns the ID of a publisher that has recently reported this node as out of sync, or 0. */
+    public long outrunningPublisher()
+    {
+        return clock.nowNs() - outrunNs < LAG_NOTICE_NS ? outrunningPublisher : 0;
     }
 
     /** Returns true once the initial sync has ended. */

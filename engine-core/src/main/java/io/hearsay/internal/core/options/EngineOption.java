@@ -133,9 +133,13 @@ public enum EngineOption
     /** Returns the allowed range as text, for example {@code 1ms to 1m}. */
     public String range()
     {
-        final String lowest =
-            this == MAX_DATAGRAM_LENGTH ? "0, or " + PacketFlyweight.BASE_PACKET_LENGTH : unit.format(min);
-        return lowest + " to " + unit.format(max);
+        return (minEnabled() > min ? "0, or " : "") + unit.format(minEnabled()) + " to " + unit.format(max);
+    }
+
+    /** Returns the lowest value other than a 0 that has a special meaning. */
+    long minEnabled()
+    {
+        return this == MAX_DATAGRAM_LENGTH ? PacketFlyweight.BASE_PACKET_LENGTH : this == MAX_LAG ? 50_000_000L : min;
     }
 
     /** Returns true if this option is stable across releases. All other options are diagnostic and may change. */

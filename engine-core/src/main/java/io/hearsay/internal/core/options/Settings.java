@@ -2,8 +2,6 @@ package io.hearsay.internal.core.options;
 
 import java.util.function.Function;
 
-import io.hearsay.internal.core.wire.PacketFlyweight;
-
 /**
  * Stores the value of each {@link EngineOption}. One thread sets the values. After {@link #conclude()}, the settings
  * are immutable and can be shared between threads.
@@ -89,10 +87,12 @@ public final class Settings
         requirePowerOfTwo(EngineOption.TABLE_LENGTH);
         requirePowerOfTwo(EngineOption.PUBLICATION_RING_LENGTH);
         requirePowerOfTwo(EngineOption.DELIVERY_RING_LENGTH);
-        final long maxDatagramLength = get(EngineOption.MAX_DATAGRAM_LENGTH);
-        if (maxDatagramLength != 0 && maxDatagramLength < PacketFlyweight.BASE_PACKET_LENGTH)
+        for (final EngineOption option : OPTIONS)
         {
-            throw outOfRange(EngineOption.MAX_DATAGRAM_LENGTH, Long.toString(maxDatagramLength));
+            if (get(option) != 0 && get(option) < option.minEnabled())
+            {
+                throw outOfRange(option, option.unit().format(get(option)));
+            }
         }
 
         isConcluded = true;

@@ -33,6 +33,9 @@ public final class SlowMemberMonitor
     private static final long MAX_LEAD_NS = 500 * CycleClock.MS_NS;
     private static final long MAX_LEAD_LENGTH = 128 * 1024;
 
+    /** The suspect stands out if its backlog is this many times as long as that of another member. */
+    private static final int BACKLOG_RATIO = 16;
+
     /** The longest duty cycle that is counted in full. A longer cycle is a pause of this node. */
     private static final long MAX_CYCLE_NS = 20 * CycleClock.MS_NS;
 
@@ -52,6 +55,9 @@ public final class SlowMemberMonitor
     private Peer closed;
     private long closedNs;
     private long leadNs;
+
+    /** The time by which the waits for all members alike exceed the waits in which the suspect stood out. */
+    private long sharedNs;
     private int topic;
     private long leadLength;
     private long pacingMemberId;
@@ -131,6 +137,8 @@ public final class SlowMemberMonitor
                 closedNs = clock.nowNs();
             }
             leadNs = Math.max(0, Math.min(MAX_LEAD_NS, leadNs + (limiting == suspect ? elapsedNs : -elapsedNs)));
+            sharedNs = waitedNs < REPORT_AFTER_NS / 2 ? 0 :
+                Math.max(0, Math.min(2 * MAX_LEAD_NS, sharedNs + (isWaitShared() ? elapsedNs : -elapsedNs)));
         }
 
         // The margin above the threshold keeps a short break from ending a limit.
@@ -161,28 +169,41 @@ public final class SlowMemberMonitor
         {
             show(LimitCause.READER, suspect.id(), topic);
         }
-        else if (suspect.acks().isPeerOverloaded() || clock.isOverloaded())
+        else if (suspect.acks().isPeerOverloaded() || clock.isOverloaded() && sharedNs > MAX_LEAD_NS)
         {
             show(LimitCause.CPU, suspect.acks().isPeerOverloaded() ? suspect.id() : localNode.id(), topic);
         }
         else
         {
-            show(LimitCause.LINK, isQueueShared() ? localNode.id() : suspect.id(), topic);
+            show(LimitCause.LINK, sharedNs > MAX_LEAD_NS ? localNode.id() : suspect.id(), topic);
         }
     }
 
-    /** Returns true if there are several paths and all have a similar queue, which must then be on the local link. */
-    private boolean isQueueShared()
+    /**
+     * Returns true if the cause appears to be local: no member keeps up, and either this node is overloaded or several
+     * paths all have a similar queue. Queues alone prove nothing, because the RTT of an idle path can be outdated.
+     */
+    private boolean isWaitShared()
     {
         final ArrayList<Peer> members = peers.ring().all();
+        long minNs = Long.MAX_VALUE;
+        long maxNs = 0;
         for (int i = 0; i < members.size(); i++)
         {
-            if (2 * queueingNs(members.get(i)) < queueingNs(suspect))
+            final Peer member = members.get(i);
+            if (BACKLOG_RATIO * backlog(member) < backlog(suspect))
             {
                 return false;
             }
+            minNs = Math.min(minNs, queueingNs(member));
+            maxNs = Math.max(maxNs, queueingNs(member));
         }
-        return members.size() > 1 && queueingNs(suspect) > RttEstimator.GRANULARITY_NS;
+        return clock.isOverloaded() || members.size() > 1 && minNs > RttEstimator.GRANULARITY_NS && maxNs <= 2 * minNs;
+    }
+
+    private long backlog(final Peer member)
+    {
+        return Math.max(0, localNode.origin().window.highest() - member.broadcastProgress().position());
     }
 
     private static long queueingNs(final Peer member)

@@ -38,6 +38,8 @@ public final class Warning extends IllegalStateException
         LIMITED_BY_SILENCE(Level.WARNING),
 
         // Delivery
+        MEMBER_LAGGING(Level.WARNING),
+        NODE_LAGGING(Level.WARNING),
         CLIENT_GAP(Level.ERROR),
         UNACKNOWLEDGED(Level.ERROR),
         CLOSED_UNACKNOWLEDGED(Level.ERROR),

@@ -43,6 +43,7 @@ public final class Gauges
     private final StatusTables tables;
     private final TableHealth tableHealth;
     private final TopicSampler topics;
+    private final LagReporter lag;
 
     public Gauges(
         final Env env,
@@ -51,7 +52,8 @@ public final class Gauges
         final TableHealth tableHealth,
         final ClientSessions clients,
         final JournalCursor journalCursor,
-        final StatusTables tables)
+        final StatusTables tables,
+        final LagReporter lag)
     {
         clock = env.clock();
         timer = env.timer(TimerId.STATUS).handler(this::onCycle).poller(this::pollTables);
@@ -66,6 +68,7 @@ public final class Gauges
         this.journalCursor = journalCursor;
         this.tables = tables;
         topics = new TopicSampler(log, counters.topics(), clock.nowNs());
+        this.lag = lag;
     }
 
     private int onCycle()
@@ -74,6 +77,7 @@ public final class Gauges
         // Update the status tables before the gauges, so that a monitoring tool that reads the new peer count also
         // finds a status row for each peer.
         tables.onCycle();
+        lag.onCycle();
         topics.onCycle(clock.nowNs(), clock.nowMs());
         update();
         return 0;
@@ -90,7 +94,7 @@ public final class Gauges
 
     private void pollTables()
     {
-        timer.arm(Math.max(tables.nextUpdateNs(), timer.dueNs()));
+        timer.arm(Math.max(Math.min(tables.nextUpdateNs(), lag.dueNs()), timer.dueNs()));
     }
 
     private void update()

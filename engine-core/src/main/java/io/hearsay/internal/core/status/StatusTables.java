@@ -132,6 +132,8 @@ public final class StatusTables
             peerRows.set(address, CounterDescriptor.PEER_PATH_MTU, sender.pathMtu(peer));
             final long lag = localNode.origin().window.highest() - peer.broadcastProgress().position();
             peerRows.set(address, CounterDescriptor.PEER_LAG, peers.isLive(peer) ? lag : 0);
+            peerRows.set(
+                address, CounterDescriptor.PEER_LAGGING, peers.isLive(peer) && peer.broadcastProgress().isLagging());
         }
         peerRows.end(address);
     }

@@ -1,6 +1,7 @@
 package io.hearsay.internal.client;
 
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 
@@ -23,6 +24,8 @@ final class EngineView
     /** A wildcard node ID that selects all members. */
     static final long ALL_MEMBERS = 0;
 
+    private static final long MAX_LIMIT_AGE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
     private final EngineHandle engine;
     private final UseCount uses;
     private final Host host;
@@ -30,6 +33,8 @@ final class EngineView
     /** The reader of the engine's counters, which is created on first use and guarded by this object. */
     private EngineStatus status;
     private TableReader stampReader;
+    private Limit limit;
+    private long limitNs;
 
     EngineView(
         final EngineHandle engine,
@@ -89,10 +94,20 @@ final class EngineView
         return readStatus((current, id) -> MemberSnapshot.listOf(current.members(id)), nodeId, List.of());
     }
 
-    /** Returns what limits the engine's publishing, or null. */
+    /** Returns what limits the engine's publishing, or null. Rejected operations share a recent result. */
     synchronized Limit limit()
     {
-        return readStatus((current, ignore) -> Limit.of(current), null, null);
+        if (limit == null || host.nanoTime() - limitNs >= MAX_LIMIT_AGE_NS)
+        {
+            limit = readStatus((current, ignore) -> Limit.of(current), null, null);
+            limitNs = host.nanoTime();
+        }
+        return limit;
+    }
+
+    synchronized List<Long> laggingIds()
+    {
+        return readStatus((current, ignore) -> current.laggingIds(), null, List.of());
     }
 
     synchronized List<String> notices()

@@ -240,6 +240,12 @@ public final class NodeClient implements AutoCloseable
         return attachment().current().view.limit();
     }
 
+    /** Returns the node IDs of the members for which the engine does not wait, because they have exceeded maxLag. */
+    public List<Long> laggingIds()
+    {
+        return attachment().current().view.laggingIds();
+    }
+
     /** Returns the engine's health findings that do not fail readiness. */
     public List<String> notices()
     {

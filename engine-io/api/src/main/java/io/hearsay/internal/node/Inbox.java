@@ -21,6 +21,7 @@ final class Inbox implements Component
     private final MemberListeners members;
     private final GapListeners gaps;
     private final MessageHandler handler;
+    private final CacheLease lease;
     /** The limit and the result of the latest poll. */
     private int limit = POLL_LIMIT;
     private int count = POLL_LIMIT;
@@ -31,7 +32,8 @@ final class Inbox implements Component
         final Mailboxes mailboxes,
         final MemberListeners members,
         final GapListeners gaps,
-        final MessageHandler handler)
+        final MessageHandler handler,
+        final CacheLease lease)
     {
         this.lifecycle = lifecycle;
         this.client = client;
@@ -39,6 +41,7 @@ final class Inbox implements Component
         this.members = members;
         this.gaps = gaps;
         this.handler = handler;
+        this.lease = lease;
     }
 
     /** Returns true if the latest poll has read everything that the engine had delivered. */
@@ -54,7 +57,12 @@ final class Inbox implements Component
         // publishes needs space in the log. A poll without messages still detects requests that have timed out.
         final boolean isFull = mailboxes.excess() >= mailboxes.budget() / 2;
         limit = isFull || lifecycle.failure() instanceof OutOfMemoryError ? 0 : POLL_LIMIT;
+        lease.beforePoll(nowNs);
         count = client.api().poll(handler, limit);
+        if (isCaughtUp())
+        {
+            lease.onCaughtUp(nowNs);
+        }
         client.readAheadLength((int)Math.max(0, Math.min(Integer.MAX_VALUE, mailboxes.excess())));
         return count;
     }
@@ -70,7 +78,7 @@ final class Inbox implements Component
     @Override
     public long idleNs(final long nowNs)
     {
-        return limit == 0 ? Signal.POLL_INTERVAL_NS : Long.MAX_VALUE;
+        return limit == 0 ? Signal.POLL_INTERVAL_NS : lease.idleNs(nowNs);
     }
 
     @Override

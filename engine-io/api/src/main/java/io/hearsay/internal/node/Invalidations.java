@@ -49,6 +49,7 @@ public final class Invalidations implements Component
 
     /** Runs the work of the caches that involves application code. It may start only at the conductor's next cycle. */
     public final Executor executor;
+    final CacheLease lease;
 
     private final Host host;
     private final NodeClient client;
@@ -95,7 +96,7 @@ public final class Invalidations implements Component
      * Creates an instance without caches.
      *
      * @param isReceiving returns true if the node has synchronized, and reads its messages without delay.
-     * @param pinger sends every member a request with a timeout, and returns the futures of the responses.
+     * @param pinger sends every in-sync member a request with a timeout, and returns the futures of the responses.
      */
     Invalidations(
         final Host host,
@@ -115,6 +116,7 @@ public final class Invalidations implements Component
         this.pinger = pinger;
         this.lifecycle = lifecycle;
         this.engine = engine;
+        lease = new CacheLease(host, client);
     }
 
     public synchronized void add(final Receiver cache)
@@ -136,7 +138,7 @@ public final class Invalidations implements Component
      */
     public boolean isUsable()
     {
-        return isUsable || update() || isUsableBeforeStart();
+        return lease.isValid() && (isUsable || update() || isUsableBeforeStart());
     }
 
     private synchronized boolean isUsableBeforeStart()
@@ -217,14 +219,21 @@ public final class Invalidations implements Component
         final long deadlineNs = host.nanoTime() + Math.min(Long.MAX_VALUE / 4, TimeUnit.NANOSECONDS.convert(timeout));
         flush();
         String awaited = "all members had received it";
+        BooleanSupplier haveLeasesEnded = () -> false;
         try
         {
             latestReceipt.get(deadlineNs - host.nanoTime(), TimeUnit.NANOSECONDS);
-            for (final Map.Entry<Member, CompletableFuture<?>> ping :
-                pinger.apply(Duration.ofNanos(deadlineNs - host.nanoTime())).entrySet())
+
+            // A member that has not read the invalidations by the end of its lease bypasses its caches.
+            final long confirmedNs = host.nanoTime();
+            final long remainingNs = deadlineNs - confirmedNs;
+            final long leaseNs = lease.durationNs();
+            final long waitNs = leaseNs == 0 ? remainingNs : Math.min(remainingNs, 2 * leaseNs);
+            haveLeasesEnded = () -> leaseNs > 0 && host.nanoTime() - confirmedNs > leaseNs;
+            for (final Map.Entry<Member, CompletableFuture<?>> ping : pinger.apply(Duration.ofNanos(waitNs)).entrySet())
             {
                 awaited = ping.getKey() + " had applied it";
-                ping.getValue().get(deadlineNs - host.nanoTime(), TimeUnit.NANOSECONDS);
+                ping.getValue().get(confirmedNs + waitNs - host.nanoTime(), TimeUnit.NANOSECONDS);
             }
             return true;
         }
@@ -235,6 +244,10 @@ public final class Invalidations implements Component
         }
         catch (final ExecutionException | TimeoutException ex)
         {
+            if (haveLeasesEnded.getAsBoolean())
+            {
+                return true;
+            }
             operations.report(new Warning(Warning.Code.INVALIDATION_UNCONFIRMED,
                 "Stopped waiting for a cache invalidation before " + awaited +
                 ", so the old value may still be read. Check the members' health, or wait longer." +

@@ -129,7 +129,7 @@ public final class Node implements Hearsay
         responders = new Responders(host, client.requests(), operations, registrations, directory, callbacks.mailboxes);
         requester = new Requester(host, client.requests(), operations, completions, directory, members);
         invalidations = new Invalidations(host, client, operations, callbacks.listeners::submit, this::isReceiving,
-            requester::pingAll, lifecycle, engine);
+            timeout -> requester.pingAll(timeout, client.laggingIds()), lifecycle, engine);
         conductor =
             new Conductor(host, lifecycle, client, callbacks, monitor::onFailure, components(topicContext, isAttached));
     }
@@ -137,7 +137,8 @@ public final class Node implements Hearsay
     /** The callbacks come last, so that each cycle starts the calls that the other components have queued. */
     private Component[] components(final TopicSubscription.Context topicContext, final boolean isAttached)
     {
-        final Inbox inbox = new Inbox(lifecycle, client, callbacks.mailboxes, members, gaps, this::onMessage);
+        final Inbox inbox =
+            new Inbox(lifecycle, client, callbacks.mailboxes, members, gaps, this::onMessage, invalidations.lease);
         final Tables tables = new Tables(client, watchers, tableCache, directory::isSynced);
         final Topics topics = new Topics(
             lifecycle, subscriptions, durableTopics, topicContext, directory::isSynced, inbox::isCaughtUp, isAttached);

@@ -16,6 +16,7 @@ import java.util.function.LongFunction;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.status.Amounts;
+import io.hearsay.internal.status.HealthLine;
 import io.hearsay.internal.status.Limit;
 import io.hearsay.internal.status.StatusRow;
 import picocli.CommandLine.Command;
@@ -109,6 +110,10 @@ final class RowCommand
             if (limit != null)
             {
                 lines.addAll(List.of("", SafeText.printable(limit.summary())));
+            }
+            if (scope == CounterScope.PEER && !isJson)
+            {
+                HealthLine.lagNotices(status).forEach(notice -> lines.addAll(List.of("", SafeText.printable(notice))));
             }
             return lines;
         });

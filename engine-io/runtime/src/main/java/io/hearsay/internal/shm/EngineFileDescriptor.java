@@ -89,7 +89,7 @@ public final class EngineFileDescriptor
 
     /** The ASCII bytes of "HEARSAYE" as a big-endian long. */
     public static final long MAGIC = 0x4845_4152_5341_5945L;
-    public static final int LAYOUT_VERSION = 7;
+    public static final int LAYOUT_VERSION = 8;
     public static final int MAGIC_OFFSET = 0;
     public static final int VERSION_OFFSET = MAGIC_OFFSET + Long.BYTES;
     public static final int PID_OFFSET = VERSION_OFFSET + Long.BYTES;

@@ -197,6 +197,20 @@ public final class EngineStatus implements AutoCloseable
             .map(row -> new MemberStatus(row, entries.get(row.key()))).toList();
     }
 
+    /** Returns the node IDs of the members for which the engine does not wait, because they have exceeded maxLag. */
+    public List<Long> laggingIds()
+    {
+        return get(CounterDescriptor.LAGGING_MEMBERS) == 0 ? List.of() : rows(CounterScope.PEER).stream()
+            .filter(row -> row.is(CounterDescriptor.PEER_LAGGING)).map(StatusRow::key).toList();
+    }
+
+    /** Returns the untrusted name of a member, or its node ID if the member is unknown. */
+    String nameOf(final long nodeId)
+    {
+        return rows(CounterScope.MEMBER).stream().filter(row -> row.key() == nodeId).map(StatusRow::label)
+            .findFirst().orElseGet(() -> Amounts.nodeId(nodeId));
+    }
+
     /** Returns the recently active topics, sorted by name. */
     public List<TopicTable.Row> topics()
     {

@@ -71,11 +71,30 @@ public final class HealthLine
     public static List<String> notices(final EngineStatus status)
     {
         final List<String> notices = new ArrayList<>(contactNotices(status));
+        notices.addAll(lagNotices(status));
         if (status.get(CounterDescriptor.DIRECTORY_LOST) != 0)
         {
             notices.add("the engine has no directory, so other processes and tools cannot attach");
         }
         return List.copyOf(notices);
+    }
+
+    /** Names the nodes that have exceeded <code>maxLag</code>. */
+    public static List<String> lagNotices(final EngineStatus status)
+    {
+        final List<String> notices = new ArrayList<>();
+        if (status.get(CounterDescriptor.LAGGING) != 0)
+        {
+            notices.add("the node is out of sync and bypasses its caches, because it has exceeded maxLag");
+        }
+        final List<Long> ids = status.laggingIds();
+        if (!ids.isEmpty())
+        {
+            final int more = ids.size() - MAX_LISTED_MEMBERS;
+            notices.add(ids.stream().limit(MAX_LISTED_MEMBERS).map(status::nameOf).collect(Collectors.joining(", ")) +
+                (more > 0 ? " and " + more + " more" : "") + " out of sync (maxLag exceeded)");
+        }
+        return notices;
     }
 
     private static List<String> contactNotices(final EngineStatus status)

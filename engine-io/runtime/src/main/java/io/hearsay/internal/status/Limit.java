@@ -1,7 +1,6 @@
 package io.hearsay.internal.status;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
-import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.LimitCause;
 import io.hearsay.internal.core.counters.TopicTable;
 
@@ -26,8 +25,7 @@ public record Limit(LimitCause cause, long memberId, String member, String topic
         return new Limit(
             cause,
             memberId,
-            status.rows(CounterScope.MEMBER).stream().filter(row -> row.key() == memberId).map(StatusRow::label)
-                .findFirst().orElseGet(() -> Amounts.nodeId(memberId)),
+            status.nameOf(memberId),
             TopicTable.labelOf(status.get(CounterDescriptor.LIMIT_TOPIC), status.topics()));
     }
 

@@ -111,7 +111,7 @@ public final class Mailbox
     }
 
     /** Returns the bytes of the queued calls as a fraction of this mailbox's share. */
-    double load()
+    public double load()
     {
         return (double)queuedLength / Math.max(1, owner.share());
     }

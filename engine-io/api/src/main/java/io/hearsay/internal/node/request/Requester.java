@@ -311,13 +311,18 @@ public final class Requester
         return Collections.unmodifiableMap(results);
     }
 
-    /** Returns a future for each member, which succeeds when the member has read its messages so far, or has left. */
-    public Map<Member, CompletableFuture<?>> pingAll(final Duration timeout)
+    /**
+     * Returns a future for each member that is not lagging, which succeeds when the member has read its messages so
+     * far, or has left.
+     */
+    public Map<Member, CompletableFuture<?>> pingAll(final Duration timeout, final List<Long> laggingIds)
     {
         final Encoding<byte[]> encoding = new Encoding<>(Codec.bytes(), PING::toString);
         final Request<byte[]> request = prepare(PING, encoding.encode(PING, new byte[0], Map.of()), encoding, timeout);
         final Map<Member, CompletableFuture<?>> results = new LinkedHashMap<>();
-        members.present().forEach(member -> results.put(member, send(member, request).handle((response, failure) ->
+        final List<Member> inSync =
+            members.present().stream().filter(member -> !laggingIds.contains(member.nodeId())).toList();
+        inSync.forEach(member -> results.put(member, send(member, request).handle((response, failure) ->
         {
             if (failure == null || failure instanceof NoResponderException ||
                 failure instanceof MemberUnreachableException)

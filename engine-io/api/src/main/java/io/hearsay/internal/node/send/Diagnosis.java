@@ -1,7 +1,7 @@
 package io.hearsay.internal.node.send;
 
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 import io.hearsay.Member;
 import io.hearsay.engine.TopicName;
@@ -25,6 +25,7 @@ public final class Diagnosis
     private final NodeClient client;
     private final MemberMap members;
     private final TopicRates rates;
+    private volatile Map.Entry<Long, String> lastAbsent;
 
     public Diagnosis(final NodeClient client, final MemberMap members, final TopicRates rates)
     {
@@ -102,10 +103,24 @@ public final class Diagnosis
             flow instanceof TopicName ? "topic \"" + flow + "\"" : flow.toString();
     }
 
+    /** Reading the engine's member list is too expensive for each rejected operation, so the result is reused. */
     private String describe(final long nodeId)
     {
-        return Stream.concat(members.present().stream(), client.members().stream())
-            .filter(member -> member.nodeId() == nodeId).findFirst()
-            .map(Member::toString).orElseGet(() -> Amounts.nodeId(nodeId));
+        for (final Member member : members.present())
+        {
+            if (member.nodeId() == nodeId)
+            {
+                return member.toString();
+            }
+        }
+
+        Map.Entry<Long, String> absent = lastAbsent;
+        if (absent == null || absent.getKey() != nodeId)
+        {
+            absent = Map.entry(nodeId, client.members().stream().filter(member -> member.nodeId() == nodeId)
+                .findFirst().map(Member::toString).orElseGet(() -> Amounts.nodeId(nodeId)));
+            lastAbsent = absent;
+        }
+        return absent.getValue();
     }
 }

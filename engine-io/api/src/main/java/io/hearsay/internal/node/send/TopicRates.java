@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 import io.hearsay.engine.ChangeHandler;
@@ -18,6 +19,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.SharedTable;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.NodeClient;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.host.Host;
 import org.agrona.DirectBuffer;
@@ -52,6 +54,9 @@ public final class TopicRates implements ChangeHandler
     private SharedTable table;
     private volatile long pollNs;
     private boolean isChanged;
+
+    /** The number of members whose slow listeners do not limit a topic's broadcasts. */
+    private long toleratedCount;
 
     private record Rate(long nodeId, String topic, long bytesPerSecond, long receivedNs)
     {
@@ -120,12 +125,19 @@ public final class TopicRates implements ChangeHandler
         pollNs = nowNs;
         table().poll(this, POLL_LIMIT);
         isChanged |= !rates.isEmpty() && rates.values().removeIf(rate -> nowNs - rate.receivedNs >= LIFETIME_NS);
+        final long tolerated = rates.isEmpty() ? 0 : countTolerated();
+        isChanged |= tolerated != toleratedCount;
+        toleratedCount = tolerated;
         if (isChanged)
         {
             isChanged = false;
             final Map<Target, Rate> lowest = new HashMap<>();
             rates.values().forEach(rate -> LongStream.of(ALL_NODES, rate.nodeId).forEach(nodeId -> lowest.merge(
                 new Target(rate.topic, nodeId), rate, BinaryOperator.minBy(comparingLong(Rate::bytesPerSecond)))));
+            final Map<String, Long> slowCounts = lowest.keySet().stream().filter(target -> target.nodeId != ALL_NODES)
+                .collect(Collectors.groupingBy(Target::topic, Collectors.counting()));
+            lowest.keySet().removeIf(
+                target -> target.nodeId == ALL_NODES && slowCounts.getOrDefault(target.topic, 0L) <= tolerated);
             pacers.keySet().retainAll(lowest.keySet());
             lowest.forEach((target, rate) -> pacers.computeIfAbsent(target, ignore -> new TopicPacer(rate.topic, nowNs))
                 .limit(rate.nodeId, rate.bytesPerSecond, nowNs));
@@ -150,6 +162,24 @@ public final class TopicRates implements ChangeHandler
         {
             rates.remove(key);
         }
+    }
+
+    /** Returns true if a topic's broadcasts ignore this node's rate, because only a minority has slow listeners. */
+    public boolean isIgnored(final TopicName topic)
+    {
+        return pacer(topic, ALL_NODES) == null && countTolerated() > 0;
+    }
+
+    /** Returns the engine's <code>maxLag</code>, or 0. */
+    public long maxLagNs()
+    {
+        return client.field(EngineField.MAX_LAG);
+    }
+
+    private long countTolerated()
+    {
+        final long size = maxLagNs() > 0 ? client.field(EngineField.MEMBERS) : 0;
+        return Math.max(0, Math.min((size - 1) / 2, size - client.api().minMembers()));
     }
 
     private String withNodeId(final String key)

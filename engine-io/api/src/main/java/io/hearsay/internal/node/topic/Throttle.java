@@ -40,6 +40,7 @@ final class Throttle
     private int messageCount;
     private long agedNs;
     private boolean isLimiting;
+    private boolean isOverrun;
     private boolean isAdvertised;
     private double advertisedRate;
     private long advertisedNs;
@@ -58,6 +59,12 @@ final class Throttle
         messageCount++;
     }
 
+    /** Keeps advertising until the listener is idle, so that it counts as slow although it has skipped its backlog. */
+    void onOverrun()
+    {
+        isOverrun = true;
+    }
+
     /** Returns true if the listener holds the publishers back. */
     boolean isLimiting()
     {
@@ -71,7 +78,8 @@ final class Throttle
      */
     boolean update(final boolean mayLimit, final long nowNs)
     {
-        final double load = mailbox.pressure();
+        isOverrun &= mayLimit && mailbox.isBusy();
+        final double load = Math.max(mailbox.pressure(), isOverrun ? RELEASE_LOAD : 0);
         isLimiting = mayLimit && load >= (isLimiting ? RELEASE_LOAD : 1);
         if (isLimiting)
         {

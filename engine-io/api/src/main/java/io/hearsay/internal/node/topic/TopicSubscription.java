@@ -28,6 +28,9 @@ import org.agrona.ErrorHandler;
  * returning, or if the node cannot receive for five seconds in which the listener frees too little space. Until its
  * next return, a stalled listener holds nobody back, and skips its backlog whenever the mailbox is full. A durable
  * subscription {@linkplain Replay spills} its broadcasts instead, and also does so before it would block the node.
+ * <p>
+ * With <code>maxLag</code>, broadcasts do not slow down for the listeners of a minority, which are <em>overrun</em> and
+ * skip their backlog instead.
  */
 public final class TopicSubscription
 {
@@ -35,6 +38,9 @@ public final class TopicSubscription
     private static final long REPORT_AFTER_NS = TimeUnit.SECONDS.toNanos(3);
     private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long NONE = -1;
+
+    /** The space above a full mailbox lets equally slow listeners on other members form a majority first. */
+    private static final double OVERRUN_LOAD = 2;
 
     final TopicName name;
     final Mailbox mailbox;
@@ -182,7 +188,12 @@ public final class TopicSubscription
         }
 
         final double load = mailbox.pressure();
-        if (mailbox.isFull() && !mayLimit() && !spills())
+        if (!header.isPointToPoint() && !spills() && isOverrun())
+        {
+            throttle.onOverrun();
+            skip();
+        }
+        else if (mailbox.isFull() && !mayLimit() && !spills())
         {
             skip();
         }
@@ -240,8 +251,8 @@ public final class TopicSubscription
         }
 
         final long excess = context.mailboxes.excess();
-        final boolean overflows =
-            excess >= 0 || mailbox.isFull() && (!mayLimit() || excess >= -context.mailboxes.budget() / 4);
+        final boolean overflows = excess >= 0 || isOverrun() ||
+            mailbox.isFull() && (!mayLimit() || excess >= -context.mailboxes.budget() / 4);
         if (overflows && spills())
         {
             spill = journal.spill(this);
@@ -267,7 +278,8 @@ public final class TopicSubscription
         final long nowNs = context.mailboxes.clockNs();
         final long processed = mailbox.processedLength();
         limitingSinceNs = !throttle.isLimiting() ? NONE : limitingSinceNs == NONE ? nowNs : limitingSinceNs;
-        if (limitingSinceNs != NONE && nowNs - limitingSinceNs >= REPORT_AFTER_NS && nowNs >= nextReportNs)
+        if (limitingSinceNs != NONE && nowNs - limitingSinceNs >= REPORT_AFTER_NS && nowNs >= nextReportNs &&
+            !context.rates.isIgnored(name))
         {
             nextReportNs = nowNs + REPORT_INTERVAL_NS;
             context.errors.onError(new Warning(Warning.Code.SLOW_LISTENER,
@@ -300,6 +312,12 @@ public final class TopicSubscription
             blockingSinceNs = NONE;
         }
         return throttle != null;
+    }
+
+    private boolean isOverrun()
+    {
+        return throttle != null && mailbox.load() >= OVERRUN_LOAD && context.rates.isIgnored(name) &&
+            mailbox.delayNs() >= context.rates.maxLagNs();
     }
 
     private boolean spills()

@@ -1,0 +1,143 @@
+package io.hearsay.internal.core.status;
+
+import java.util.ArrayList;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.spi.EventLog;
+import io.hearsay.internal.core.spi.Warning;
+import org.agrona.ErrorHandler;
+import org.agrona.collections.Long2LongHashMap;
+
+/**
+ * Reports the effects of <code>maxLag</code>: the members for which this node no longer waits, whether a publisher no
+ * longer waits for this node, and the time up to which this node is current. A return is logged no sooner than ten
+ * seconds after the warning, which limits the rate of both.
+ */
+public final class LagReporter
+{
+    private static final long MAX_INTERVAL_NS = 250 * CycleClock.MS_NS;
+    private static final long MIN_EPISODE_NS = 10_000 * CycleClock.MS_NS;
+    private static final long NOT_REPORTED = 0;
+
+    private final CycleClock clock;
+    private final EngineCounters counters;
+    private final ErrorHandler errorHandler;
+    private final PeerTable peers;
+    private final LongSupplier outrunningPublisher;
+    private final LongFunction<String> describer;
+    private final long maxLagNs;
+    private final Long2LongHashMap reportedNsByMember = new Long2LongHashMap(NOT_REPORTED);
+    private long selfReportedNs = NOT_REPORTED;
+    private long dueNs;
+
+    /** The latest time at which no datagram from a pause was waiting. */
+    private long drainedMs;
+
+    /**
+     * Creates a reporter.
+     *
+     * @param outrunningPublisher returns the ID of a publisher that does not wait for this node, or 0.
+     */
+    public LagReporter(
+        final Env env,
+        final PeerTable peers,
+        final LongSupplier outrunningPublisher,
+        final LongFunction<String> describer)
+    {
+        clock = env.clock();
+        counters = env.counters();
+        errorHandler = env.errorHandler();
+        this.peers = peers;
+        this.outrunningPublisher = outrunningPublisher;
+        this.describer = describer;
+        maxLagNs = env.settings().get(EngineOption.MAX_LAG);
+        counters.set(EngineField.MAX_LAG, maxLagNs);
+        dueNs = maxLagNs == 0 ? CycleClock.NEVER : 0;
+    }
+
+    long dueNs()
+    {
+        return dueNs;
+    }
+
+    void onCycle()
+    {
+        reportSelf(); // Only the publisher may have the option.
+        drainedMs = clock.receiveDelayNs() == 0 ? clock.nowMs() : drainedMs;
+        if (clock.nowNs() >= dueNs)
+        {
+            dueNs = clock.nowNs() + Math.min(MAX_INTERVAL_NS, maxLagNs / EngineField.UPDATES_PER_LAG);
+            counters.set(EngineField.CURRENT_AT, drainedMs);
+            reportLagging();
+            reportReturned();
+        }
+    }
+
+    private void reportSelf()
+    {
+        final long publisherId = outrunningPublisher.getAsLong();
+        counters.set(CounterDescriptor.LAGGING, publisherId == 0 ? 0 : 1);
+        if (publisherId != 0 && selfReportedNs == NOT_REPORTED)
+        {
+            selfReportedNs = clock.nowNs();
+            errorHandler.onError(new Warning(Warning.Code.NODE_LAGGING, publisherId,
+                "This node is out of sync: it has exceeded hearsay.maxLag, so member " + describer.apply(publisherId) +
+                " no longer waits for it. It bypasses its caches and can miss messages. Check its network link, CPU " +
+                "and readers, or increase hearsay.maxLag."));
+        }
+        else if (publisherId == 0 && selfReportedNs != NOT_REPORTED && clock.nowNs() - selfReportedNs >= MIN_EPISODE_NS)
+        {
+            selfReportedNs = NOT_REPORTED;
+            EventLog.log(errorHandler, "This node is in sync again.");
+        }
+    }
+
+    private void reportLagging()
+    {
+        final ArrayList<Peer> members = peers.ring().all();
+        int count = 0;
+        for (int i = 0; i < members.size(); i++)
+        {
+            final Peer member = members.get(i);
+            final boolean isLagging = member.broadcastProgress().isLagging();
+            count += isLagging ? 1 : 0;
+            if (isLagging && !reportedNsByMember.containsKey(member.id()))
+            {
+                reportedNsByMember.put(member.id(), clock.nowNs());
+                errorHandler.onError(new Warning(Warning.Code.MEMBER_LAGGING, member.id(),
+                    "Member " + describer.apply(member.id()) + " is out of sync: it has exceeded hearsay.maxLag=" +
+                    EngineOption.MAX_LAG.unit().format(maxLagNs) + ", so broadcasts and receipts no longer wait " +
+                    "for it, and it can miss messages. Check its network link, CPU and readers, or publish less."));
+            }
+        }
+        counters.set(CounterDescriptor.LAGGING_MEMBERS, count);
+    }
+
+    private void reportReturned()
+    {
+        for (final Long2LongHashMap.KeyIterator ids = reportedNsByMember.keySet().iterator(); ids.hasNext();)
+        {
+            final long id = ids.nextValue();
+            final Peer member = peers.find(id);
+            if (member == null)
+            {
+                ids.remove();
+            }
+            else if (peers.isLive(member) && !member.broadcastProgress().isLagging() &&
+                clock.nowNs() - reportedNsByMember.get(id) >= MIN_EPISODE_NS)
+            {
+                ids.remove();
+                EventLog.log(errorHandler, "Member " + describer.apply(id) + " is in sync again.");
+            }
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package io.hearsay.internal.node;
+
+import java.util.concurrent.TimeUnit;
+
+import io.hearsay.internal.client.NodeClient;
+import io.hearsay.internal.core.counters.EngineField;
+import io.hearsay.internal.host.Host;
+
+/**
+ * Limits how long the caches stay usable while a node does not receive. With <code>maxLag</code>, a publisher notifies
+ * a trailing member after half of that time, and confirms invalidations without the member after all of it. A paused
+ * engine or conductor cannot react to the notice. Each read therefore checks a lease, which ends half of
+ * <code>maxLag</code> after the time up to which both have handled their input.
+ * <p>
+ * Any thread may call {@link #isValid} and {@link #durationNs}, and only the {@code Conductor} the other methods.
+ */
+final class CacheLease
+{
+    /** The interval of the checks for a new engine that has the option. They do not wake the conductor. */
+    private static final long RECHECK_NS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** The time that the engine gets after an expiry to deliver any backlog that did not fit into the ring. */
+    private static final long RECOVERY_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private final Host host;
+    private final NodeClient client;
+    private long dueNs;
+    private boolean isPrepared;
+    private long preparedEndNs;
+    private boolean hasBeenValid;
+    private volatile long maxLagNs;
+    private volatile long startNs;
+    private volatile long endNs;
+
+    CacheLease(final Host host, final NodeClient client)
+    {
+        this.host = host;
+        this.client = client;
+        dueNs = host.nanoTime();
+        startNs = dueNs;
+        endNs = dueNs;
+    }
+
+    boolean isValid()
+    {
+        if (maxLagNs == 0)
+        {
+            return true;
+        }
+        final long nowNs = host.nanoTime();
+        return nowNs - endNs < 0 && nowNs - startNs >= 0;
+    }
+
+    /** Returns the duration of a lease, or 0 if there is no <code>maxLag</code>. */
+    long durationNs()
+    {
+        return maxLagNs / 2;
+    }
+
+    /** Reads the engine's state before a poll, if a renewal is due. */
+    void beforePoll(final long nowNs)
+    {
+        if (nowNs - dueNs < 0 && (hasBeenValid || maxLagNs == 0))
+        {
+            return;
+        }
+
+        maxLagNs = Math.max(0, client.field(EngineField.MAX_LAG));
+        dueNs = nowNs + (maxLagNs == 0 ? RECHECK_NS : Math.min(RECHECK_NS, maxLagNs / EngineField.UPDATES_PER_LAG));
+
+        // Processes share only the wall clock. A step in either direction shortens the lease.
+        final long ageMs = Math.abs(client.field(EngineField.CURRENT_AT) - host.time());
+        final long remainingNs = Math.max(0, durationNs() - TimeUnit.MILLISECONDS.toNanos(ageMs));
+        preparedEndNs = nowNs + (client.field(EngineField.CATCHING_UP) == 0 ? remainingNs : 0);
+        isPrepared = true;
+    }
+
+    /** Renews the lease, because a poll has read everything that the engine had delivered. */
+    void onCaughtUp(final long nowNs)
+    {
+        if (isPrepared)
+        {
+            isPrepared = false;
+            if (hasBeenValid && nowNs - endNs >= 0)
+            {
+                startNs = nowNs + RECOVERY_NS;
+            }
+            endNs = preparedEndNs;
+            hasBeenValid |= endNs - nowNs > 0;
+        }
+    }
+
+    long idleNs(final long nowNs)
+    {
+        return maxLagNs == 0 ? Long.MAX_VALUE : dueNs - nowNs;
+    }
+}
