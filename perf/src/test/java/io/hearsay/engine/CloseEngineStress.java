@@ -5,13 +5,13 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.launch.TestInputs;
-import io.hearsay.internal.shm.ClientFileDescriptor;
 import org.agrona.DirectBuffer;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -140,11 +140,6 @@ public final class CloseEngineStress
             return (int)Math.max(0, accepted - published - abandoned);
         }
 
-        final Path clientFile()
-        {
-            return engine.directory().resolve(ClientFileDescriptor.fileName(client.id()));
-        }
-
         final int corrupt()
         {
             return corrupt + errorCount;
@@ -203,8 +198,8 @@ public final class CloseEngineStress
         @Arbiter
         public void check(final III_Result result)
         {
-            Await.until(() -> !Files.exists(clientFile()), "the engine to release the client");
-            result.r1 = unaccounted() + (int)count(CounterDescriptor.PUBLICATIONS_ABANDONED);
+            Await.until(() -> unaccounted() == 0, "the engine to read the accepted messages");
+            result.r1 = (int)count(CounterDescriptor.PUBLICATIONS_ABANDONED);
             engine.close();
             result.r2 = corrupt();
             result.r3 = filesLeft();
@@ -252,7 +247,7 @@ public final class CloseEngineStress
         @Actor
         public void application()
         {
-            final ClientContext context = new ClientContext();
+            final ClientContext context = new ClientContext().connectTimeoutNs(TimeUnit.MILLISECONDS.toNanos(1));
             while (!isStopped)
             {
                 try (GossipClient client = GossipClient.connect(engine.directory(), context))

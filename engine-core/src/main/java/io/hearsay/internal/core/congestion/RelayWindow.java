@@ -27,6 +27,8 @@ public final class RelayWindow
     /** The limit of a sample. A longer one results from a pause, and would make the pacer stop the stream. */
     private static final long MAX_SAMPLE_NS = 2_000_000_000;
 
+    /** In a busy network without a slow member, no member's queueing delay exceeds the median by a larger factor. */
+    private static final int MAX_SPREAD = Integer.getInteger("sp", 4);
     private static final int MAX_PACKETS = 2_048;
     private static final double MAX_FACTOR = 2;
 
@@ -45,6 +47,8 @@ public final class RelayWindow
     private int[] lengths;
     private long head;
     private long tail;
+    private long majorityTail;
+    private long majorityNs;
 
     private long window = INITIAL_WINDOW;
     private long slowStartThreshold = Long.MAX_VALUE;
@@ -71,6 +75,12 @@ public final class RelayWindow
     public long deliveryNs()
     {
         return deliveryNs;
+    }
+
+    /** Returns true if the latest packet was delayed by a queue, so that the network has no capacity to spare. */
+    public boolean isQueueing()
+    {
+        return latestNs - baseNs > TARGET_QUEUE_NS / 2;
     }
 
     /** Returns true if the congestion window, the pacer and the smallest receive window allow another packet. */
@@ -106,6 +116,27 @@ public final class RelayWindow
         {
             pacer.onSent(length, window + window / 2, deliveryNs, nowNs);
         }
+    }
+
+    /**
+     * Records that a majority has received a number of messages. Returns the number that any member should have by now,
+     * unless its own link or processor is slow.
+     */
+    public long onMajority(final long count, final long nowNs)
+    {
+        majorityTail = Math.max(majorityTail, tail);
+        for (; majorityTail < head && lastSequences[slot(majorityTail)] <= count; majorityTail++)
+        {
+            majorityNs = nowNs - sentNs[slot(majorityTail)];
+        }
+
+        final long limitNs = majorityNs + (MAX_SPREAD - 1) * Math.max(0, majorityNs - baseNs);
+        long overdue = 0;
+        for (long i = tail; i < majorityTail && nowNs - sentNs[slot(i)] >= limitNs; i++)
+        {
+            overdue = lastSequences[slot(i)];
+        }
+        return overdue;
     }
 
     /**

@@ -17,7 +17,7 @@ import org.agrona.collections.LongArrayList;
 final class LateMembers
 {
     /** Each direct push takes a share of the publisher's uplink, so the relays are tried again after this time. */
-    private static final long EXPIRY_NS = Long.getLong("hold", 250) * CycleClock.MS_NS;
+    private static final long EXPIRY_NS = 250 * CycleClock.MS_NS;
 
     private final ArrayList<Peer> members = new ArrayList<>(RouteFlyweight.MAX_OMITTED);
     private final LongArrayList expiriesNs = new LongArrayList();
@@ -27,7 +27,8 @@ final class LateMembers
         return members;
     }
 
-    void update(final PeerTable peers, final ArrayList<Peer> all, final long nowNs)
+    /** Updates the members. A busy network has no capacity for direct pushes, so they are then not prolonged. */
+    void update(final PeerTable peers, final ArrayList<Peer> all, final boolean isBusy, final long nowNs)
     {
         for (int i = members.size() - 1; i >= 0; i--)
         {
@@ -36,7 +37,8 @@ final class LateMembers
             {
                 expiriesNs.setLong(i, nowNs + EXPIRY_NS);
             }
-            else if (nowNs >= expiriesNs.getLong(i) || MemberState.of(member, nowNs) != MemberState.REPLICATING)
+            else if (isBusy || nowNs >= expiriesNs.getLong(i) ||
+                MemberState.of(member, nowNs) != MemberState.REPLICATING)
             {
                 members.remove(i);
                 expiriesNs.removeAt(i);

@@ -179,12 +179,18 @@ public final class PushWriter
         }
         boolean requestsAck = false;
         int multicastCount = 0;
+        int awaitedCount = 0;
         long timeoutNs = MIN_ACK_WINDOW_NS;
         for (int i = 0; i < targetCount; i++)
         {
             requestsAck |= targets[i].path().needsAck(length);
             multicastCount += targets[i].isMulticastReachable() ? 1 : 0;
-            timeoutNs = Math.max(timeoutNs, targets[i].path().rtt().timeoutNs() + ACK_DELAY_NS);
+            // The windows close in order, so waiting for a trailing member would use them all up.
+            if (!targets[i].broadcastProgress().isTrailing())
+            {
+                awaitedCount++;
+                timeoutNs = Math.max(timeoutNs, targets[i].path().rtt().timeoutNs() + ACK_DELAY_NS);
+            }
         }
         final long nowNs = clock.nowNs();
         final long number = sender.seal(PacketFlyweight.PUSH_MESSAGE, length, requestsAck, clock.nowUs());
@@ -204,7 +210,7 @@ public final class PushWriter
         counters.add(CounterDescriptor.PUSHES_SENT, isMulticast ? targetCount - multicastCount + 1 : targetCount);
         if (!origin.isPointToPoint())
         {
-            ackWindows.open(number, origin.index(), targetCount, nowNs + timeoutNs);
+            ackWindows.open(number, origin.index(), awaitedCount, nowNs + timeoutNs);
         }
     }
 

@@ -7,6 +7,7 @@ import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.log.LogBudget;
 import io.hearsay.internal.core.log.SendWindow;
 import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.peer.Lag;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerProgress.Sync;
@@ -24,8 +25,9 @@ import static io.hearsay.internal.core.options.ProtocolParameters.ACK_TIMEOUT_NS
  */
 final class LagLimit
 {
-    /** The lag, in addition to two round trips, that scheduling and the queues of a busy network can explain. */
-    private static final long LATE_NS = Long.getLong("late", 15) * CycleClock.MS_NS;
+    /** The lag, in addition to a round trip, that thread scheduling and the repair of a loss can explain. */
+    private static final long LATE_NS = 15 * CycleClock.MS_NS;
+    private static final long MAX_SPREAD_NS = 50 * CycleClock.MS_NS;
     private static final long INTERVAL_NS = CycleClock.MS_NS;
     private static final long MAX_INTERVAL_NS = 2 * OutboundStreams.TIMEOUT_PRECISION_NS;
 
@@ -35,6 +37,7 @@ final class LagLimit
     private final long maxLagNs;
     private final Quorum positions = new Quorum();
     private final Quorum counts = new Quorum();
+    private final Lag majorityLag = new Lag();
 
     private long updatedNs;
     /** A clock that excludes the pauses of this node, for which no member is to blame. */
@@ -97,13 +100,15 @@ final class LagLimit
 
         final long position = Math.max(stream.settled(), positions.lowestIgnoring(minority()));
         final long count = counts.lowestIgnoring(minority());
+        // The members of a busy network differ by more than those of an idle one.
+        final long spreadNs = 2 * majorityLag.update(count, stream.origin().sendWindow().sent(), runningNs);
         hasLag = false;
         for (int i = 0; i < members.size(); i++)
         {
             final Peer member = members.get(i);
             final PeerProgress progress = member.broadcastProgress();
             final long lateNs = progress.receiveLag().update(progress.received(), count, runningNs);
-            progress.isLate(lateNs > LATE_NS + 2 * member.rttNs());
+            progress.isLate(lateNs > LATE_NS + Math.min(MAX_SPREAD_NS, spreadNs) + member.rttNs());
             updateSync(member, progress, position);
             hasLag |= !progress.isInSync() || progress.position() < position || progress.received() < count;
         }
