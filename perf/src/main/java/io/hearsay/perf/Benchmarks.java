@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 
 import io.hearsay.perf.defaults.DefaultsRig;
 import io.hearsay.perf.defaults.RegressionRig;
+import io.hearsay.perf.link.FaultyMemberRig;
 import io.hearsay.perf.link.ShapedClusterRig;
 import io.hearsay.perf.link.ShapedLinkRig;
 import io.hearsay.perf.rig.ExchangeRig;
@@ -41,7 +42,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 public final class Benchmarks
 {
     private static final List<Rig> RIGS = List.of(
-        new DefaultsRig(),
+        new DefaultsRig(), new FaultyMemberRig(),
         new ExchangeRig(), new HeadToHeadRig(), new MemoryRig(), new RegressionRig(), new RoundTripRig(),
         new ScaleRig(), new ShapedClusterRig(),
         new ShapedLinkRig(), new TableSyncRig());

@@ -1,12 +1,10 @@
 package io.hearsay.perf.baselines;
 
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.agrona.concurrent.SleepingIdleStrategy;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 import io.aeron.Aeron;
@@ -23,6 +21,8 @@ import io.aeron.logbuffer.FragmentHandler;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.SleepingIdleStrategy;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Runs Aeron with dynamic multi-destination cast (MDC). Each publisher has one publication, to which all other nodes
@@ -52,6 +52,12 @@ final class AeronProduct implements Product
     private static final int SINGLE_WINDOW_LENGTH = 16 * 1024;
     private static final int SINGLE_SOCKET_BUFFER_LENGTH = 1024 * 1024;
 
+    /**
+     * The time for which a sender with <code>max</code> flow control ignores repeated NAKs. With the default of 10 ms,
+     * retransmissions after one receiver's pause can stall all receivers for seconds on a machine with few processors.
+     */
+    private static final long RETRANSMIT_LINGER_NS = TimeUnit.MILLISECONDS.toNanos(200);
+
     private final List<Driver> drivers = new ArrayList<>();
     private final Agent[] engines;
     private final ExclusivePublication[] publications;
@@ -61,6 +67,19 @@ final class AeronProduct implements Product
     private final boolean isMulticast;
     /** The configuration of a single node, or null under a {@link LoadSpec}. */
     private final NodeSpec single;
+    /** The profile of a single node, or null under a {@link LoadSpec}. */
+    private final Profile profile;
+
+    /** The flow control and buffer lengths of a single node. */
+    enum Profile
+    {
+        /** Follows the slowest receiver with a small window, and requires all receivers. */
+        SLOW_LINKS,
+        /** Follows the slowest receiver until it times out. Windows, terms and timeouts have their defaults. */
+        MIN,
+        /** Follows the fastest receiver. Windows, terms and liveness timeouts have their defaults. */
+        MAX
+    }
 
     AeronProduct(final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
     {
@@ -68,6 +87,7 @@ final class AeronProduct implements Product
         isMulticast = spec.variant().contains(Loopback.MULTICAST);
         group = Loopback.group(layout);
         single = null;
+        profile = null;
         engines = new Agent[spec.nodes()];
         publications = new ExclusivePublication[spec.publishers()];
         handlers = new FragmentHandler[spec.nodes()];
@@ -98,9 +118,10 @@ final class AeronProduct implements Product
         }
     }
 
-    AeronProduct(final NodeSpec spec, final DeliveryHandler deliveryHandler)
+    AeronProduct(final NodeSpec spec, final Profile profile, final DeliveryHandler deliveryHandler)
     {
         single = spec;
+        this.profile = profile;
         isMulticast = false;
         group = null;
         engines = new Agent[1];
@@ -109,8 +130,10 @@ final class AeronProduct implements Product
         final Driver driver = new Driver();
         if (spec.isReceiver())
         {
+            // Aeron reports unrecoverable loss by closing the image. The subscription then joins the stream again.
             subscriptions.add(List.of(driver.aeron.addSubscription(
-                channel(NodeSpec.text(spec.seed())).endpoint(NodeSpec.text(spec.address())).build(), STREAM_ID)));
+                channel(NodeSpec.text(spec.seed())).endpoint(NodeSpec.text(spec.address())).build(), STREAM_ID,
+                null, (image) -> deliveryHandler.onGap())));
             Background.start("receiver", () ->
             {
                 while (!driver.aeron.isClosed())
@@ -208,10 +231,16 @@ final class AeronProduct implements Product
 
         Driver()
         {
-            driver = MediaDriver.launch(new MediaDriver.Context()
+            final MediaDriver.Context context = switch (profile)
+            {
+                case SLOW_LINKS -> new MediaDriver.Context().initialWindowLength(SINGLE_WINDOW_LENGTH);
+                case MIN -> new MediaDriver.Context().socketRcvbufLength(Loopback.SOCKET_BUFFER_LENGTH);
+                case MAX -> new MediaDriver.Context().socketRcvbufLength(Loopback.SOCKET_BUFFER_LENGTH)
+                    .retransmitUnicastLingerNs(RETRANSMIT_LINGER_NS);
+            };
+            driver = MediaDriver.launch(context
                 .aeronDirectoryName(directory.path().resolve("driver").toString())
                 .threadingMode(ThreadingMode.SHARED)
-                .initialWindowLength(SINGLE_WINDOW_LENGTH)
                 .socketSndbufLength(SINGLE_SOCKET_BUFFER_LENGTH)
                 .sharedIdleStrategy(new SleepingIdleStrategy(IDLE_NS)));
             aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
@@ -284,12 +313,20 @@ final class AeronProduct implements Product
     @Override
     public void awaitMembers(final int count)
     {
-        if (!single.isReceiver())
+        if (single.isReceiver())
         {
-            publications[0] = drivers.get(0).aeron.addExclusivePublication(
-                channel(NodeSpec.text(single.seed()))
-                    .flowControl("min,g:/" + (count - 1)).termLength(SINGLE_TERM_LENGTH).build(),
-                STREAM_ID);
+            StartupWait.await(subscriptions.get(0).get(0)::isConnected, "the publisher is connected");
+        }
+        else
+        {
+            final ChannelUriStringBuilder channel = channel(NodeSpec.text(single.seed()));
+            final String uri = switch (profile)
+            {
+                case SLOW_LINKS -> channel.flowControl("min,g:/" + (count - 1)).termLength(SINGLE_TERM_LENGTH).build();
+                case MIN -> channel.flowControl("min").build();
+                case MAX -> channel.flowControl("max").build();
+            };
+            publications[0] = drivers.get(0).aeron.addExclusivePublication(uri, STREAM_ID);
             StartupWait.await(publications[0]::isConnected, "all subscribers are connected");
         }
     }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.hearsay.Hearsay;
+import io.hearsay.engine.GossipEngine;
 
 /**
  * Creates the messaging systems that the benchmarks compare.
@@ -59,8 +60,12 @@ public final class Baselines
             case HEARSAY -> new TypedHearsayProduct(spec, Hearsay.builder(), handler);
             case "hearsay-no-warm-up" ->
                 new TypedHearsayProduct(spec, Hearsay.builder().option("hearsay.warmUp", "false"), handler);
-            case "hearsay-polling" -> new HearsayProduct(spec, handler);
-            case "aeron-mdc" -> new AeronProduct(spec, handler);
+            case "hearsay-polling" -> new HearsayProduct(spec, new GossipEngine.Context(), handler);
+            case "hearsay-max-lag" ->
+                new HearsayProduct(spec, new GossipEngine.Context().option("hearsay.maxLag", "500ms"), handler);
+            case "aeron-mdc" -> new AeronProduct(spec, AeronProduct.Profile.SLOW_LINKS, handler);
+            case "aeron-min" -> new AeronProduct(spec, AeronProduct.Profile.MIN, handler);
+            case "aeron-max" -> new AeronProduct(spec, AeronProduct.Profile.MAX, handler);
             case "hazelcast" -> new HazelcastProduct(spec, handler);
             case "jgroups" -> new JGroupsProduct(spec, handler);
             case "nats" -> new NatsProduct(spec, handler);

@@ -26,7 +26,7 @@ import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Runs Hearsay through its polling API. A single node is encrypted, and has default options and one seed.
+ * Runs Hearsay through its polling API. A single node is encrypted, and has the given options and one seed.
  * <p>
  * Under a {@link LoadSpec}, each node has one client. The variant specifies the cipher (<code>OCB</code> or
  * <code>NONE</code>) and the maximum datagram length, optionally followed by one of these words:
@@ -93,11 +93,11 @@ final class HearsayProduct implements Product
         }
     }
 
-    HearsayProduct(final NodeSpec spec, final DeliveryHandler deliveryHandler)
+    HearsayProduct(final NodeSpec spec, final GossipEngine.Context context, final DeliveryHandler deliveryHandler)
     {
         nodes = new Node[0];
         journals = null;
-        singleEngine = GossipEngine.launch(new GossipEngine.Context()
+        singleEngine = GossipEngine.launch(context
             .bind(NodeSpec.text(spec.address()))
             .option("hearsay.zone", spec.zone())
             .directory(directory.path().resolve("node"))

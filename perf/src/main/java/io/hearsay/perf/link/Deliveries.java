@@ -9,7 +9,7 @@ import java.util.Arrays;
  * @param bulk the number of bulk messages that were delivered in order.
  * @param skipped the number of messages that were missing when a later message of their stream was delivered.
  * @param misordered the number of messages that were delivered twice or too late.
- * @param gaps the number of gaps that Hearsay reported.
+ * @param gaps the number of gaps that Hearsay reported, or of images that Aeron closed.
  * @param small the number of small messages that were delivered in order.
  */
 record Deliveries(long timeNs, long bulk, long skipped, long misordered, long gaps, long small)

@@ -1,8 +1,9 @@
 package io.hearsay.perf.link;
 
-import io.hearsay.perf.baselines.DeliveryHandler;
+import java.util.Arrays;
 import java.util.stream.Collectors;
 
+import io.hearsay.perf.baselines.DeliveryHandler;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongArrayList;
 
@@ -11,8 +12,12 @@ import org.agrona.collections.LongArrayList;
  */
 final class DeliveryLog implements DeliveryHandler
 {
+    /** The latency of a message that was skipped. */
+    static final long LOST = -1;
+
     private final long[] nextSequences = new long[LinkMessage.SMALL_STREAM + 1];
     private final LongArrayList latenciesNs = new LongArrayList();
+    private long small;
     private long bulk;
     private long skipped;
     private long misordered;
@@ -37,6 +42,11 @@ final class DeliveryLog implements DeliveryHandler
         nextSequences[stream] = sequence + 1;
         if (stream == LinkMessage.SMALL_STREAM)
         {
+            while (latenciesNs.size() < sequence)
+            {
+                latenciesNs.addLong(LOST);
+            }
+            small++;
             latenciesNs.addLong(System.nanoTime() - buffer.getLong(offset + LinkMessage.SCHEDULED_NS_OFFSET));
         }
         else
@@ -53,12 +63,17 @@ final class DeliveryLog implements DeliveryHandler
 
     synchronized Deliveries snapshot()
     {
-        return new Deliveries(System.nanoTime(), bulk, skipped, misordered, gaps, latenciesNs.size());
+        return new Deliveries(System.nanoTime(), bulk, skipped, misordered, gaps, small);
     }
 
-    /** Returns the latencies in nanoseconds, separated by spaces. */
+    /** Returns the latency in nanoseconds or {@link #LOST} for each sequence number, separated by spaces. */
     synchronized String formatLatencies()
     {
         return latenciesNs.stream().map(String::valueOf).collect(Collectors.joining(" "));
+    }
+
+    static long[] parseLatencies(final String line)
+    {
+        return line.isEmpty() ? new long[0] : Arrays.stream(line.split(" ")).mapToLong(Long::parseLong).toArray();
     }
 }

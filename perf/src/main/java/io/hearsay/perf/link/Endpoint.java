@@ -1,12 +1,12 @@
 package io.hearsay.perf.link;
 
-import io.hearsay.perf.baselines.Product;
-import io.hearsay.perf.baselines.Background;
-import io.hearsay.perf.baselines.Baselines;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.locks.LockSupport;
 
+import io.hearsay.perf.baselines.Background;
+import io.hearsay.perf.baselines.Baselines;
+import io.hearsay.perf.baselines.Product;
 import io.hearsay.perf.rig.ChildJvm;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -38,7 +38,8 @@ final class Endpoint
             case HEARSAY -> Baselines.start("hearsay-polling", spec.node(), log);
             case TCP -> new TcpProduct(spec.address(), log);
             case AERON -> Baselines.start("aeron-mdc", spec.node(), log);
-            case JGROUPS -> Baselines.start("jgroups", spec.node(), log);
+            case HEARSAY_MAX_LAG, AERON_MIN, AERON_MAX, JGROUPS ->
+                Baselines.start(spec.protocol().label(), spec.node(), log);
         };
     }
 

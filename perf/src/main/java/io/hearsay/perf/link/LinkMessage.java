@@ -21,7 +21,7 @@ final class LinkMessage
     static final int MAX_LENGTH = 1024 * 1024;
     static final int SMALL_LENGTH = 64;
 
-    /** The stream of small messages whose latency is measured. It has the highest ID. */
+    /** The stream whose latency is measured. It has the highest ID, and its messages count as small at any length. */
     static final int SMALL_STREAM = 255;
 
     private LinkMessage()

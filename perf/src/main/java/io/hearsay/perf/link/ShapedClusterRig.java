@@ -5,7 +5,6 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -56,7 +55,7 @@ public final class ShapedClusterRig implements Rig
                     final Row row = new Row().of("nodes", nodes).of("host Mbit/s", mbps)
                         .of("zone link", link == null ? text : link).of("system", system);
                     try (SwitchedNetwork network = new SwitchedNetwork(nodes, mbps, link);
-                        Broadcast broadcast = new Broadcast(network, Protocol.valueOf(system.toUpperCase(Locale.ROOT))))
+                        Broadcast broadcast = new Broadcast(network, Protocol.named(system)))
                     {
                         results.add(measure(network, broadcast, options, row));
                         out.println("round " + round + ": " + row);

@@ -84,9 +84,9 @@ final class Transfer implements AutoCloseable
     /** Returns the one-way latencies of the small messages that have arrived. */
     Samples latenciesMs() throws IOException
     {
-        return new Samples(Arrays.stream(endpoints.get(0).call(Request.LATENCIES.name()).split(" "))
-            .filter((word) -> !word.isEmpty())
-            .map((word) -> Long.parseLong(word) / 1e6)
+        return new Samples(Arrays.stream(DeliveryLog.parseLatencies(endpoints.get(0).call(Request.LATENCIES.name())))
+            .filter((latencyNs) -> latencyNs != DeliveryLog.LOST)
+            .mapToObj((latencyNs) -> latencyNs / 1e6)
             .toList());
     }
 
