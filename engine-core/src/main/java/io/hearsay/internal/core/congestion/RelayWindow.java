@@ -28,7 +28,7 @@ public final class RelayWindow
     private static final long MAX_SAMPLE_NS = 2_000_000_000;
 
     /** In a busy network without a slow member, no member's queueing delay exceeds the median by a larger factor. */
-    private static final int MAX_SPREAD = Integer.getInteger("sp", 4);
+    private static final int MAX_SPREAD = 4;
     private static final int MAX_PACKETS = 2_048;
     private static final double MAX_FACTOR = 2;
 

@@ -15,6 +15,7 @@ public final class MemberRing
     /** The number of peers that a node monitors, half on each side of its position. */
     public static final int NEIGHBOR_COUNT = 16;
 
+    private final OmittedPeers omitted = new OmittedPeers();
     private final ArrayList<Peer> peers = new ArrayList<>();
     private long localPosition;
     private boolean hasNewNeighbors;
@@ -75,6 +76,11 @@ public final class MemberRing
     public ArrayList<Peer> all()
     {
         return peers;
+    }
+
+    public OmittedPeers omitted()
+    {
+        return omitted;
     }
 
     int neighborCount()

@@ -141,6 +141,12 @@ public final class Relay
         return true;
     }
 
+    /** Notes the members that the route of any routed push omits. */
+    public void onRoute(final DirectBuffer buffer, final int body)
+    {
+        ring.omitted().onRoute(buffer, body, clock.nowNs());
+    }
+
     /** Forwards the valid body of a routed push to the arc in its route. */
     public void forward(final DirectBuffer buffer, final int body, final int bodyLength)
     {
@@ -257,14 +263,8 @@ public final class Relay
 
     private boolean isReachable(final Peer peer)
     {
-        for (int i = 0; i < omittedTags.length && omittedTags[i] != 0; i++)
-        {
-            if (omittedTags[i] == RouteFlyweight.tag(peer.position()))
-            {
-                return false;
-            }
-        }
-        return peer.id() != publisher && MemberState.of(peer, clock.nowNs()).isReachable();
+        return peer.id() != publisher && !RouteFlyweight.isOmitted(omittedTags, peer.position()) &&
+            MemberState.of(peer, clock.nowNs()).isReachable();
     }
 
     /** Estimates the delay that a relay would add. Its ACKs share an uplink with the packets that it forwards. */

@@ -14,6 +14,10 @@ public record RelayingAcceptor(LocalNode localNode, Relay relay, Acceptor accept
 
     void accept(final Packet packet)
     {
+        if (packet.isRouted())
+        {
+            relay.onRoute(packet.buffer, packet.body);
+        }
         if (relays(packet) && !packet.hasRejection())
         {
             relay.forward(packet.buffer, packet.body, packet.bodyLength);

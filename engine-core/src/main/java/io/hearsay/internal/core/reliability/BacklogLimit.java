@@ -17,6 +17,10 @@ final class BacklogLimit
 {
     private static final long BACKLOG_NS = 150 * CycleClock.MS_NS;
     private static final long DOUBLING_NS = 10 * CycleClock.MS_NS;
+    private static final long MAX_STALL_NS = 2_000 * CycleClock.MS_NS;
+
+    /** The bytes per nanosecond that any member is assumed to manage, so that light traffic is not delayed. */
+    private static final double MIN_RATE = 32e3 / 1e9;
 
     /** The bytes that the log released in about {@link #BACKLOG_NS} before {@link #releasedNs}. */
     private double recentLength;
@@ -37,12 +41,18 @@ final class BacklogLimit
     {
         final PeerProgress progress = member.broadcastProgress();
         final NetworkPath path = member.path();
+        final long waitingNs = nowNs - progress.waitingSinceNs();
+        if (member.isBelowMinimumMtu() || nowNs - progress.stalledSinceNs() >= MAX_STALL_NS)
+        {
+            return Long.MAX_VALUE; // Publishing less would not help this member.
+        }
+
         final double recentRate = recentLength / BACKLOG_NS;
         // A link that has just become slow shows its new rate in its window and its RTT first.
         final double rate = path.isCongested() ?
             Math.min(recentRate, (double)path.congestionWindow() / path.rtt().smoothedNs()) : recentRate;
-        final long waitingNs = nowNs - progress.waitingSinceNs();
-        final double length = path.congestionWindow() + rate * (BACKLOG_NS + 2 * member.rttNs() + waitingNs);
+        final double length =
+            path.congestionWindow() + Math.max(MIN_RATE, rate) * (BACKLOG_NS + 2 * member.rttNs() + waitingNs);
         final long silenceNs = progress.wasTrailingAtAck() ? 0 : Math.min(waitingNs, nowNs - member.lastSeenNs());
         return (long)Math.scalb(length, (int)(silenceNs / (DOUBLING_NS + path.rtt().timeoutNs())));
     }

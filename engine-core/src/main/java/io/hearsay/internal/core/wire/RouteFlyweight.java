@@ -91,4 +91,17 @@ public final class RouteFlyweight
     {
         buffer.putShort(offset + OMITTED_OFFSET + index * Short.BYTES, (short)tag, BIG_ENDIAN);
     }
+
+    /** Returns true if the tags of a route include that of a position. */
+    public static boolean isOmitted(final int[] tags, final long position)
+    {
+        for (int i = 0; i < tags.length && tags[i] != 0; i++)
+        {
+            if (tags[i] == tag(position))
+            {
+                return true;
+            }
+        }
+        return false;
+    }
 }

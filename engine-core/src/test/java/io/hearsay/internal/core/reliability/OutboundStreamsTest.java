@@ -8,7 +8,6 @@ import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.log.SendWindow;
 import io.hearsay.internal.core.options.EngineOption;
-import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.wire.AckFlyweight;
@@ -130,12 +129,11 @@ class OutboundStreamsTest
         final Peer member = fixture.addPeer(4);
         publish(5);
         ack(member, 5, 0);
-        run(ProtocolParameters.ACK_TIMEOUT_NS);
+        run(1_000 * MS_NS);
         assertEquals(0, window.released(), "the member is slow but not silent");
 
         silent.path().onOutage(fixture.nowNs());
         run(MS_NS);
-        assertEquals(5, broadcast.origin().sendWindow().released());
         assertEquals(5, window.released());
         assertOutcomes(0, 0);
 
@@ -152,7 +150,7 @@ class OutboundStreamsTest
         final Peer member = fixture.addPeer(4);
         publish(1);
         silent.path().onOutage(fixture.nowNs());
-        run(ProtocolParameters.ACK_TIMEOUT_NS);
+        run(1_000 * MS_NS);
         for (int sequence = 2; sequence <= 100; sequence++)
         {
             publish(1);

@@ -91,7 +91,8 @@ class AntiEntropyScenarioTest
         cluster.network().partition(isolated, List.of(cluster.node(0).address(), cluster.node(1).address()));
         for (int i = 0; i < 5_000; i++)
         {
-            assertTrue(cluster.node(0).client().offer("during the partition, and then some more " + i));
+            final String text = "during the partition, and then some more " + i;
+            cluster.runUntil(() -> cluster.node(0).client().offer(text), SECOND_NS);
             cluster.run(MS_NS / 2);
         }
         cluster.network().heal();

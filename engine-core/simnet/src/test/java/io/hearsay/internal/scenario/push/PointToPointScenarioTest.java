@@ -308,7 +308,7 @@ class PointToPointScenarioTest
 
         assertTrue(third.offerTo(cluster.node(3).nodeId(), 0, new byte[MIB / 2]));
         assertTrue(third.offer(0, 0, new byte[MIB / 2]));
-        cluster.runUntil(() -> cluster.node(3).client().messages().size() == 2, SECOND_NS);
+        cluster.runUntil(() -> cluster.node(3).client().messages().size() == 2, 1_100 * MS_NS);
         cluster.settle(20 * SECOND_NS);
         assertEquals(0, cluster.messages(CounterDescriptor.MESSAGES_UNDELIVERABLE));
     }

@@ -190,7 +190,8 @@ class RelayScenarioTest
 
         final long elapsedNs = stream(cluster, SIZE - 1, 4 * MESSAGES);
 
-        assertTrue(cluster.node(5).messages(CounterDescriptor.MESSAGES_BY_PUSH) > 2 * MESSAGES);
+        final long pushed = cluster.node(5).messages(CounterDescriptor.MESSAGES_BY_PUSH);
+        assertTrue(pushed > 2 * MESSAGES, pushed + " messages were pushed in " + elapsedNs + " ns");
         assertTrue(elapsedNs < SECOND_NS, "Elapsed time: " + elapsedNs + " ns");
     }
 

@@ -48,7 +48,7 @@ class ReceiptScenarioTest
         cluster.node(3).pause(2 * SECOND_NS);
         client.offer("wait for it");
 
-        cluster.run(SECOND_NS);
+        cluster.run(1_100 * MS_NS);
         assertEquals(0, client.confirmedPosition());
         assertEquals(
             0, cluster.node(0).counter(CounterDescriptor.UNACKED_BYTES),

@@ -28,7 +28,9 @@ class ResourceExhaustionScenarioTest
     @Test
     void shouldRecoverAfterEverySecondPushIsLost()
     {
-        final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.MAX_ORIGINS, 16).start(3);
+        // Without maxLag, the publisher would slow down before the member has many holes.
+        final SimulatedCluster cluster = new SimulatedCluster(1)
+            .set(EngineOption.MAX_ORIGINS, 16).set(EngineOption.MAX_LAG, 10 * SECOND_NS).start(3);
         cluster.run(300 * MS_NS);
         final String victim = cluster.node(2).address();
         final AtomicInteger pushes = new AtomicInteger();
