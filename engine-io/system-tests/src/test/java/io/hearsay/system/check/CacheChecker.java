@@ -1,5 +1,6 @@
 package io.hearsay.system.check;
 
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -7,7 +8,7 @@ import java.util.function.Consumer;
 
 import io.hearsay.Member;
 
-/** Checks that a cache is cleared or bypassed only if its node may have missed an invalidation. */
+/** Checks that a cache is cleared or bypassed if, and only if, its node may have missed an invalidation. */
 record CacheChecker(History history, Consumer<Violation> report)
 {
     private static final long FIRST_REPEAT_NS = 5 * Timeouts.SECOND_NS;
@@ -20,6 +21,24 @@ record CacheChecker(History history, Consumer<Violation> report)
             node.cacheClears.stream().filter(clear -> !mayHaveMissedInvalidation(node, clear, repeatCounts))
                 .forEach(clear -> report.accept(new Violation(
                     Rule.NEEDLESS_CACHE_CLEAR, node, node, null, clear, "lost its cache entries " + clear)));
+        }
+        history.operations.stream()
+            .filter(operation -> operation.type() == Operation.Type.INVALIDATE && operation.isConfirmed())
+            .forEach(invalidation -> history.nodes.forEach(node -> checkInvalidation(node, invalidation)));
+    }
+
+    /** A reachable member must soon apply a confirmed invalidation or bypass its caches, even if it is out of sync. */
+    private void checkInvalidation(final NodeHistory node, final Operation invalidation)
+    {
+        final NodeHistory publisher = invalidation.node();
+        final long hitNs = node.lastCacheHitNs(invalidation.key(), invalidation.startNs());
+        final Interval stale = new Interval(invalidation.endNs(), hitNs);
+        if (stale.lengthNs() > Timeouts.TOLERANCE_NS &&
+            stale.lengthNs() > Timeouts.TOLERANCE_NS + history.faults.delayNs(f -> f.affects(node, publisher), stale) &&
+            !history.isUnreachable(node, publisher, Interval.at(hitNs), 0))
+        {
+            report.accept(new Violation(
+                Rule.STALE_CACHE_ENTRY, node, invalidation, "had no effect until " + History.format(hitNs)));
         }
     }
 
@@ -37,8 +56,13 @@ record CacheChecker(History history, Consumer<Violation> report)
             .add(Excuse.CLEAR_AFTER_GAP,
                 node.listener().gaps().stream().anyMatch(gap -> period.covers(gap.timeNs(), gap.timeNs())))
             .add(Excuse.CLEAR_AFTER_PAUSE, history.faults.has(node, Fault.Kind.PAUSE, period))
+            // The lease of the caches lasts for half of maxLag, and its renewal needs two timers.
+            .add(Excuse.CLEAR_LEASE_RENEWED_LATE, history.maxLagNs() > 0 &&
+                history.maxLagNs() / 2 < 2 * Timeouts.TOLERANCE_NS &&
+                history.faults.has(node, EnumSet.of(Fault.Kind.LATE_TIMERS, Fault.Kind.SLOW_CPU), period))
             .add(Excuse.CLEAR_READER_STALLED, history.faults.hasStalledReader(node, period))
             .add(Excuse.CLEAR_AT_VERDICT, changes.stream().anyMatch(change -> change.event() == Member.Event.FAILED))
+            .addFallback(Excuse.CLEAR_NEAR_MAX_LAG, () -> history.lag().mayBeNotified(node, period))
             .addFallback(Excuse.CLEAR_FAILED_MEMBER_REPLACED, () ->
                 changes.stream().anyMatch(change -> verdicts.stream().anyMatch(verdict -> ends(verdict, change))))
             .addFallback(Excuse.CLEAR_MEMBER_UNREACHABLE, () -> history.nodes.stream()

@@ -2,6 +2,7 @@ package io.hearsay.system.check;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import io.hearsay.GapCause;
 import io.hearsay.Member;
@@ -16,6 +18,7 @@ import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.system.check.ClientHistory.Kind;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -251,6 +254,42 @@ class CheckersTest
         assertTrue(brokenRules().contains(Rule.SILENT_LOSS));
     }
 
+    @ParameterizedTest
+    @CsvSource({"500, 2, 1, true", "0, 1, 1, false", "1500, 1, 1, false", "500, 3, 1, false", "500, 1, 2, false"})
+    void shouldLetReceiptOmitOnlyMinorityBeyondMaxLag(
+        final int maxLagMs, final int minMembers, final int pausedCount, final boolean isAllowed)
+    {
+        confirmDuringPause(maxLagMs, minMembers, Arrays.copyOf(new NodeHistory[]{b, addMember()}, pausedCount));
+
+        assertEquals(isAllowed, !brokenRules().contains(Rule.FALSE_RECEIPT));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"999, false", "1000, true"})
+    void shouldAcceptEvictionOnlyAfterPauseOfOneSecond(final long pauseMs, final boolean isAllowed)
+    {
+        history.faults.add(new Fault(Fault.Kind.PAUSE, Set.of(b), Interval.at(nowNs).extend(0, pauseMs * 1_000_000)));
+        history.begin(a, Operation.Type.PUBLISH, Subscriber.BULK, 16 << 20, nowNs);
+        nowNs += SECOND_NS;
+        gap(1);
+
+        assertEquals(isAllowed, !brokenRules().contains(Rule.NEEDLESS_GAP));
+    }
+
+    private NodeHistory addMember()
+    {
+        a.listener().add(new Subscriber.MemberChange(0, Member.Event.JOINED, 3));
+        return finish(join("c", 3, 0, null));
+    }
+
+    private void confirmDuringPause(final int maxLagMs, final int minMembers, final NodeHistory... paused)
+    {
+        history.maxLag(Duration.ofMillis(maxLagMs));
+        history.minMembers(minMembers);
+        List.of(paused).forEach(node -> fault(Fault.Kind.PAUSE, node, 2));
+        write(Operation.Type.INVALIDATE);
+    }
+
     private void loseMessageOfNewId(final long gapNodeId)
     {
         publishWithNewId(a, b);
@@ -314,6 +353,17 @@ class CheckersTest
                 () -> a.clientTraces.add(ClientTraces.Kind.ENTRY, attach(Kind.KILLED).toString());
             case NEEDLESS_GAP -> () -> gap(1);
             case AVOIDABLE_LOSS -> this::loseMessageInShortOutage;
+            case TOO_MANY_GAPS -> () ->
+            {
+                confirmDuringPause(500, 1, b, addMember());
+                IntStream.range(0, 5).forEach(ignore -> gap(1));
+            };
+            case STALLED_BY_MINORITY -> () ->
+            {
+                fault(Fault.Kind.PAUSE, addMember(), 2);
+                b.listener().add(new Subscriber.Delivery(2 * SECOND_NS + SECOND_NS / 5, publish(), A, true));
+            };
+            case STALE_CACHE_ENTRY -> () -> b.onCacheHit(write(Operation.Type.INVALIDATE).key(), 0, nowNs + SECOND_NS);
             case STARTED_TOO_EARLY -> this::deliverToLaterProcess;
             case STARTED_TOO_LATE, FAILURE_NOT_REPORTED -> this::publish;
             case LOST_AT_RESTART -> this::crashInListener;

@@ -9,6 +9,7 @@ public enum Excuse
     // A subscriber got a gap.
     GAP_READER_STALLED,
     GAP_READER_SKIPS,
+    GAP_READER_BEYOND_MAX_LAG,
     GAP_PUBLISHER_CRASHED,
     GAP_IN_STREAM_OF_FORMER_ID,
     GAP_IN_STREAM_TO_FORMER_ID,
@@ -20,6 +21,7 @@ public enum Excuse
     GAP_PUBLISHER_LEFT_DURING_OUTAGE,
     GAP_OTHER_SOURCE_FAILED,
     GAP_EVICTED_DURING_OUTAGE,
+    GAP_EVICTED_BEYOND_MAX_LAG,
 
     // A message was declared lost although a peer had received it. Each message counts once per peer.
     LOSS_PEER_CRASHED,
@@ -34,6 +36,7 @@ public enum Excuse
     LOSS_NODE_CHANGED_ID,
     LOSS_LONG_OUTAGE,
     LOSS_EVICTED,
+    LOSS_SKIPPED_BEYOND_MAX_LAG,
 
     // A subscriber got neither a message nor a gap.
     NO_GAP_SUBSCRIBER_STOPPED,
@@ -88,6 +91,7 @@ public enum Excuse
     // A receipt succeeded without a listed member.
     UNCOVERED_MEMBER_CATCHING_UP,
     UNCOVERED_VERDICT_EVENT_PENDING,
+    UNCOVERED_MEMBER_BEYOND_MAX_LAG,
 
     // A delivery, a response or a receipt took more than a second.
     DELAY_CATCH_UP_ON_SLOW_LINK,
@@ -105,6 +109,13 @@ public enum Excuse
     DELAY_READER_SLOW,
     DELAY_UNREACHABLE_OR_STARVED,
     DELAY_ID_CHANGED,
+    DELAY_SLOW_RECEIVER_WITH_MAX_LAG,
+    DELAY_UNTIL_MAX_LAG,
+
+    // A delivery was delayed beside a paused or crashed minority.
+    STALL_LOG_FULL,
+    STALL_BACKLOG_ON_POOR_NETWORK,
+    STALL_CLIENT_PAUSED,
 
     // A node became RUNNING without a value, or served a request before.
     READY_SERVER_UNKNOWN_AT_CLOSE,
@@ -139,6 +150,8 @@ public enum Excuse
     CLEAR_AFTER_PAUSE,
     CLEAR_READER_STALLED,
     CLEAR_AT_VERDICT,
+    CLEAR_NEAR_MAX_LAG,
+    CLEAR_LEASE_RENEWED_LATE,
     CLEAR_FAILED_MEMBER_REPLACED,
     CLEAR_MEMBER_UNREACHABLE,
     CLEAR_MEMBER_LEFT_DURING_JOIN,
@@ -179,6 +192,8 @@ public enum Excuse
     WARNING_REAL_LINK_SATURATED,
     WARNING_LIMITED_BY_ROUND_TRIPS,
     WARNING_LIMITED_BY_IMPAIRED_MEMBER,
+    WARNING_MEMBER_BEYOND_MAX_LAG,
+    WARNING_NODE_BEYOND_MAX_LAG,
 
     // A client missed a message without a report, or read an existing key as absent.
     CLIENT_STOPPED_BEFORE_REPORT,

@@ -121,8 +121,19 @@ public final class Faults
         return outages(first, second, period).stream().anyMatch(outage -> withRecovery(outage).lengthNs() >= minNs);
     }
 
+    /** Returns true if an outage consists of pauses that are each too short to end the retention for a member. */
+    boolean hasOnlyShortPauses(final NodeHistory first, final NodeHistory second, final Interval outage)
+    {
+        final Predicate<Fault> isOnPath = fault -> fault.affects(first, second);
+        final List<Fault> parts = during(Fault.OUTAGES, outage).filter(isOnPath).toList();
+        final long delayNs = delayNs(isOnPath, outage);
+        return parts.stream().allMatch(fault -> fault.kind() == Fault.Kind.PAUSE) &&
+            Interval.merge(parts.stream().map(pause -> pause.period().extend(0, delayNs))).stream()
+                .allMatch(silence -> silence.lengthNs() < Timeouts.RETENTION_NS);
+    }
+
     /** Extends an outage by the time to resume contact. Retries back off, so that time grows with the outage. */
-    private static Interval withRecovery(final Interval outage)
+    static Interval withRecovery(final Interval outage)
     {
         return outage.extend(0, Timeouts.TOLERANCE_NS + Math.min(outage.lengthNs(), Timeouts.PEER_NS));
     }

@@ -26,6 +26,7 @@ record GapChecker(History history, Consumer<Violation> report)
             if (!subscriber.gaps().isEmpty())
             {
                 checkGaps(subscriber);
+                history.nodes.forEach(publisher -> checkGapCount(subscriber, publisher));
                 history.streamsOf(subscriber).forEach(stream -> stream.missing()
                     .filter(stream::hasStartedBefore).forEach(message -> checkLoss(subscriber, stream, message)));
             }
@@ -57,6 +58,28 @@ record GapChecker(History history, Consumer<Violation> report)
         }
     }
 
+    /** A member that is out of sync skips to the end with its second gap, so the next gap needs another full log. */
+    private void checkGapCount(final Subscriber subscriber, final NodeHistory publisher)
+    {
+        history.lag().outOfSync(publisher, subscriber.node(), Interval.ALWAYS).forEach(episode ->
+        {
+            final long count = gapCount(subscriber, publisher, Subscriber.EVENTS, episode);
+            if (count > 2 * (2 + history.load().halfLogs(publisher, episode)))
+            {
+                report.accept(new Violation(Rule.TOO_MANY_GAPS, subscriber.node(), publisher, null, episode,
+                    subscriber + " got " + count + " gaps from " + publisher + " " + episode));
+            }
+        });
+    }
+
+    private static long gapCount(
+        final Subscriber subscriber, final NodeHistory publisher, final String topic, final Interval period)
+    {
+        return subscriber.events(Subscriber.GapNotice.class).stream()
+            .filter(gap -> gap.cause() == GapCause.LOST && gap.appliesTo(topic) && publisher.hasNodeId(gap.nodeId()))
+            .filter(gap -> period.covers(gap.timeNs(), gap.timeNs())).count();
+    }
+
     /** The period includes the recent past, and reaches back to the last message that was delivered. */
     private boolean hasReason(
         final Subscriber subscriber, final NodeHistory publisher, final Subscriber.GapNotice gap, final Interval recent,
@@ -68,6 +91,8 @@ record GapChecker(History history, Consumer<Violation> report)
             case LOST -> mayBeUnavailable(node, publisher, gap, period);
             case SLOW_CONSUMER -> history.excuses()
                 .add(Excuse.GAP_READER_STALLED, hasStalled(subscriber, gap, recent))
+                .add(Excuse.GAP_READER_BEYOND_MAX_LAG, history.lag().overrunReaders(node, recent)
+                    .anyMatch(reader -> subscriber.isReader(reader) && gap.appliesTo(reader)))
                 // A client that has chosen to skip has a stall timeout of zero.
                 .add(Excuse.GAP_READER_SKIPS, subscriber.skipsWhenSlow() && history.load().mayEvict(node, history.faults
                     .at(node, Fault.SLOW_READERS, recent).map(Fault::period).reduce(recent, Interval::span)))
@@ -99,7 +124,8 @@ record GapChecker(History history, Consumer<Violation> report)
             .add(Excuse.GAP_ORIGIN_TABLE_FULL, history.faults.any(Fault.Kind.FULL_ORIGIN_TABLE, period))
             .add(Excuse.GAP_NODE_LOST_SEED, history.hasLostSeed(node, period))
             .add(Excuse.GAP_PUBLISHER_LOST_SEED, history.hasLostSeed(publisher, period))
-            .add(Excuse.GAP_LONG_OUTAGE, history.faults.hasOutage(node, publisher, period, Timeouts.PEER_NS))
+            .add(Excuse.GAP_LONG_OUTAGE,
+                !outages.isEmpty() && history.faults.hasOutage(node, publisher, period, Timeouts.PEER_NS))
             .add(Excuse.GAP_CLOSE_TIMED_OUT, hasLeft && publisher.hasExceededCloseTimeout())
             .add(Excuse.GAP_PUBLISHER_LEFT_DURING_OUTAGE,
                 hasLeft && !outages.isEmpty() && !history.hadToServe(publisher, node))
@@ -107,6 +133,8 @@ record GapChecker(History history, Consumer<Violation> report)
                 hasLeft && !outages.isEmpty() && hasLostOtherSource(node, publisher, gap.timeNs()))
             .add(Excuse.GAP_EVICTED_DURING_OUTAGE,
                 outages.stream().anyMatch(outage -> history.load().mayEvict(publisher, outage.span(period))))
+            .add(Excuse.GAP_EVICTED_BEYOND_MAX_LAG, history.load().mayEvict(publisher, period) &&
+                history.lag().mayBeOutOfSync(publisher, node, period))
             .accept();
     }
 
@@ -119,12 +147,19 @@ record GapChecker(History history, Consumer<Violation> report)
             .stream().anyMatch(outage -> outage.endNs() > peer.stopNs())));
     }
 
+    /** Omits short pauses, which must not cause a loss. */
     private List<Interval> outagesAndDowntime(final NodeHistory node, final NodeHistory peer, final Interval period)
     {
         final List<Interval> outages = new ArrayList<>();
         for (NodeHistory process = node; process != null; process = process.journalPredecessor())
         {
-            outages.addAll(history.faults.outages(process, peer, period));
+            for (final Interval outage : history.faults.outages(process, peer, period))
+            {
+                if (!history.faults.hasOnlyShortPauses(process, peer, outage))
+                {
+                    outages.add(outage);
+                }
+            }
             if (process.journalPredecessor() != null && process.startNs() >= period.startNs())
             {
                 outages.add(new Interval(process.journalPredecessor().stopNs(), process.startNs()));
@@ -187,6 +222,9 @@ record GapChecker(History history, Consumer<Violation> report)
             .add(Excuse.LOSS_LONG_OUTAGE,
                 !hasStopped && history.faults.hasOutage(node, peer, declaring, Timeouts.GAP_NS))
             .add(Excuse.LOSS_EVICTED, !retains(peer, message, Math.min(gapNs, peer.endNs())))
+            .addFallback(Excuse.LOSS_SKIPPED_BEYOND_MAX_LAG, () -> history.lag()
+                .outOfSync(message.node(), node, declaring).map(episode -> new Interval(episode.startNs(), gapNs))
+                .anyMatch(episode -> gapCount(node.listener(), message.node(), message.key(), episode) > 1))
             .accept();
     }
 

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 import io.hearsay.internal.core.spi.Warning;
 
@@ -34,6 +36,7 @@ public final class History
     public final List<ClientHistory> clients = new ArrayList<>();
     public final List<Operation> operations = new ArrayList<>();
     public final List<OneWayMessage> oneWayMessages = new ArrayList<>();
+    public final Set<String> invalidatedKeys = new TreeSet<>();
     public final Faults faults = new Faults();
     /** The periods in which the machine that runs real processes had no processor time to spare. */
     public final List<Interval> busyPeriods = new ArrayList<>();
@@ -45,6 +48,8 @@ public final class History
     private final long schedulingDelayNs;
     private final Excuses.Counts excuseCounts = new Excuses.Counts();
     private Load load;
+    private Lag lag;
+    private long maxLagNs;
     private int minMembers = 1;
     private long endNs;
     private boolean mayHavePurged;
@@ -107,6 +112,7 @@ public final class History
     {
         endNs = nowNs;
         load = new Load(this);
+        lag = new Lag(this);
         final List<Violation> violations = new ArrayList<>();
         new DeliveryChecker(this, violations::add).check();
         clients.forEach(client -> new ClientChecker(this, client, violations::add).check());
@@ -122,6 +128,7 @@ public final class History
         new StartPositionChecker(this, violations::add).check();
         new DurabilityChecker(this, violations::add).check();
         new IsolationChecker(this, violations::add).check();
+        new PauseChecker(this, violations::add).check();
         new SilenceChecker(this, violations::add).check();
         new CacheChecker(this, violations::add).check();
         new OneWayChecker(this, violations::add).check();
@@ -156,6 +163,30 @@ public final class History
     int minMembers()
     {
         return minMembers;
+    }
+
+    /** Records the value of the option <code>maxLag</code>, which all nodes share. */
+    public void maxLag(final Duration maxLag)
+    {
+        maxLagNs = maxLag.toNanos();
+    }
+
+    public long maxLagNs()
+    {
+        return maxLagNs;
+    }
+
+    Lag lag()
+    {
+        return lag;
+    }
+
+    /** Returns the other processes that a node listed at any time in a period, or when it began to close. */
+    List<NodeHistory> membersOf(final NodeHistory node, final Interval period)
+    {
+        final Interval listed = new Interval(Math.min(period.startNs(), node.stopNs()), period.endNs());
+        return nodes.stream()
+            .filter(member -> member != node && node.presenceOf(member).stream().anyMatch(listed::overlaps)).toList();
     }
 
     public static String format(final long timeNs)

@@ -1,5 +1,11 @@
 package io.hearsay.system.check;
 
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.stream.Stream;
+
 /** A period of time that includes both ends. The end may be {@link History#NEVER}. */
 public record Interval(long startNs, long endNs)
 {
@@ -8,6 +14,15 @@ public record Interval(long startNs, long endNs)
     public static Interval at(final long timeNs)
     {
         return new Interval(timeNs, timeNs);
+    }
+
+    /** Joins the periods that overlap, and returns the result in order. */
+    static List<Interval> merge(final Stream<Interval> periods)
+    {
+        final Deque<Interval> merged = new ArrayDeque<>();
+        periods.sorted(Comparator.comparingLong(Interval::startNs)).forEach(next ->
+            merged.add(!merged.isEmpty() && merged.getLast().overlaps(next) ? merged.removeLast().span(next) : next));
+        return List.copyOf(merged);
     }
 
     public boolean covers(final long fromNs, final long toNs)

@@ -1,6 +1,5 @@
 package io.hearsay.system.check;
 
-import java.util.EnumSet;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -39,6 +38,9 @@ record IsolationChecker(History history, Consumer<Violation> report)
         final NodeHistory sender = message.node();
         if (period.lengthNs() > LIMIT_NS && !excuses(message, node, period, fault -> true)
             .addFallback(Excuse.DELAY_CATCH_UP_ON_SLOW_LINK, () -> sharesSlowLinkWithCatchUp(sender, period))
+            .addFallback(Excuse.DELAY_SLOW_RECEIVER_WITH_MAX_LAG, () ->
+                history.faults.limitsThroughput(fault -> fault.affects(sender, node), period) &&
+                (period.lengthNs() <= history.maxLagNs() || history.lag().mayBeOutOfSync(sender, node, period)))
             .addFallback(Excuse.DELAY_LOCAL_DELIVERY_WHILE_ISOLATED, () ->
                 node == sender && hasBacklogWhileIsolated(sender, period))
             .accept())
@@ -109,22 +111,34 @@ record IsolationChecker(History history, Consumer<Violation> report)
             .add(Excuse.DELAY_OWN_BACKLOG, history.load().hasBacklog(operation, period))
             .add(Excuse.DELAY_NOT_READY, Math.max(sender.readyNs(), receiver.readyNs()) > period.startNs())
             .addFallback(Excuse.DELAY_PATH_SLOW, () -> excessNs <= faults.delayNs(isOnPath, period) +
-                fanOutNs(operation, period) + missedTurnsNs(period, isOnPath) +
-                competitionNs(operation, period, isOnPath))
+                fanOutNs(operation, period) + competitionNs(operation, period, isOnPath))
             // The completion of a future is observed by a dependent stage.
             .addFallback(Excuse.DELAY_STAGE_BLOCKED, () ->
                 period.equals(operation.period()) && faults.has(sender, Fault.Kind.BLOCKED_STAGE, period))
             .addFallback(Excuse.DELAY_READER_SLOW, () -> faults.hasSlowReaderOf(topic, period))
             .addFallback(Excuse.DELAY_UNREACHABLE_OR_STARVED, () -> !areHealthy(sender, receiver, period))
+            .addFallback(Excuse.DELAY_UNTIL_MAX_LAG, () -> awaitsMaxLag(operation, period))
             .addFallback(Excuse.DELAY_ID_CHANGED, () -> faults.has(sender, Fault.Kind.CLOCK_STEP, period) ||
                 faults.has(receiver, Fault.Kind.CLOCK_STEP, period));
+    }
+
+    /**
+     * With <code>maxLag</code>, a slow member's backlog is not kept short. Receipts wait for that backlog for up to
+     * twice <code>maxLag</code>, and so do deliveries if it fills the log.
+     */
+    private boolean awaitsMaxLag(final Operation operation, final Interval period)
+    {
+        final long limitNs = 2 * history.maxLagNs();
+        return operation.type() != Operation.Type.REQUEST && period.lengthNs() <= limitNs &&
+            history.faults.limitsThroughput(fault -> true, period) &&
+            history.load().backlogs(period).findAny().isPresent() &&
+            (period.equals(operation.period()) || history.load().mayEvict(operation.node(), period.extend(limitNs, 0)));
     }
 
     /** While no member responds, the backlog of one flow stops all broadcasts, which includes their local delivery. */
     private boolean hasBacklogWhileIsolated(final NodeHistory node, final Interval period)
     {
-        final List<NodeHistory> members = history.nodes.stream()
-            .filter(member -> member != node && node.presenceOf(member).stream().anyMatch(period::overlaps)).toList();
+        final List<NodeHistory> members = history.membersOf(node, period);
         return history.load().backlogs(period).anyMatch(backlog -> backlog.node() == node) && !members.isEmpty() &&
             members.stream().allMatch(member -> history.isUnreachable(node, member, period, 0));
     }
@@ -136,15 +150,6 @@ record IsolationChecker(History history, Consumer<Violation> report)
             sender.presenceOf(member).stream().skip(1).anyMatch(presence ->
             period.extend(period.lengthNs(), 0).overlaps(Interval.at(presence.startNs()))) &&
             history.faults.limitsThroughput(fault -> fault.affects(sender, member), period));
-    }
-
-    /** A starved node that also pauses misses its turns on the processor, until the others stop waiting for it. */
-    private long missedTurnsNs(final Interval period, final Predicate<Fault> isOnPath)
-    {
-        return history.faults.during(EnumSet.of(Fault.Kind.PAUSE), period.extend(Timeouts.TOLERANCE_NS, 0))
-            .filter(isOnPath)
-            .filter(pause -> pause.nodes().stream().anyMatch(node -> history.faults.isStarved(node, pause.period())))
-            .mapToLong(pause -> Math.min(Timeouts.TOLERANCE_NS, pause.period().lengthNs())).sum();
     }
 
     /** A publisher's own link carries the queue once more for each further peer. */

@@ -18,6 +18,8 @@ final class Load
     static final int BACKLOG_LENGTH = 64 << 10;
     /** An upper bound for the headers that a log or table adds to an operation. */
     private static final int OVERHEAD = 128;
+    /** A lower bound for the rate at which a simulated host sends a burst, which is a third of its link's rate. */
+    private static final long BYTES_PER_SECOND = 40_000_000;
 
     /** A period in which one flow of a node had a backlog. */
     record Backlog(NodeHistory node, String flow, Interval period)
@@ -29,6 +31,8 @@ final class Load
     private final RunningTotal startedBytes = new RunningTotal();
     private final RunningTotal endedBytes = new RunningTotal();
     private final RunningTotal tableBytes = new RunningTotal();
+    /** The time by which the operations that have started until a given time can have been sent to all nodes. */
+    private final TreeMap<Long, Long> drainedNs = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
 
     Load(final History history)
     {
@@ -38,6 +42,10 @@ final class Load
         for (final Operation operation : history.operations)
         {
             startedBytes.add(operation.startNs(), length(operation));
+            final long copies = history.nodes.stream()
+                .filter(node -> node.startNs() <= operation.startNs() && operation.startNs() <= node.endNs()).count();
+            drainedNs.put(operation.startNs(), Math.max(operation.startNs(), drainedNs.lastEntry().getValue()) +
+                copies * length(operation) * Timeouts.SECOND_NS / BYTES_PER_SECOND);
             flows.computeIfAbsent(List.of(operation.node(), operation.flow()), ignore -> new ArrayList<>())
                 .add(operation);
             final long growth = operation.isWrite() ?
@@ -66,14 +74,26 @@ final class Load
             .anyMatch(backlog -> backlog.node == operation.node() && backlog.flow.equals(operation.flow()));
     }
 
+    /** Returns the time for which a message from the start of a period can wait behind bursts without any fault. */
+    long queueingNs(final Interval period)
+    {
+        return Math.max(0, drainedNs.floorEntry(period.startNs()).getValue() - period.startNs());
+    }
+
     /** Returns true if the traffic of a period can fill half of a node's log, which may then evict older records. */
     boolean mayEvict(final NodeHistory node, final Interval period)
+    {
+        return halfLogs(node, period) > 0;
+    }
+
+    /** Returns how often the traffic of a period can fill half of a node's log. */
+    long halfLogs(final NodeHistory node, final Interval period)
     {
         // The table is copied through the log to each node that starts or returns from an outage.
         final long syncCount = history.faults.during(Fault.OUTAGES, period).count() +
             history.nodes.stream().filter(other -> period.covers(other.startNs(), other.startNs())).count();
-        return startedBytes.at(period.endNs()) - endedBytes.at(period.startNs() - 1) +
-            syncCount * tableBytes.at(period.endNs()) > node.sizes().logLength() / 2;
+        return (startedBytes.at(period.endNs()) - endedBytes.at(period.startNs() - 1) +
+            syncCount * tableBytes.at(period.endNs())) / (node.sizes().logLength() / 2);
     }
 
     /** Returns true if the keys that were written until a time may not fit into the smallest table. */

@@ -3,12 +3,16 @@ package io.hearsay.system.check;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 import io.hearsay.internal.core.spi.Warning;
@@ -93,6 +97,8 @@ public final class NodeHistory
     private final long startNs;
     private final Setup setup;
     private final Set<Long> nodeIds = new HashSet<>();
+    /** The time of the last hit of each cache entry, by key and load time. */
+    private final Map<String, NavigableMap<Long, Long>> cacheHitsNs = new HashMap<>();
     private long readyNs = History.NEVER;
     private long stopNs = History.NEVER;
     private long closedNs = History.NEVER;
@@ -162,6 +168,18 @@ public final class NodeHistory
     public void onReady(final long nowNs)
     {
         readyNs = Math.min(readyNs, nowNs);
+    }
+
+    public void onCacheHit(final String key, final long loadedNs, final long nowNs)
+    {
+        cacheHitsNs.computeIfAbsent(key, ignore -> new TreeMap<>()).put(loadedNs, nowNs);
+    }
+
+    /** Returns the last time at which the cache returned a value that was loaded before a given time, or 0. */
+    long lastCacheHitNs(final String key, final long loadedBeforeNs)
+    {
+        return Optional.ofNullable(cacheHitsNs.get(key)).map(hits -> hits.lowerEntry(loadedBeforeNs))
+            .map(Map.Entry::getValue).orElse(0L);
     }
 
     public void onClosing(final long nowNs)

@@ -18,6 +18,7 @@ import io.hearsay.GapCause;
 /**
  * A successful receipt means that every live member that is not catching up has the message or write. A receipt is
  * false if such a member was unreachable from the call until the confirmation, or if it never obtains the message.
+ * With <code>maxLag</code>, a receipt may also omit a minority that is {@linkplain Lag out of sync}.
  */
 record ReceiptChecker(History history, Consumer<Violation> report)
 {
@@ -29,12 +30,13 @@ record ReceiptChecker(History history, Consumer<Violation> report)
 
     void check()
     {
+        final Map<Operation, Integer> omittedCounts = new HashMap<>();
         history.operations.stream()
             .filter(operation -> operation.isConfirmed() && operation.type() != Operation.Type.REQUEST)
             .collect(Collectors.groupingBy(Operation::node, LinkedHashMap::new, Collectors.toList()))
             .forEach((publisher, confirmed) -> history.nodes.stream()
                 .filter(member -> member != publisher)
-                .forEach(member -> check(publisher, confirmed, member)));
+                .forEach(member -> check(publisher, confirmed, member, omittedCounts)));
         if (history.minMembers() > 1)
         {
             history.operations.stream()
@@ -55,7 +57,9 @@ record ReceiptChecker(History history, Consumer<Violation> report)
         }
     }
 
-    private void check(final NodeHistory publisher, final List<Operation> confirmed, final NodeHistory member)
+    private void check(
+        final NodeHistory publisher, final List<Operation> confirmed, final NodeHistory member,
+        final Map<Operation, Integer> omittedCounts)
     {
         final List<Interval> presence = publisher.presenceOf(member);
         final Optional<StreamView> stream =
@@ -73,6 +77,10 @@ record ReceiptChecker(History history, Consumer<Violation> report)
                 .add(Excuse.UNCOVERED_MEMBER_CATCHING_UP, mayBeCatchingUp(member, operation, presence, caughtUpNs))
                 .add(Excuse.UNCOVERED_VERDICT_EVENT_PENDING, presence.stream()
                     .noneMatch(p -> p.covers(operation.startNs(), latestEventNs(publisher, operation.endNs()))))
+                .addFallback(Excuse.UNCOVERED_MEMBER_BEYOND_MAX_LAG, () ->
+                    history.lag().mayBeOutOfSync(publisher, member, operation.period()) &&
+                    omittedCounts.merge(operation, 1, Integer::sum) <=
+                    history.lag().maxOutOfSync(publisher, operation.period()))
                 .accept())
             {
                 report.accept(new Violation(Rule.FALSE_RECEIPT, member, operation,

@@ -16,6 +16,7 @@ public enum Rule
     // Gaps are rare
     NEEDLESS_GAP,
     AVOIDABLE_LOSS,
+    TOO_MANY_GAPS,
 
     // Start position
     STARTED_TOO_EARLY,
@@ -30,6 +31,7 @@ public enum Rule
     SLOW_DELIVERY,
     SLOW_RESPONSE,
     SLOW_RECEIPT,
+    STALLED_BY_MINORITY,
 
     // Silent operations
     NEEDLESS_WARNING,
@@ -44,6 +46,7 @@ public enum Rule
     // Receipt
     FALSE_RECEIPT,
     TOO_FEW_MEMBERS,
+    STALE_CACHE_ENTRY,
 
     // Completion
     LATE_COMPLETION,

@@ -53,7 +53,8 @@ record SilenceChecker(History history, Consumer<Violation> report)
         return history.excuses()
             .add(Excuse.WARNING_GAP, error instanceof GapException && hasGap(node.listener(), period))
             .add(Excuse.WARNING_GAP_OF_STALLED_READER, error instanceof GapException lost &&
-                lost.gap().cause() == GapCause.SLOW_CONSUMER && history.faults.hasStalledReader(node, period))
+                lost.gap().cause() == GapCause.SLOW_CONSUMER && (history.faults.hasStalledReader(node, period) ||
+                history.lag().overrunReaders(node, period).findAny().isPresent()))
             .add(Excuse.WARNING_OPERATION_REJECTED, isRejection && hasFailedOperation(node, period))
             .add(Excuse.WARNING_CALLBACK_THREW,
                 Responder.isInjected(error) && history.faults.has(node, Fault.Kind.THROWING_CALLBACK, period))
@@ -75,6 +76,12 @@ record SilenceChecker(History history, Consumer<Violation> report)
                 .add(Excuse.WARNING_STAGE_BLOCKED, faults.has(node, Fault.Kind.BLOCKED_STAGE, period));
             case LIMITED_BY_LISTENER, LIMITED_BY_READER, LIMITED_BY_LINK, LIMITED_BY_CPU, LIMITED_BY_SILENCE ->
                 memberOf(warning).map(member -> limitExcuses(node, member, warning.code(), period)).orElse(excuses);
+            case MEMBER_LAGGING -> excuses
+                .add(Excuse.WARNING_MEMBER_BEYOND_MAX_LAG,
+                    memberOf(warning).filter(member -> history.lag().mayBeOutOfSync(node, member, period)).isPresent());
+            case NODE_LAGGING -> excuses
+                .add(Excuse.WARNING_NODE_BEYOND_MAX_LAG,
+                    history.nodes.stream().anyMatch(other -> history.lag().mayBeOutOfSync(other, node, period)));
             case UNACKNOWLEDGED, CLOSED_UNACKNOWLEDGED -> excuses
                 .add(Excuse.WARNING_NO_ACK_FROM_IMPAIRED_MEMBER, hasImpairedMember(node, period));
             case NO_CONTACT -> excuses
@@ -192,8 +199,7 @@ record SilenceChecker(History history, Consumer<Violation> report)
                     history.schedulingDelayNs() > 0 && history.load().backlogs(period).findAny().isPresent())
                 .add(Excuse.WARNING_LIMITED_BY_ROUND_TRIPS,
                     code == Warning.Code.LIMITED_BY_LINK && isLimitedByRoundTrips(node, period))
-                .add(Excuse.WARNING_LIMITED_BY_IMPAIRED_MEMBER,
-                    member == node ? hasImpairedMember(node, period) : isImpaired(node, member, period));
+                .add(Excuse.WARNING_LIMITED_BY_IMPAIRED_MEMBER, isImpaired(node, member, period));
         };
     }
 

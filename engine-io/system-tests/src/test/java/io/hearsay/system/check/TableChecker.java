@@ -199,6 +199,7 @@ record TableChecker(History history, Consumer<Violation> report)
         final long untilNs = writer.afterRunning(write.endNs(), Timeouts.EVENT_DELAY_NS);
         return node == writer ||
             writer.presenceOf(node).stream().anyMatch(period -> period.covers(write.startNs(), untilNs)) &&
+            !history.lag().mayBeOutOfSync(writer, node, write.period()) &&
             // A receipt does not wait for a member that is catching up, and an outage can keep the write from it.
             !(history.faults.hasOutage(node, writer, write.period(), 0) && new ReceiptChecker(history, report)
             .mayBeCatchingUp(node, write, writer.presenceOf(node), new HashMap<>()));

@@ -31,6 +31,8 @@ class IsolationCheck
 {
     private static final Duration DURATION = ofSeconds(10);
     private static final long MAX_DELAY_MS = 1_000;
+    /** A receipt also waits for the backlog of a member that stays overloaded. */
+    private static final long MAX_RECEIPT_DELAY_MS = 1_500;
 
     private Deployment deployment;
     private NodeProcess a;
@@ -73,6 +75,7 @@ class IsolationCheck
         RealTime.pass(DURATION);
         assertLimited(LimitCause.LINK);
         assertIsolated();
+        assertTimelyReceipts();
     }
 
     @Test
@@ -86,6 +89,7 @@ class IsolationCheck
         {
             RealTime.pass(DURATION);
             assertIsolated();
+            assertTimelyReceipts();
         }
     }
 
@@ -172,6 +176,19 @@ class IsolationCheck
         assertEquals(cause, LimitCause.of(a.number("probe limit")));
     }
 
+    private void assertTimelyReceipts()
+    {
+        final String figures = a.call("probe receipt");
+        deployment.log("count, and the median, p99 and maximum delay of receipts in ms: " + figures);
+        assertTrue(isBelow(figures, MAX_RECEIPT_DELAY_MS), figures);
+    }
+
+    private static boolean isBelow(final String figures, final long maxDelayMs)
+    {
+        final String[] words = figures.split(" ");
+        return Long.parseLong(words[0]) > 100 && Long.parseLong(words[3]) < maxDelayMs;
+    }
+
     private void assertIsolated()
     {
         deployment.log("B received " + b.call("probe received") + " bulk messages");
@@ -183,8 +200,7 @@ class IsolationCheck
         assertEquals("0 []", b.call("probe failures"));
         for (final String figures : delays.values())
         {
-            final String[] words = figures.split(" ");
-            assertTrue(Long.parseLong(words[0]) > 100 && Long.parseLong(words[3]) < MAX_DELAY_MS, delays::toString);
+            assertTrue(isBelow(figures, MAX_DELAY_MS), delays::toString);
         }
     }
 }

@@ -116,7 +116,7 @@ final class IsolationProbe
         repeat((int)ofSeconds(1).dividedBy(INTERVAL), () ->
         {
             final long nowNs = RealTime.nowNs();
-            watch(hearsay.topic("small").publish("" + nowNs));
+            watch(hearsay.topic("small").publish("" + nowNs).thenRun(() -> record("receipt", "" + nowNs)));
             watch(hearsay.table("probe").put("" + nowNs, "" + nowNs).exceptionally(IsolationProbe::ignoreFullTable));
             watch(cache.invalidate(nowNs));
             watch(hearsay.endpoint("probe").request(peer, "" + nowNs, REQUEST_TIMEOUT)

@@ -324,6 +324,7 @@ final class Application
 
     void invalidate(final String key)
     {
+        history.invalidatedKeys.add(key);
         submit(() -> track(begin(Operation.Type.INVALIDATE, key, 0), cache.invalidate(key)));
     }
 
@@ -680,6 +681,17 @@ final class Application
         }
         cache.get(SENTINEL, key -> key);
         cachedNs = cache.getIfPresent(SENTINEL) == null ? History.NEVER : nowNs();
+        if (history.maxLagNs() > 0)
+        {
+            for (final String key : history.invalidatedKeys)
+            {
+                final long loadedNs = Long.parseLong(cache.get(key, ignore -> Long.toString(nowNs())));
+                if (loadedNs < nowNs())
+                {
+                    node.onCacheHit(key, loadedNs, nowNs());
+                }
+            }
+        }
     }
 
     private int run(final Queue<Runnable> queue)

@@ -113,6 +113,12 @@ final class Cluster implements AutoCloseable
         return option("minMembers", count);
     }
 
+    Cluster maxLag(final Duration maxLag)
+    {
+        history.maxLag(maxLag);
+        return option("maxLag", maxLag.toMillis() + "ms");
+    }
+
     /** Reduces the bursts that measure the performance, which would dominate the cost of a short scenario. */
     Cluster useSmallProbes()
     {

@@ -1,6 +1,7 @@
 package io.hearsay.system.swarm;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -20,13 +21,26 @@ record Outcome(String name, String steps, Verdict verdict, Totals totals, long t
 {
     /** The file to which every scenario adds its totals, or null. */
     private static final String TOTALS_FILE = System.getProperty("swarm.totals");
+    // With these multipliers, the seeds that found defects before these choices existed keep their scenarios.
+    private static final long MAX_LAG_MULTIPLIER = 1_196;
+    private static final long PAUSES_MULTIPLIER = 50;
 
-    /** Runs a random scenario. Two seeds in five are ordinary life, and the others have severe faults. */
+    /** Runs a random scenario of pauses, of ordinary life or of severe faults. */
     static Outcome ofSeed(final long seed)
     {
         return of(Long.toString(seed), seed, cluster ->
         {
-            if (isRoutine(seed))
+            final Dice dice = new Dice(seed * MAX_LAG_MULTIPLIER);
+            if (dice.chance(0.25))
+            {
+                cluster.maxLag(Duration.ofMillis(dice.oneOf(List.of(200, 500, 1_000, 3_000))));
+            }
+
+            if (isAboutPauses(seed))
+            {
+                PauseScripts.random(cluster, new Dice(~seed), sizeOf(seed));
+            }
+            else if (isRoutine(seed))
             {
                 new RoutineScenario(cluster, seed).run(sizeOf(seed));
             }
@@ -40,8 +54,14 @@ record Outcome(String name, String steps, Verdict verdict, Totals totals, long t
     /** Returns the initial cluster size for a seed. Large clusters are rare because they are slow to simulate. */
     static int sizeOf(final long seed)
     {
-        return new Dice(seed * 31).oneOf(isRoutine(seed) ? List.of(2, 2, 3, 3, 3, 5) :
+        return new Dice(seed * 31).oneOf(isAboutPauses(seed) ? List.of(3, 3, 5, 8, 16) :
+            isRoutine(seed) ? List.of(2, 2, 3, 3, 3, 5) :
             seed % 100 == 0 ? List.of(64, 65, 130) : List.of(1, 2, 2, 3, 3, 3, 4, 5, 5, 8, 16));
+    }
+
+    private static boolean isAboutPauses(final long seed)
+    {
+        return seed % 100 != 0 && new Dice(seed * PAUSES_MULTIPLIER).chance(0.08);
     }
 
     private static boolean isRoutine(final long seed)

@@ -41,7 +41,8 @@ final class PerformanceProbe
         final int first = operations.size();
         final long startNs = cluster.nowNs();
         final List<Application> publishers = nodes.subList(0, Math.min(MAX_PUBLISHERS, nodes.size()));
-        publishers.forEach(node -> node.publish(deliveries / nodes.size() / publishers.size(), MESSAGE_LENGTH));
+        final int count = Math.max(1, deliveries / nodes.size() / publishers.size());
+        publishers.forEach(node -> node.publish(count, MESSAGE_LENGTH));
         final boolean isComplete = cluster.runUntil(() -> publishers.stream().allMatch(Application::isIdle) &&
             operations.stream().skip(first).allMatch(message -> isEverywhere(message, nodes)));
         final long burstNs = isComplete ? cluster.nowNs() - startNs : History.NEVER;

@@ -58,6 +58,11 @@ enum Scenario
     JOIN_WHILE_LINK_FAILS_IN_ONE_DIRECTION(ReliabilityScripts::joinWhileLinkFailsInOneDirection),
     SLOW_MEMBER_CATCHES_UP(ReliabilityScripts::slowMemberCatchesUp),
 
+    MINORITY_PAUSES(cluster -> PauseScripts.pausesAndCrash(cluster, 3)),
+    MINORITY_PAUSES_WITH_RELAYS(cluster -> PauseScripts.pausesAndCrash(cluster.zones(2), 6)),
+    MINORITY_PAUSES_WITH_FULL_LOG(PauseScripts::pausesFillLog),
+    MINORITY_EXCEEDS_MAX_LAG(PauseScripts::memberExceedsMaxLag),
+
     ISOLATED_PUBLISHER_RETURNS(ReliabilityScripts::isolatedPublisherReturns),
     REQUESTS_TO_CRASHED_MEMBER(ReliabilityScripts::requestsToCrashedMember),
     SLOW_LISTENER_PUBLISHES_ONCE(cluster -> CallbackScripts.slowListenerOnPublishingNode(cluster, false)),

@@ -61,6 +61,7 @@ class SwarmTest
         "860229, a client that had only declined requests reported undeliverable messages",
         "860265, a late write from an unknown clock started its time to live again",
         "860366, a tombstone was purged before it met a value from the other side of a partition",
+        "860370, publishers stopped retaining for a member whose link had become slow",
         "860378, a paused client was not told that its closing engine had discarded its backlog",
         "860542, the checker rejected a client's report of a full table",
         "604823, advertisements flooded a starved member",
