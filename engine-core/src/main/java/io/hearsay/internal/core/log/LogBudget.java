@@ -15,11 +15,11 @@ public final class LogBudget
     private final MessageLog log;
     private final long pinnable;
     private long broadcast;
-    private long backlogLimit;
+    private long backlogLimit = Long.MAX_VALUE;
 
     /**
-     * The limit for broadcasts while their backlog exceeds {@link #backlogLimit}. It falls half as fast as the backlog,
-     * so publishing continues at half of the slowest member's rate.
+     * The raised limit for broadcasts while a member that has returned is catching up. It falls half as fast as the
+     * backlog, so publishing continues at half of the member's rate.
      */
     private long catchUpLimit;
     private long pointToPoint;
@@ -30,7 +30,6 @@ public final class LogBudget
     {
         this.log = log;
         pinnable = log.usableLength() - Math.max(2 * MessageLog.MAX_RECORD_LENGTH, log.usableLength() / UNPINNED_SHARE);
-        backlogLimit = broadcastShare();
     }
 
     /** Returns the footprint in bytes of a record with the given length and number of messages. */
@@ -53,20 +52,19 @@ public final class LogBudget
     {
         return unpinned() > 0 && (stream.isPointToPoint() ?
             pointToPoint + stream.sendWindow().retainedFootprint() < pinnable / 4 :
-                broadcast < Math.max(backlogLimit, catchUpLimit));
+                broadcast < Math.min(backlogLimit, Math.max(broadcastShare(), catchUpLimit)));
     }
 
-    /** Returns the largest footprint of the retained broadcasts at which another one can be admitted. */
+    /** Returns the footprint that the retained broadcasts may normally reach. */
     public long broadcastShare()
     {
         return pinnable / 2;
     }
 
-    /** Limits the retained broadcasts to less than their share. A limit below their footprint applies gradually. */
+    /** Admits broadcasts only while the retained ones are below a footprint, even if their share has space. */
     public void limitBacklog(final long footprint)
     {
-        catchUpLimit = Math.max(catchUpLimit, Math.min(broadcast, backlogLimit));
-        backlogLimit = Math.min(broadcastShare(), footprint);
+        backlogLimit = footprint;
     }
 
     /** Returns true if the point-to-point streams have not used up their common share. */

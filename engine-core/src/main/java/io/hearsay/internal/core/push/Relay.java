@@ -127,7 +127,7 @@ public final class Relay
     {
         final long nowNs = clock.nowNs();
         if (!MemberState.of(member, nowNs).isReachable() || !member.acceptsBroadcast(nowNs) ||
-            member.isBelowMinimumMtu() || !sender.isReady(nowNs))
+            member.isBelowMinimumMtu() || member.path().isCongested() || !sender.isReady(nowNs))
         {
             return false;
         }

@@ -6,18 +6,26 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
 
 /**
- * Limits the broadcasts that the log admits while the slowest member is trailing. Every receipt waits for that backlog,
- * so it is limited to one window plus what the member acknowledges in a short time.
+ * Limits the broadcasts that the log admits beside a slow member. Every receipt waits for that member's backlog, so it
+ * is limited to one window plus what the member acknowledges in a short time. While the backlog is longer, publishing
+ * continues at half of the member's rate, or at an eighth if receipts are waiting for twice that backlog.
  * <p>
  * A member that makes no progress may be paused, so the limit then keeps growing at the member's previous rate. If the
- * member had been keeping up, that rate says nothing about its capacity, and the limit also doubles as in slow start.
- * It is not lifted at once, because a link that has just become slow also begins with a silence.
+ * member had been keeping up, that rate says nothing about its capacity, so a longer silence lifts the limit.
  */
 final class BacklogLimit
 {
     private static final long BACKLOG_NS = 150 * CycleClock.MS_NS;
-    private static final long DOUBLING_NS = 10 * CycleClock.MS_NS;
+    private static final long BURST_NS = 10 * CycleClock.MS_NS;
+
+    /** A link that has just become slow also begins with a silence, so a shorter one does not count as a pause. */
+    private static final long PAUSE_NS = 100 * CycleClock.MS_NS;
+
+    /** A member that has received nothing for this long is not merely slow, and publishing less would not help it. */
     private static final long MAX_STALL_NS = 2_000 * CycleClock.MS_NS;
+
+    /** The time for which the limit remains after a member has caught up, because it is probably still slow. */
+    private static final long LINGER_NS = 1_000 * CycleClock.MS_NS;
 
     /** The bytes per nanosecond that any member is assumed to manage, so that light traffic is not delayed. */
     private static final double MIN_RATE = 32e3 / 1e9;
@@ -25,35 +33,61 @@ final class BacklogLimit
     /** The bytes that the log released in about {@link #BACKLOG_NS} before {@link #releasedNs}. */
     private double recentLength;
     private long releasedNs;
+    private long slowNs;
+    private long updatedNs;
+    private double limit = Double.POSITIVE_INFINITY;
 
-    /** Records bytes that no member needs any longer. */
-    void onReleased(final long length, final long nowNs)
+    /**
+     * Returns the number of bytes that the log may retain.
+     *
+     * @param slowest the member for which the log retains the most, or null if no member limits the backlog.
+     * @param retained the bytes that the log retains.
+     * @param released the bytes that the log has released since the previous call, minus those retained again.
+     */
+    long update(final Peer slowest, final long retained, final long released, final long nowNs)
     {
-        if (length > 0)
+        if (released > 0)
         {
-            recentLength = (recentLength + length) * BACKLOG_NS / (BACKLOG_NS + nowNs - releasedNs);
+            recentLength = (recentLength + released) * BACKLOG_NS / (BACKLOG_NS + nowNs - releasedNs);
             releasedNs = nowNs;
         }
-    }
-
-    /** Returns the number of bytes that the log may retain for a member that is trailing. */
-    long lengthFor(final Peer member, final long nowNs)
-    {
-        final PeerProgress progress = member.broadcastProgress();
-        final NetworkPath path = member.path();
-        final long waitingNs = nowNs - progress.waitingSinceNs();
-        if (member.isBelowMinimumMtu() || nowNs - progress.stalledSinceNs() >= MAX_STALL_NS)
+        if (slowest != null && (slowest.broadcastProgress().isTrailing() || slowest.path().isCongested()))
         {
-            return Long.MAX_VALUE; // Publishing less would not help this member.
+            slowNs = nowNs;
         }
 
-        final double recentRate = recentLength / BACKLOG_NS;
+        if (slowest == null || nowNs - slowNs >= LINGER_NS || slowest.isBelowMinimumMtu() ||
+            nowNs - slowest.broadcastProgress().stalledSinceNs() >= MAX_STALL_NS)
+        {
+            limit = Double.POSITIVE_INFINITY;
+        }
+        else
+        {
+            final double rate = rateOf(slowest.path());
+            final double target = target(slowest, rate, nowNs);
+            final boolean isUrgent = slowest.broadcastProgress().isInSync() && retained > 2 * target;
+            final double draining = limit - released + rate / (isUrgent ? 8 : 2) * (nowNs - updatedNs);
+            limit = Math.max(target, Math.min(draining, retained + rate * BURST_NS));
+        }
+        updatedNs = nowNs;
+        return (long)limit;
+    }
+
+    private double rateOf(final NetworkPath path)
+    {
         // A link that has just become slow shows its new rate in its window and its RTT first.
-        final double rate = path.isCongested() ?
-            Math.min(recentRate, (double)path.congestionWindow() / path.rtt().smoothedNs()) : recentRate;
-        final double length =
-            path.congestionWindow() + Math.max(MIN_RATE, rate) * (BACKLOG_NS + 2 * member.rttNs() + waitingNs);
-        final long silenceNs = progress.wasTrailingAtAck() ? 0 : Math.min(waitingNs, nowNs - member.lastSeenNs());
-        return (long)Math.scalb(length, (int)(silenceNs / (DOUBLING_NS + path.rtt().timeoutNs())));
+        final double windowRate =
+            path.isCongested() ? (double)path.congestionWindow() / path.rtt().smoothedNs() : Double.MAX_VALUE;
+        return Math.max(MIN_RATE, Math.min(windowRate, recentLength / BACKLOG_NS));
+    }
+
+    private static double target(final Peer member, final double rate, final long nowNs)
+    {
+        final PeerProgress progress = member.broadcastProgress();
+        final long waitingNs = nowNs - progress.stalledSinceNs();
+        final boolean isPaused = progress.isTrailing() && !progress.wasTrailingAtAck() &&
+            Math.min(waitingNs, nowNs - member.lastSeenNs()) >= PAUSE_NS + 2 * member.path().rtt().timeoutNs();
+        return isPaused ? Double.POSITIVE_INFINITY :
+            member.path().congestionWindow() + rate * (BACKLOG_NS + 2 * member.rttNs() + waitingNs);
     }
 }

@@ -12,6 +12,7 @@ import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.log.SendWindow;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
@@ -268,13 +269,15 @@ public final class OutboundStreams implements PeerHandler
         assert areMembersTheLivePeers() : "The members of the broadcast stream differ from the live peers";
         assert isProgressWithinStream() : "A member's progress is outside the broadcast stream";
         lagLimit.update();
-        final long retained = store.budget().outbound();
+        final SendWindow window = broadcast.origin().sendWindow();
+        final long before = window.retainedFootprint();
         final int work = broadcast.update();
-        backlogLimit.onReleased(retained - store.budget().outbound(), clock.nowNs());
+        final long retained = window.retainedFootprint();
         final Peer slowest = broadcast.slowest();
-        final boolean isLimited = slowest != null && slowest.broadcastProgress().isTrailing() &&
-            !broadcast.isSilent(slowest) && !lagLimit.mayDropMember() && !isClosing();
-        store.budget().limitBacklog(isLimited ? backlogLimit.lengthFor(slowest, clock.nowNs()) : Long.MAX_VALUE);
+        final boolean isLimited = slowest != null && !broadcast.isSilent(slowest) && !broadcast.retainsAll() &&
+            !lagLimit.mayDropMember() && !isClosing();
+        store.budget().limitBacklog(
+            backlogLimit.update(isLimited ? slowest : null, retained, before - retained, clock.nowNs()));
         broadcast.onUpdated();
         return work;
     }

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
  */
 record PauseChecker(History history, Consumer<Violation> report)
 {
-    /** The time to detect a silent relay and to repair its pushes. */
-    private static final long LIMIT_NS = Timeouts.SECOND_NS / 10;
+    /** A burst above the recent rate waits for 100 ms of silence and two probe timeouts. */
+    private static final long LIMIT_NS = Timeouts.SECOND_NS / 8;
     private static final Set<Fault.Kind> ABSENCES = EnumSet.of(Fault.Kind.PAUSE, Fault.Kind.CRASH);
     private static final Set<Fault.Kind> OTHER_FAULTS =
         EnumSet.complementOf(EnumSet.of(Fault.Kind.PAUSE, Fault.Kind.CRASH, Fault.Kind.POOR_NETWORK));
@@ -52,7 +52,7 @@ record PauseChecker(History history, Consumer<Violation> report)
         if (excessNs > 0 && !history.excuses()
             .add(Excuse.STALL_LOG_FULL, mayBeFull && excessNs <= waits * (Timeouts.RETENTION_NS + LIMIT_NS))
             .addFallback(Excuse.STALL_BACKLOG_ON_POOR_NETWORK, () ->
-                networkNs > LIMIT_NS / 5 && history.load().backlogs(period).findAny().isPresent())
+                networkNs > LIMIT_NS / 6 && history.load().backlogs(period).findAny().isPresent())
             .addFallback(Excuse.STALL_CLIENT_PAUSED, () -> history.clients.stream()
                 .flatMap(client -> client.pauses().stream()).filter(period::overlaps)
                 .anyMatch(pause -> history.load().mayEvict(sender, pause.span(period))))

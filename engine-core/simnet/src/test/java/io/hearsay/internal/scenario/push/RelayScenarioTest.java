@@ -30,6 +30,7 @@ class RelayScenarioTest
     private static final int SIZE = 16;
     private static final int MESSAGES = Seeded.count(1_000, 3_000);
     private static final int LENGTH = 1_000;
+    private static final int BURST = 100;
 
     @Test
     void shouldExceedRateOfDirectPushesAndReturnToThemAfterBacklog()
@@ -188,7 +189,12 @@ class RelayScenarioTest
         }
         cluster.run(10 * SECOND_NS);
 
-        final long elapsedNs = stream(cluster, SIZE - 1, 4 * MESSAGES);
+        // The majority would finish a single burst before the member is late, and the member would pull that burst.
+        long elapsedNs = 0;
+        for (int i = 0; i < 4 * MESSAGES / BURST; i++)
+        {
+            elapsedNs += stream(cluster, SIZE - 1, BURST);
+        }
 
         final long pushed = cluster.node(5).messages(CounterDescriptor.MESSAGES_BY_PUSH);
         assertTrue(pushed > 2 * MESSAGES, pushed + " messages were pushed in " + elapsedNs + " ns");
@@ -212,6 +218,7 @@ class RelayScenarioTest
 
     private static long stream(final SimulatedCluster cluster, final int receivers, final int count)
     {
+        final long before = cluster.nodes().stream().mapToLong((node) -> node.client().receivedCount()).sum();
         final long elapsedNs = cluster.runUntil(
             new BooleanSupplier()
             {
@@ -226,7 +233,7 @@ class RelayScenarioTest
                     }
 
                     return cluster.nodes().stream().mapToLong((node) -> node.client().receivedCount()).sum() ==
-                        (long)receivers * count;
+                        before + (long)receivers * count;
                 }
             },
             10 * SECOND_NS);

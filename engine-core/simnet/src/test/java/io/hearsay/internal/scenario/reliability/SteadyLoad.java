@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.simnet.LinkRate;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
@@ -22,12 +23,12 @@ import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
  */
 final class SteadyLoad
 {
-    static final int LENGTH = Integer.getInteger("len", 5_000);
+    static final int LENGTH = 5_000;
     static final LinkRate FAST_LINK = new LinkRate(1_000_000_000, 2 << 20);
     static final LinkRate THIN_LINK = new LinkRate(20_000_000, 128 * 1024);
 
     private static final long STEP_NS = MS_NS / 2;
-    private static final int FRAGMENT_COUNT = LENGTH > 1000 ? 8 : 1;
+    private static final int FRAGMENT_COUNT = LENGTH / FragmentFlyweight.BYTES_LENGTH + 1;
 
     final SimulatedCluster cluster;
     private final int publisherCount;
