@@ -19,9 +19,9 @@ import io.hearsay.internal.core.wire.FragmentFlyweight;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Checks the delivery receipts of one node's clients: a confirmed message must be on every peer that has been live
- * since the message was published. The oracle reads the message log and the peer table, but not the engine's receipt
- * state.
+ * Checks the delivery receipts of one node's clients: a confirmed message must be on every peer that has been live and
+ * in sync since the message was published. The oracle reads the message log and the peer table, but not the engine's
+ * receipt state.
  */
 final class ReceiptOracle
 {
@@ -77,7 +77,7 @@ final class ReceiptOracle
         for (int i = 0; i < state.peers.candidateCount(); i++)
         {
             final Peer peer = state.peers.candidatePeer(i);
-            if (peer != null && !peer.broadcastProgress().isLagging())
+            if (peer != null && peer.broadcastProgress().isInSync())
             {
                 count++;
                 knownCount += live.containsKey(peer) ? 1 : 0;
@@ -92,7 +92,7 @@ final class ReceiptOracle
         for (int i = 0; i < state.peers.candidateCount(); i++)
         {
             final Peer peer = state.peers.candidatePeer(i);
-            if (peer != null && !peer.broadcastProgress().isLagging())
+            if (peer != null && peer.broadcastProgress().isInSync())
             {
                 now.put(peer, live.getOrDefault(peer, peerScan));
             }
