@@ -176,15 +176,30 @@ class GracefulCloseTest extends PollingFixture
         await(() -> subscriber.gaps.equals(List.of(GapCause.LOST)), "the gap");
     }
 
-    /** The slow member keeps accepted messages in the publisher's ring or queue until the timeout expires. */
-    @ParameterizedTest
-    @CsvSource({"typed, 1500", "typed, 1900", "attached, 1500", "attached, 1900", "polling, 1500", "polling, 1900"})
-    void shouldReportGapToHealthyMemberForMessagesAbandonedAtCloseTimeout(final String api, final int kilobits)
+    @Test
+    void shouldPassItsBacklogToTheMajorityBesideASlowMember()
     {
         final Hearsay a = join("a");
         final List<Client> subscribers = List.of(attach(join("healthy")), attach(join("slow")));
         simulation.network().link(
-            host("a").address(), host("slow").address(), SimulatedLink.LAN.withBandwidth(kilobits * 1_000L, 64_000));
+            host("a").address(), host("slow").address(), SimulatedLink.LAN.withBandwidth(1_500_000, 64_000));
+        IntStream.range(0, 350).forEach(i -> a.topic("bulk", Codec.bytes()).publish(new byte[5_000]));
+
+        close(a);
+
+        await(() -> subscribers.stream().allMatch(client -> client.received.size() == 350), "all messages");
+        subscribers.forEach(client -> assertEquals(List.of(), client.gaps));
+    }
+
+    /** The slow links keep accepted messages in the publisher's ring or queue until the timeout expires. */
+    @ParameterizedTest
+    @CsvSource({"typed, 1500", "typed, 1900", "attached, 1500", "attached, 1900", "polling, 1500", "polling, 1900"})
+    void shouldReportGapForMessagesAbandonedAtCloseTimeout(final String api, final int kilobits)
+    {
+        final Hearsay a = join("a");
+        final List<Client> subscribers = List.of(attach(join("b")), attach(join("c")));
+        List.of("b", "c").forEach(name -> simulation.network().link(
+            host("a").address(), host(name).address(), SimulatedLink.LAN.withBandwidth(kilobits * 1_000L, 64_000)));
         final Hearsay publisher = api.equals("attached") ?
             create("a", builder -> builder.attach(GossipEngine.of(a).directory())).start() : a;
         final byte[] payload = new byte[5_000];
