@@ -168,7 +168,9 @@ public final class CloseEngineStress
         @Arbiter
         public void check(final III_Result result)
         {
-            final boolean isNotified = client.closeReason() == CloseReason.ENGINE_CLOSED;
+            // The application stops polling once its offers fail, so it may leave a backlog unread.
+            final boolean isNotified =
+                client.closeReason() == CloseReason.ENGINE_CLOSED || client.closeReason() == CloseReason.TOO_SLOW;
             client.close();
             result.r1 = unaccounted();
             result.r2 = corrupt() + (isNotified ? 0 : 100);

@@ -77,10 +77,10 @@ public final class RelayWindow
         return deliveryNs;
     }
 
-    /** Returns true if the latest packet was delayed by a queue, so that the network has no capacity to spare. */
+    /** Returns true if a queue has delayed the majority, so that the network has no capacity to spare. */
     public boolean isQueueing()
     {
-        return latestNs - baseNs > TARGET_QUEUE_NS / 2;
+        return majorityNs - baseNs > TARGET_QUEUE_NS / 2;
     }
 
     /** Returns true if the congestion window, the pacer and the smallest receive window allow another packet. */

@@ -15,7 +15,6 @@ public final class MemberRing
     /** The number of peers that a node monitors, half on each side of its position. */
     public static final int NEIGHBOR_COUNT = 16;
 
-    private final OmittedPeers omitted = new OmittedPeers();
     private final ArrayList<Peer> peers = new ArrayList<>();
     private long localPosition;
     private boolean hasNewNeighbors;
@@ -76,11 +75,6 @@ public final class MemberRing
     public ArrayList<Peer> all()
     {
         return peers;
-    }
-
-    public OmittedPeers omitted()
-    {
-        return omitted;
     }
 
     int neighborCount()

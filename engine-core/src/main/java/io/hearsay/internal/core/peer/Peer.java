@@ -41,6 +41,7 @@ public final class Peer extends Liveness<Peer>
     private long credit;
 
     private long lastSyncSentNs = Long.MIN_VALUE / 2;
+    private long avoidedUntilNs;
 
     /**
      * The index of the slot that tracks this node's response to the peer's pull request, or {@link #NONE} if no
@@ -189,6 +190,18 @@ public final class Peer extends Liveness<Peer>
     {
         return path.canPush(nowNs) &&
             (broadcastProgress.isBehind() ? responseSlot == NONE : !path.isResponseNext(nowNs));
+    }
+
+    /** Returns true if routes have recently omitted this peer, which makes it a poor relay or source for a repair. */
+    public boolean isAvoided(final long nowNs)
+    {
+        return nowNs < avoidedUntilNs;
+    }
+
+    /** Extends the time for which this peer is avoided, up to a limit. */
+    public void avoid(final long extensionNs, final long limitNs, final long nowNs)
+    {
+        avoidedUntilNs = Math.min(Math.max(avoidedUntilNs, nowNs) + extensionNs, nowNs + limitNs);
     }
 
     /** Returns true if the path MTU is too low for some messages. */

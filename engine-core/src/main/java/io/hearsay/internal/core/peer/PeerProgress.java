@@ -41,6 +41,8 @@ public final class PeerProgress
     private long receivedNs;
     private Sync sync = Sync.IN_SYNC;
     private boolean isLate;
+    private long lateNs;
+    private int retransmitted;
     private long setbackNs;
     private long noticeDueNs = CycleClock.NEVER;
 
@@ -96,9 +98,16 @@ public final class PeerProgress
         return isLate;
     }
 
-    public void isLate(final boolean value)
+    public void isLate(final boolean value, final long nowNs)
     {
         isLate = value;
+        lateNs = value ? nowNs : lateNs;
+    }
+
+    /** Returns the last time at which the member was late. */
+    public long lateNs()
+    {
+        return lateNs;
     }
 
     /** Returns the last time at which the member reported a gap, or had too much lag to return to sync. */
@@ -166,6 +175,20 @@ public final class PeerProgress
     {
         receivedNs = count > received() ? nowNs : receivedNs;
         received = Math.max(received, count);
+    }
+
+    /** Counts messages that the member has pulled from this node. */
+    public void onRetransmitted(final int count)
+    {
+        retransmitted += count;
+    }
+
+    /** Returns the number of messages that the member has pulled from this node since the previous call. */
+    public int pollRetransmitted()
+    {
+        final int count = retransmitted;
+        retransmitted = 0;
+        return count;
     }
 
     /** Returns the time since which the member has been behind without receiving any message. */

@@ -579,7 +579,7 @@ public final class PeerTable
         for (int i = 0; i < zone.size(); i++)
         {
             final Peer peer = zone.get((start + i) % zone.size());
-            if (peer != excluded && !MemberState.of(peer, nowNs).isSilent() && !ring.omitted().contains(peer, nowNs))
+            if (peer != excluded && !MemberState.of(peer, nowNs).isSilent() && !peer.isAvoided(nowNs))
             {
                 return peer;
             }

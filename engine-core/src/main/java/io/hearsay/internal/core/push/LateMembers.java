@@ -5,14 +5,15 @@ import java.util.ArrayList;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.reliability.BroadcastStream;
 import io.hearsay.internal.core.wire.RouteFlyweight;
-import org.agrona.collections.LongArrayList;
 
 /**
  * The members that the relays omit because they are late, or were late a moment ago. Relays have no windows, so they
  * would overload a slow member. The publisher instead pushes to these members directly, as far as their windows allow,
- * which also serves a member that only the publisher can reach.
+ * and does the same for the {@link UnrelayedMembers}.
  */
 final class LateMembers
 {
@@ -20,7 +21,7 @@ final class LateMembers
     private static final long EXPIRY_NS = 250 * CycleClock.MS_NS;
 
     private final ArrayList<Peer> members = new ArrayList<>(RouteFlyweight.MAX_OMITTED);
-    private final LongArrayList expiriesNs = new LongArrayList();
+    private final UnrelayedMembers unrelayed = new UnrelayedMembers();
 
     ArrayList<Peer> members()
     {
@@ -28,31 +29,33 @@ final class LateMembers
     }
 
     /** Updates the members. A busy network has no capacity for direct pushes, so they are then not prolonged. */
-    void update(final PeerTable peers, final ArrayList<Peer> all, final boolean isBusy, final long nowNs)
+    void update(final PeerTable peers, final BroadcastStream stream, final boolean isBusy, final long nowNs)
     {
+        final ArrayList<Peer> all = stream.members();
+        unrelayed.update(all, stream.origin().sendWindow().sent(), nowNs);
         for (int i = members.size() - 1; i >= 0; i--)
         {
-            final Peer member = members.get(i);
-            if (peers.isLive(member) && member.broadcastProgress().isLate())
-            {
-                expiriesNs.setLong(i, nowNs + EXPIRY_NS);
-            }
-            else if (isBusy || nowNs >= expiriesNs.getLong(i) ||
-                MemberState.of(member, nowNs) != MemberState.REPLICATING)
+            if (!peers.isLive(members.get(i)) || !isOmitted(members.get(i), isBusy, nowNs))
             {
                 members.remove(i);
-                expiriesNs.removeAt(i);
             }
         }
         for (int i = 0; i < all.size() && members.size() < RouteFlyweight.MAX_OMITTED; i++)
         {
             final Peer member = all.get(i);
-            if (member.broadcastProgress().isLate() && !members.contains(member) && hasUniqueTag(member, all))
+            if (isOmitted(member, isBusy, nowNs) && !members.contains(member) && hasUniqueTag(member, all))
             {
                 members.add(member);
-                expiriesNs.addLong(nowNs + EXPIRY_NS);
             }
         }
+    }
+
+    private boolean isOmitted(final Peer member, final boolean isBusy, final long nowNs)
+    {
+        final PeerProgress progress = member.broadcastProgress();
+        return progress.isLate() || unrelayed.members().contains(member) ||
+            !isBusy && nowNs - progress.lateNs() < EXPIRY_NS &&
+            MemberState.of(member, nowNs) == MemberState.REPLICATING;
     }
 
     private static boolean hasUniqueTag(final Peer member, final ArrayList<Peer> all)

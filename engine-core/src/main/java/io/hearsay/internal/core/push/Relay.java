@@ -44,6 +44,9 @@ public final class Relay
     private static final long MIN_ACK_WINDOW_NS = 5 * CycleClock.MS_NS;
     private static final long TOLERATED_DELAY_NS = 20 * CycleClock.MS_NS;
     private static final long LOSS_PENALTY_NS = 1_000 * CycleClock.MS_NS;
+    private static final long AVOID_INTERVAL_NS = 10 * CycleClock.MS_NS;
+    private static final long MAX_AVOID_NS = 10_000 * CycleClock.MS_NS;
+    private static final int AVOID_FACTOR = 16;
 
     /** The entries for packets in flight that other publishers' messages must leave to this node's messages. */
     private static final int RESERVED_PACKETS = 4 * Topology.MAX_DIRECT_MEMBERS;
@@ -60,6 +63,7 @@ public final class Relay
     private final UnsafeBuffer batches = new UnsafeBuffer(new byte[PacketFlyweight.MAX_PACKET_LENGTH]);
     private final ArrayList<Peer> leaves = new ArrayList<>();
     private final int[] omittedTags = new int[RouteFlyweight.MAX_OMITTED];
+    private long avoidedNs;
     private int length;
     private int reserve;
     private long publisher;
@@ -97,6 +101,7 @@ public final class Relay
         {
             omittedTags[i] = i < omitted.size() ? RouteFlyweight.tag(omitted.get(i).position()) : 0;
         }
+        avoidOmitted();
         begin(sender.packet(), PacketFlyweight.BODY_OFFSET, batchesLength, burstNumber);
         reserve = 0;
         final ArrayList<Peer> local = ring.local();
@@ -141,10 +146,30 @@ public final class Relay
         return true;
     }
 
-    /** Notes the members that the route of any routed push omits. */
+    /** Reads the omitted members from the route of any routed push. This must precede {@link #forward}. */
     public void onRoute(final DirectBuffer buffer, final int body)
     {
-        ring.omitted().onRoute(buffer, body, clock.nowNs());
+        for (int i = 0; i < omittedTags.length; i++)
+        {
+            omittedTags[i] = RouteFlyweight.omitted(buffer, body, i);
+        }
+        avoidOmitted();
+    }
+
+    /** A member with a slow uplink looks healthy as soon as it stops relaying, so it is avoided for much longer. */
+    private void avoidOmitted()
+    {
+        if (omittedTags[0] != 0 && clock.nowNs() - avoidedNs >= AVOID_INTERVAL_NS)
+        {
+            avoidedNs = clock.nowNs();
+            for (int i = 0; i < ring.all().size(); i++)
+            {
+                if (RouteFlyweight.isOmitted(omittedTags, ring.all().get(i).position()))
+                {
+                    ring.all().get(i).avoid(AVOID_FACTOR * AVOID_INTERVAL_NS, MAX_AVOID_NS, avoidedNs);
+                }
+            }
+        }
     }
 
     /** Forwards the valid body of a routed push to the arc in its route. */
@@ -153,10 +178,6 @@ public final class Relay
         final int burstNumber = RouteFlyweight.burst(buffer, body);
         begin(buffer, body + RouteFlyweight.LENGTH, bodyLength - RouteFlyweight.LENGTH, burstNumber);
         reserve = RESERVED_PACKETS;
-        for (int i = 0; i < omittedTags.length; i++)
-        {
-            omittedTags[i] = RouteFlyweight.omitted(buffer, body, i);
-        }
         for (int at = 0; at < length; at = PacketValidator.endOfBatch(batches, at, length))
         {
             BatchFlyweight.hops(batches, at, Math.min(BatchFlyweight.hops(batches, at) + 1, 255));
@@ -271,7 +292,7 @@ public final class Relay
     private long expectedDelayNs(final Peer peer)
     {
         final NetworkPath path = peer.path();
-        final boolean mayLosePacket = MemberState.of(peer, clock.nowNs()).isSilent() ||
+        final boolean mayLosePacket = MemberState.of(peer, clock.nowNs()).isSilent() || peer.isAvoided(clock.nowNs()) ||
             RouteFlyweight.LENGTH + length > sender.bodyLength(sender.pathMtu(peer));
 
         return path.recentQueueingNs(clock.nowNs()) + (mayLosePacket ? LOSS_PENALTY_NS : 0) +

@@ -33,6 +33,7 @@ import static io.hearsay.internal.core.options.ProtocolParameters.ACK_DELAY_NS;
 public final class AckSender
 {
     private static final int QUICK_ACK_COUNT = 16;
+    private static final long CONGESTED_INTERVAL_NS = 4 * ACK_DELAY_NS;
 
     private final CycleClock clock;
     private final Timer timer;
@@ -104,9 +105,11 @@ public final class AckSender
         }
     }
 
-    private long intervalNs(final AckState acks)
+    /** The interval grows with the path's queue, because ACKs alone can saturate a slow uplink (RFC 3449). */
+    private long intervalNs(final Peer peer)
     {
-        return acks.hasUnackedPackets() ? ACK_DELAY_NS : topology.relayedAckIntervalNs();
+        final long minNs = peer.acks().hasUnackedPackets() ? ACK_DELAY_NS : topology.relayedAckIntervalNs();
+        return peer.path().isCongested() ? Math.max(minNs, CONGESTED_INTERVAL_NS) : minNs;
     }
 
     /** Schedules an ACK to the publisher of a stream whose released sequence number has advanced. */
@@ -167,7 +170,7 @@ public final class AckSender
         {
             final Peer peer = queue.get(i);
             final AckState acks = peer.acks();
-            final boolean isDue = acks.isDue(intervalNs(acks), clock.nowNs()) ||
+            final boolean isDue = acks.isDue(intervalNs(peer), clock.nowNs()) ||
                 acks.isWindowClosed() && pushWindow(origins.find(peer.id()), inbound(peer), receiveWindow(acks)) > 0;
             if (isDue && sender.isReady(clock.nowNs()) && !peer.isRemoved())
             {
@@ -183,7 +186,7 @@ public final class AckSender
             {
                 // A closed window is polled, because clients open it without notice.
                 timer.retry();
-                timer.arm(acks.dueNs(intervalNs(acks)));
+                timer.arm(acks.dueNs(intervalNs(peer)));
             }
         }
         return sent;

@@ -108,7 +108,7 @@ final class LagLimit
             final Peer member = members.get(i);
             final PeerProgress progress = member.broadcastProgress();
             final long lateNs = progress.receiveLag().update(progress.received(), count, runningNs);
-            progress.isLate(lateNs > LATE_NS + Math.min(MAX_SPREAD_NS, spreadNs) + member.rttNs());
+            progress.isLate(lateNs > LATE_NS + Math.min(MAX_SPREAD_NS, spreadNs) + member.rttNs(), updatedNs);
             updateSync(member, progress, position);
             hasLag |= !progress.isInSync() || progress.position() < position || progress.received() < count;
         }

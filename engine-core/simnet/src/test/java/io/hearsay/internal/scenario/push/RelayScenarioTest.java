@@ -189,7 +189,7 @@ class RelayScenarioTest
         }
         cluster.run(10 * SECOND_NS);
 
-        // The majority would finish a single burst before the member is late, and the member would pull that burst.
+        // In a flood, the member stays behind, and receives pull responses instead of pushes.
         long elapsedNs = 0;
         for (int i = 0; i < 4 * MESSAGES / BURST; i++)
         {
@@ -199,6 +199,7 @@ class RelayScenarioTest
         final long pushed = cluster.node(5).messages(CounterDescriptor.MESSAGES_BY_PUSH);
         assertTrue(pushed > 2 * MESSAGES, pushed + " messages were pushed in " + elapsedNs + " ns");
         assertTrue(elapsedNs < SECOND_NS, "Elapsed time: " + elapsedNs + " ns");
+        assertTrue(stream(cluster, SIZE - 1, 4 * MESSAGES) < SECOND_NS);
     }
 
     private static SimulatedCluster start(final SimulatedCluster cluster)

@@ -100,7 +100,9 @@ class SlowMemberScenarioTest
         load.run(RATE, 700);
 
         final SteadyLoad.Result result = load.run(RATE, 1_000);
-        assertTrue(result.receiptMs() <= 250 && result.rate() > 1_900_000, result.toString());
+        // Pulling from changing neighbors uses the link less efficiently.
+        assertTrue(result.receiptMs() <= (layout.zoneCount() > 0 ? 300 : 250) && result.rate() > 1_800_000,
+            result.toString());
         assertNothingLost(load);
     }
 
