@@ -62,12 +62,6 @@ public final class NetworkPath
     private long largestAcked;
     private long queuedSinceNs;
 
-    /**
-     * Is true from a loss behind a long queue until a loss without a queue. The minimum RTT comes to include most of a
-     * queue that never drains, so a shorter delay then counts as congestion.
-     */
-    private boolean hasOverflowed;
-
     /** The number and send time of the newest packet whose entry was removed before its ACK arrived. */
     private long forgottenNumber;
     private long forgottenSentNs;
@@ -127,7 +121,7 @@ public final class NetworkPath
     /** Returns true if packets wait in a queue for longer than thread scheduling normally explains. */
     public boolean isCongested()
     {
-        return rtt.queueingNs() > (hasOverflowed ? CONGESTED_QUEUEING_NS / 4 : CONGESTED_QUEUEING_NS);
+        return rtt.queueingNs() > CONGESTED_QUEUEING_NS;
     }
 
     public int inFlight()
@@ -373,7 +367,6 @@ public final class NetworkPath
         if (nowNs - suspectedNs >= rtt.minNs() / 4)
         {
             final boolean hasQueue = rtt.smoothedNs() > rtt.minNs() + RttEstimator.GRANULARITY_NS;
-            hasOverflowed = hasOverflowed ? rtt.smoothedNs() - rtt.minNs() > CONGESTED_QUEUEING_NS / 4 : isCongested();
             congestion.selectMinimum(isCongested());
             congestion.onLoss(suspected - lost, suspectedSentNs, hasQueue, nowNs);
             lost = suspected;
