@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.reliability;
 
 import io.hearsay.internal.core.congestion.NetworkPath;
+import io.hearsay.internal.core.congestion.RttEstimator;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
@@ -17,6 +18,7 @@ final class BacklogLimit
 {
     private static final long BACKLOG_NS = 150 * CycleClock.MS_NS;
     private static final long BURST_NS = 10 * CycleClock.MS_NS;
+    private static final long SLOW_TIMEOUT_NS = 20 * CycleClock.MS_NS;
 
     /** A link that has just become slow also begins with a silence, so a shorter one does not count as a pause. */
     private static final long PAUSE_NS = 100 * CycleClock.MS_NS;
@@ -51,7 +53,7 @@ final class BacklogLimit
             recentLength = (recentLength + released) * BACKLOG_NS / (BACKLOG_NS + nowNs - releasedNs);
             releasedNs = nowNs;
         }
-        if (slowest != null && (slowest.broadcastProgress().isTrailing() || slowest.path().isCongested()))
+        if (slowest != null && isSlow(slowest))
         {
             slowNs = nowNs;
         }
@@ -71,6 +73,14 @@ final class BacklogLimit
         }
         updatedNs = nowNs;
         return (long)limit;
+    }
+
+    private static boolean isSlow(final Peer member)
+    {
+        final PeerProgress progress = member.broadcastProgress();
+        final RttEstimator rtt = member.path().rtt();
+        // A thin link shows in the variation of its RTT even while it is idle, and so before the next burst.
+        return progress.isTrailing() || rtt.hasSample() && rtt.timeoutNs() - 2 * rtt.minNs() > SLOW_TIMEOUT_NS;
     }
 
     private double rateOf(final NetworkPath path)
