@@ -1,5 +1,6 @@
 package io.hearsay.system.check;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -116,6 +117,7 @@ record IsolationChecker(History history, Consumer<Violation> report)
             .addFallback(Excuse.DELAY_STAGE_BLOCKED, () ->
                 period.equals(operation.period()) && faults.has(sender, Fault.Kind.BLOCKED_STAGE, period))
             .addFallback(Excuse.DELAY_READER_SLOW, () -> faults.hasSlowReaderOf(topic, period))
+            .addFallback(Excuse.DELAY_UNTIL_READER_STALLS, () -> excessNs <= Timeouts.STALL_NS && fillsLog(period))
             .addFallback(Excuse.DELAY_UNREACHABLE_OR_STARVED, () -> !areHealthy(sender, receiver, period))
             .addFallback(Excuse.DELAY_UNTIL_MAX_LAG, () -> awaitsMaxLag(operation, period))
             .addFallback(Excuse.DELAY_ID_CHANGED, () -> faults.has(sender, Fault.Kind.CLOCK_STEP, period) ||
@@ -168,6 +170,15 @@ record IsolationChecker(History history, Consumer<Violation> report)
             .map(Load.Backlog::node).filter(node -> node != operation.node()).distinct().count();
         return count * history.faults.delayNs(isOnPath.and(fault -> fault.kind() == Fault.Kind.SLOW_LINK), period) /
             Fault.QUEUED_FLOWS;
+    }
+
+    /** A polling client that stops reading closes its node's receive window, until the stall rule applies. */
+    private boolean fillsLog(final Interval period)
+    {
+        return history.faults.during(EnumSet.of(Fault.Kind.BLOCKED_READER), period)
+            .filter(fault -> fault.target().equals("POLLING"))
+            .anyMatch(fault -> fault.nodes().stream().anyMatch(node ->
+                history.load().mayEvict(node, new Interval(fault.period().startNs(), period.endNs()))));
     }
 
     private boolean areHealthy(final NodeHistory sender, final NodeHistory receiver, final Interval period)
