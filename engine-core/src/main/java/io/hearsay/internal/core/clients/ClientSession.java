@@ -448,8 +448,9 @@ final class ClientSession
             counters.increment(CounterDescriptor.CLIENT_STALLS);
             errorHandler.onError(new Warning(Warning.Code.CLIENT_STALLED, "A client has kept the log full for 5 s" +
                 (port.label().isEmpty() ? "" : " (" + port.label() + ")") + ", so it now skips messages instead of " +
-                "slowing the publishers down. Check whether its process is paused, poll more often, or move slow " +
-                "work out of the handler."));
+                "slowing the publishers down. To avoid this, it must read a quarter of hearsay.logLength (" +
+                log.capacity() / 4 + " bytes) every 5 s. Check whether its process is paused, poll more often, move " +
+                "slow work out of the handler, or use the Hearsay API to publish and subscribe."));
         }
         delivery.cursor().preventsEviction(!stall.isStalled() && !port.skipsWhenSlow());
     }

@@ -90,6 +90,11 @@ public final class SlowMemberMonitor
      */
     public void onLimited(final Peer member, final boolean isMemberFull)
     {
+        if (member.broadcastProgress().isLagging())
+        {
+            return; // The member has been reported as out of sync, and broadcasts do not wait for it.
+        }
+
         timer.armDeferrable(0);
         if (isMemberFull || !isBackPressure)
         {
@@ -120,7 +125,7 @@ public final class SlowMemberMonitor
     int onCycle()
     {
         final long elapsedNs = Math.min(MAX_CYCLE_NS, clock.elapsedNs());
-        if (suspect != null && suspect.hasDeparted())
+        if (suspect != null && (suspect.hasDeparted() || suspect.broadcastProgress().isLagging()))
         {
             // The next member in line must not be blamed for the time that was spent waiting for this one.
             suspect = null;

@@ -40,6 +40,8 @@ public final class Warning extends IllegalStateException
         // Delivery
         MEMBER_LAGGING(Level.WARNING),
         NODE_LAGGING(Level.WARNING),
+        MEMBER_LISTENER_IGNORED(Level.WARNING),
+        LISTENER_OVERRUN(Level.WARNING),
         CLIENT_GAP(Level.ERROR),
         UNACKNOWLEDGED(Level.ERROR),
         CLOSED_UNACKNOWLEDGED(Level.ERROR),

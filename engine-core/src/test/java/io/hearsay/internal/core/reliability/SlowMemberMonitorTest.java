@@ -8,6 +8,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.LimitCause;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerProgress;
 import org.junit.jupiter.api.Test;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MINUTE_NS;
@@ -82,6 +83,16 @@ class SlowMemberMonitorTest
         fixture.advance(MINUTE_NS);
         limit(slow, true, 1);
 
+        assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void shouldNotBlameMemberThatIsOutOfSync()
+    {
+        limit(slow, true, 2_999);
+        slow.broadcastProgress().sync(PeerProgress.Sync.LAGGING);
+        limit(other, true, 10);
+        limit(slow, true, 4_000);
         assertEquals(List.of(), errors);
     }
 

@@ -6,9 +6,11 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 import io.hearsay.Health;
 import io.hearsay.Hearsay;
+import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineField;
@@ -161,6 +163,8 @@ final class HealthMonitor implements Component
         final List<String> problems = deliveryProblems(callbackProblems);
         engine.counter(CounterDescriptor.DELIVERY_PROBLEMS, problems.size());
         engine.counter(CounterDescriptor.DELIVERY_GAPS, gaps.count());
+        final List<String> overrun = gaps.overrunTopics();
+        engine.counter(CounterDescriptor.OVERRUN_TOPIC, overrun.isEmpty() ? 0 : TopicName.of(overrun.get(0)).number());
         if (problems.equals(reported))
         {
             return;
@@ -194,7 +198,13 @@ final class HealthMonitor implements Component
                 client.isStarted() ? "the engine has stopped" : "the node has failed to start");
         }
         return client.isStarted() ?
-            new HealthReport(problems(), client.notices()) : HealthReport.of("the node has not been started");
+            new HealthReport(problems(), notices()) : HealthReport.of("the node has not been started");
+    }
+
+    private List<String> notices()
+    {
+        return Stream.concat(client.notices().stream(), gaps.overrunTopics().stream().map(HealthLine::overrunNotice))
+            .toList();
     }
 
     private List<String> problems()

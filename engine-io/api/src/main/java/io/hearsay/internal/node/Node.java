@@ -114,11 +114,12 @@ public final class Node implements Hearsay
         states = new StateListeners(registrations);
         monitor =
             new HealthMonitor(client, engine, callbacks, host.nanoTime(), lifecycle, gaps, states, this::isReady);
-        final TopicRates rates = new TopicRates(host, client);
+        final TopicRates rates = new TopicRates(host, client, errors);
+        final Diagnosis diagnosis = new Diagnosis(client, memberMap, rates);
+        gaps.explainer(diagnosis::explainGap);
         operations = new Operations(
             host, options.maxBlockNs(), settings.get(EngineOption.DELIVERY_TIMEOUT), client.rings(), completions,
-            new FutureLimit(completions, callbacks::isCurrentThread), rates, new Diagnosis(client, memberMap, rates),
-            errors, isAttached);
+            new FutureLimit(completions, callbacks::isCurrentThread), rates, diagnosis, errors, isAttached);
         final TopicSubscription.Context topicContext =
             new TopicSubscription.Context(callbacks.mailboxes, rates, gaps, new OneWayCalls(client), errors);
         durableTopics = new DurableTopics(host, client, members, gaps, errors);

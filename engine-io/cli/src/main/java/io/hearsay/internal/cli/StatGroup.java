@@ -41,7 +41,8 @@ enum StatGroup
             case DELIVERY_PROBLEMS, DELIVERY_GAPS, MESSAGES_POINT_TO_POINT, MESSAGES_UNDELIVERABLE,
                 REJECTED_SIGNATURE, UNAUTHORIZED, LIMIT_CAUSE, LIMIT_MEMBER, LIMIT_TOPIC, RECEIPT_FAILURE_CAUSE,
                 RECEIPT_FAILURE_MEMBER -> MESSAGES;
-            case DISCOVERY_FAILURES, PEERS_CONTESTED, SILENT_SEEDS, EXCLUSION_CAUSE, LAGGING, LAGGING_MEMBERS -> PEERS;
+            case DISCOVERY_FAILURES, PEERS_CONTESTED, SILENT_SEEDS, EXCLUSION_CAUSE, LAGGING, LAGGING_MEMBERS,
+                OVERRUN_TOPIC -> PEERS;
             default -> Arrays.stream(values())
                 .filter(group -> descriptor.id() >= group.from && descriptor.id() <= group.to)
                 .findFirst().orElseThrow();

@@ -12,6 +12,7 @@ import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.ExclusionCause;
 import io.hearsay.internal.core.counters.NodeState;
+import io.hearsay.internal.core.counters.TopicTable;
 import io.hearsay.internal.core.wire.MemberEntry;
 
 /**
@@ -49,6 +50,11 @@ public final class HealthLine
             status.errors().size(),
             nowMs));
         parts.addAll(notices(status));
+        final int overrunTopic = (int)status.get(CounterDescriptor.OVERRUN_TOPIC);
+        if (overrunTopic != 0)
+        {
+            parts.add(overrunNotice(TopicTable.labelOf(overrunTopic, status.topics())));
+        }
         final NodeState state = state(status);
         if (state != NodeState.RUNNING)
         {
@@ -77,6 +83,11 @@ public final class HealthLine
             notices.add("the engine has no directory, so other processes and tools cannot attach");
         }
         return List.copyOf(notices);
+    }
+
+    public static String overrunNotice(final String topic)
+    {
+        return "a listener for topic \"" + topic + "\" has exceeded maxLag and skipped messages";
     }
 
     /** Names the nodes that have exceeded <code>maxLag</code>. */

@@ -195,6 +195,8 @@ public enum Excuse
     WARNING_LIMITED_BY_IMPAIRED_MEMBER,
     WARNING_MEMBER_BEYOND_MAX_LAG,
     WARNING_NODE_BEYOND_MAX_LAG,
+    WARNING_LISTENER_OVERRUN,
+    WARNING_LISTENER_IGNORED,
 
     // A client missed a message without a report, or read an existing key as absent.
     CLIENT_STOPPED_BEFORE_REPORT,

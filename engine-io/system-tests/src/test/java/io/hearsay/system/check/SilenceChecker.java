@@ -79,6 +79,12 @@ record SilenceChecker(History history, Consumer<Violation> report)
             case MEMBER_LAGGING -> excuses
                 .add(Excuse.WARNING_MEMBER_BEYOND_MAX_LAG,
                     memberOf(warning).filter(member -> history.lag().mayBeOutOfSync(node, member, period)).isPresent());
+            case LISTENER_OVERRUN -> excuses
+                .add(Excuse.WARNING_LISTENER_OVERRUN, history.lag().overrunReaders(node, period).findAny().isPresent());
+            case MEMBER_LISTENER_IGNORED -> excuses
+                .add(Excuse.WARNING_LISTENER_IGNORED,
+                    memberOf(warning).flatMap(slow -> history.lag().overrunReaders(slow, period).findAny())
+                        .isPresent());
             case NODE_LAGGING -> excuses
                 .add(Excuse.WARNING_NODE_BEYOND_MAX_LAG,
                     history.nodes.stream().anyMatch(other -> history.lag().mayBeOutOfSync(other, node, period)));

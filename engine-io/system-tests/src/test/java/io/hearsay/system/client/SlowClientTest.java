@@ -141,6 +141,7 @@ class SlowClientTest extends PollingFixture
     private void assertSkips(final Client client)
     {
         awaitError("has kept the log full");
+        awaitError("must read a quarter of hearsay.logLength");
         client.pollEvery(Duration.ZERO);
         await(() -> client.received.contains(BACKLOG - 1), "the last message");
 

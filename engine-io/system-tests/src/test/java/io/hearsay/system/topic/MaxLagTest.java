@@ -1,5 +1,6 @@
 package io.hearsay.system.topic;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,8 +12,11 @@ import io.hearsay.Hearsay;
 import io.hearsay.cache.NearCache;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.simnet.LinkRate;
+import io.hearsay.internal.status.EngineStatus;
+import io.hearsay.internal.status.HealthLine;
 import io.hearsay.system.fixture.SimulatedFixture;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Test;
@@ -164,6 +168,56 @@ class MaxLagTest extends SimulatedFixture
 
         assertTrue(publish(8) < 8 * RATE / 2);
         assertEquals(List.of(), gaps);
+    }
+
+    @Test
+    void shouldReportAnOverrunListenerOnItsNodeAndOnThePublisher() throws IOException
+    {
+        start(1);
+        c.topic("bulk").subscribe(message -> host("c").pause(ofMillis(20).toNanos()));
+        publish(8);
+
+        final String notice = "a listener for topic \"bulk\" has exceeded maxLag and skipped messages";
+        assertEquals(List.of(notice), c.health().notices());
+        try (EngineStatus status = EngineStatus.open(GossipEngine.of(c).directory()))
+        {
+            assertTrue(HealthLine.of(status, 0).contains(notice), HealthLine.of(status, 0));
+            assertTrue(status.get(CounterDescriptor.DELIVERY_GAPS) > 0);
+        }
+        assertEquals(1, countErrors("topic \"bulk\" has exceeded hearsay.maxLag"), errors::toString);
+        assertEquals(1, countErrors(host("c").address() + ") cannot keep up with topic \"bulk\""), errors::toString);
+        simulation.run(ofSeconds(62));
+        assertEquals(List.of(), c.health().notices());
+    }
+
+    @Test
+    void shouldNotOverrunAListenerForAMemberThatIsStarting()
+    {
+        start(1);
+        b.close();
+        for (int i = 0; i < 3_000; i++)
+        {
+            a.table("t").put("key" + i, "x".repeat(800));
+        }
+        simulation.run(ofSeconds(1));
+        simulation.network().limitHost(host("d").address(), THIN);
+        final Hearsay starting = build("d", context -> context.maxLag(MAX_LAG)).start();
+        c.topic("bulk").subscribe(message -> host("c").pause(ofMillis(20).toNanos()));
+        publish(5);
+
+        assertEquals(Hearsay.State.SYNCING, starting.state());
+        assertEquals(List.of(), gaps);
+    }
+
+    @Test
+    void shouldNameThePublisherAndMaxLagWhenMessagesAreLost()
+    {
+        start(1);
+        simulation.network().limitHost(host("c").address(), THIN);
+        publish(10);
+
+        assertTrue(errors.stream().map(Throwable::getMessage).anyMatch(
+            text -> text.matches(".*messages or fragments from member a .*hearsay.maxLag.*")), errors::toString);
     }
 
     @Test

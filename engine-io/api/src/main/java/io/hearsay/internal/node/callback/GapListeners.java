@@ -6,9 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 
 import io.hearsay.Gap;
@@ -32,6 +34,7 @@ import org.agrona.ErrorHandler;
 public final class GapListeners implements GapHandler
 {
     private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long OVERRUN_NOTICE_NS = TimeUnit.SECONDS.toNanos(60);
     private static final int MAX_DESTINATIONS = 4_096;
 
     private final Registrations registrations;
@@ -52,6 +55,15 @@ public final class GapListeners implements GapHandler
     });
     private long reportDeadlineNs;
     private long count;
+    private long timerNs;
+    private Function<MessageGap, Gap> explainer = gap -> gap;
+
+    /** The topics whose listeners have recently exceeded <code>maxLag</code>. */
+    private final Map<String, Overrun> overruns = new ConcurrentSkipListMap<>();
+
+    private record Overrun(long latestNs, long reportedNs)
+    {
+    }
 
     private final class Listener
     {
@@ -91,6 +103,13 @@ public final class GapListeners implements GapHandler
         this.isPresent = isPresent;
         this.errors = errors;
         reportDeadlineNs = nowNs;
+        timerNs = nowNs;
+    }
+
+    /** Sets the function that adds details to a gap for the log. */
+    public void explainer(final Function<MessageGap, Gap> newExplainer)
+    {
+        explainer = newExplainer;
     }
 
     public Subscription add(final Consumer<? super Gap> handler)
@@ -149,6 +168,26 @@ public final class GapListeners implements GapHandler
         }
     }
 
+    /** Records that a listener skips its backlog because of <code>maxLag</code>, and warns once per minute. */
+    public void onOverrun(final String topic)
+    {
+        final Overrun previous = overruns.get(topic);
+        final boolean isDue = previous == null || timerNs - previous.reportedNs >= OVERRUN_NOTICE_NS;
+        overruns.put(topic, new Overrun(timerNs, isDue ? timerNs : previous.reportedNs));
+        if (isDue)
+        {
+            errors.onError(new Warning(Warning.Code.LISTENER_OVERRUN,
+                "A listener for topic \"" + topic + "\" has exceeded hearsay.maxLag, so it skips messages instead of " +
+                "slowing the publishers down. Speed it up, publish less, or use a durable subscription."));
+        }
+    }
+
+    /** Returns the topics that were overrun in the last minute. Any thread may call this method. */
+    public List<String> overrunTopics()
+    {
+        return overruns.isEmpty() ? List.of() : List.copyOf(overruns.keySet());
+    }
+
     public long count()
     {
         return count;
@@ -156,6 +195,11 @@ public final class GapListeners implements GapHandler
 
     public void onTimer(final long nowNs)
     {
+        timerNs = nowNs;
+        if (!overruns.isEmpty())
+        {
+            overruns.values().removeIf(overrun -> nowNs - overrun.latestNs >= OVERRUN_NOTICE_NS);
+        }
         listeners.forEach(Listener::flush);
         if (!unreported.isEmpty() && nowNs - reportDeadlineNs >= 0)
         {
@@ -172,7 +216,8 @@ public final class GapListeners implements GapHandler
 
     private void report()
     {
-        unreported.values().forEach(gap -> errors.onError(Warning.withoutStackTrace(new GapException(gap))));
+        unreported.values().forEach(
+            gap -> errors.onError(Warning.withoutStackTrace(new GapException(explainer.apply(gap)))));
         unreported.clear();
     }
 }

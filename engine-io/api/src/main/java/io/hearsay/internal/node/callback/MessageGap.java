@@ -44,8 +44,14 @@ public record MessageGap(long nodeId, long count, GapCause cause, Set<String> to
     @Override
     public String toString()
     {
+        return describe("node %016x".formatted(nodeId));
+    }
+
+    /** Describes the gap with the given name for its publisher. Only a gap with topics counts whole messages. */
+    public String describe(final String publisher)
+    {
         return (count == 0 ? "an unknown number of" : "up to " + count) + " messages" +
-            (nodeId == 0 ? "" : " from node %016x".formatted(nodeId)) +
+            (count > 0 && topics.isEmpty() ? " or fragments" : "") + (nodeId == 0 ? "" : " from " + publisher) +
             (topics.isEmpty() ? "" : " on topic \"" + String.join("\", \"", topics) + "\"") +
             " (" + cause + ": " + cause.explanation() + ")";
     }

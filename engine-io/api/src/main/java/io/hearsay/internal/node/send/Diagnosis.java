@@ -1,8 +1,11 @@
 package io.hearsay.internal.node.send;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
+import io.hearsay.Gap;
+import io.hearsay.GapCause;
 import io.hearsay.Member;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.MemberMap;
@@ -10,6 +13,7 @@ import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.LimitCause;
 import io.hearsay.internal.core.counters.ReceiptFailure;
+import io.hearsay.internal.node.callback.MessageGap;
 import io.hearsay.internal.shm.ReceiptOutcome;
 import io.hearsay.internal.status.Amounts;
 import io.hearsay.internal.status.Limit;
@@ -26,6 +30,15 @@ public final class Diagnosis
     private final MemberMap members;
     private final TopicRates rates;
     private volatile Map.Entry<Long, String> lastAbsent;
+
+    private record ExplainedGap(long nodeId, long count, GapCause cause, Set<String> topics, String text) implements Gap
+    {
+        @Override
+        public String toString()
+        {
+            return text;
+        }
+    }
 
     public Diagnosis(final NodeClient client, final MemberMap members, final TopicRates rates)
     {
@@ -46,6 +59,15 @@ public final class Diagnosis
             }
         }
         client.pacing(0, 0);
+    }
+
+    /** Returns a gap whose text names the publisher, and <code>maxLag</code> if this node is out of sync. */
+    public Gap explainGap(final MessageGap gap)
+    {
+        final boolean isLagging = gap.cause() == GapCause.LOST && client.counter(CounterDescriptor.LAGGING) != 0;
+        return gap.nodeId() == 0 && !isLagging ? gap : new ExplainedGap(
+            gap.nodeId(), gap.count(), gap.cause(), gap.topics(), gap.describe("member " + describe(gap.nodeId())) +
+            (isLagging ? ". The node has exceeded hearsay.maxLag, so publishers do not wait for it" : ""));
     }
 
     String explainPacing(final TopicPacer pacer)

@@ -287,6 +287,10 @@ public final class Operations implements Component
         {
             pacer.onAccepted(length);
         }
+        else if (nodeId == TopicRates.ALL_NODES && result >= 0)
+        {
+            rates.onBroadcast(name);
+        }
         return result;
     }
 

@@ -191,6 +191,10 @@ public final class TopicSubscription
         if (!header.isPointToPoint() && !spills() && isOverrun())
         {
             throttle.onOverrun();
+            if (!options.skipsWhenSlow())
+            {
+                context.gaps.onOverrun(name.toString());
+            }
             skip();
         }
         else if (mailbox.isFull() && !mayLimit() && !spills())
@@ -283,7 +287,7 @@ public final class TopicSubscription
         {
             nextReportNs = nowNs + REPORT_INTERVAL_NS;
             context.errors.onError(new Warning(Warning.Code.SLOW_LISTENER,
-                "The publishers are being slowed down, because " +
+                "This node is asking the publishers to slow down, because " +
                 mailbox + " cannot keep up. Speed it up, or let it skip messages."));
         }
 
