@@ -93,8 +93,8 @@ final class ReceiveWiring
         final StatusReceiver statusReceiver = new StatusReceiver(
             node.clock, node.localNode, pull.lifecycle, pull.startPositions, pull.requester, leases, replier);
         final SyncReceiver syncReceiver = new SyncReceiver(
-            node.counters, membership.tableSync, membership.memberSync, pull.suspicions, statusReceiver, replier,
-            membership.handover, membership.readiness);
+            node.counters, node.localNode, membership.tableSync, membership.memberSync, pull.suspicions, statusReceiver,
+            replier, membership.handover, membership.readiness);
 
         return new PacketDispatcher(
             messageReceiver, ackReceiver, syncReceiver, requestReceiver, probeReceiver, probes.security,

@@ -117,9 +117,9 @@ public final class SyncWriter
     }
 
     /** Adds a {@linkplain RangeFlyweight#LAG lag notice}. Like a digest, it must be added before any stream. */
-    public void addLagNotice(final boolean isOutOfSync)
+    public void addLagNotice(final long memberId, final boolean isOutOfSync)
     {
-        RangeFlyweight.put(buffer, at, isOutOfSync ? 1 : 0, RangeFlyweight.LAG, RangeFlyweight.LAG);
+        RangeFlyweight.put(buffer, at, memberId << 1 | (isOutOfSync ? 1 : 0), RangeFlyweight.LAG, RangeFlyweight.LAG);
         at += RangeFlyweight.LENGTH;
         digestCount++;
     }

@@ -183,7 +183,7 @@ public final class ProbeTimer
 
         progress.noticeDueNs(clock.nowNs() + LAG_NOTICE_INTERVAL_NS);
         writer.begin();
-        writer.addLagNotice(progress.isLagging());
+        writer.addLagNotice(member.id(), progress.isLagging());
         writer.addLocalStreams(member);
         writer.sendWithAckRequest(member);
         return 1;

@@ -5,6 +5,7 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.lifecycle.Handover;
 import io.hearsay.internal.core.lifecycle.Readiness;
 import io.hearsay.internal.core.membership.MemberSync;
+import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.probe.Suspicions;
 import io.hearsay.internal.core.replication.TableSync;
@@ -16,6 +17,7 @@ import org.agrona.DirectBuffer;
 public final class SyncReceiver
 {
     private final EngineCounters counters;
+    private final LocalNode localNode;
     private final TableSync tableSync;
     private final MemberSync memberSync;
     private final Suspicions suspicions;
@@ -26,6 +28,7 @@ public final class SyncReceiver
 
     public SyncReceiver(
         final EngineCounters counters,
+        final LocalNode localNode,
         final TableSync tableSync,
         final MemberSync memberSync,
         final Suspicions suspicions,
@@ -35,6 +38,7 @@ public final class SyncReceiver
         final Readiness readiness)
     {
         this.counters = counters;
+        this.localNode = localNode;
         this.tableSync = tableSync;
         this.memberSync = memberSync;
         this.suspicions = suspicions;
@@ -77,7 +81,7 @@ public final class SyncReceiver
             }
             else if (RangeFlyweight.first(buffer, at) == RangeFlyweight.LAG)
             {
-                readiness.onLagging(peer, (RangeFlyweight.origin(buffer, at) & 1) != 0);
+                onLagNotice(peer, RangeFlyweight.origin(buffer, at));
             }
             else
             {
@@ -96,6 +100,15 @@ public final class SyncReceiver
         if (isQueried)
         {
             handover.reply(peer);
+        }
+    }
+
+    /** A notice can be meant for a crashed process that had this node's address. */
+    private void onLagNotice(final Peer publisher, final long notice)
+    {
+        if ((notice & ~1L) == localNode.id() << 1)
+        {
+            readiness.onLagging(publisher, (notice & 1) != 0);
         }
     }
 }

@@ -102,6 +102,8 @@ public final class TableSync
     /** The time at which this node founded a cluster. It is 0 if it has not, or has reported an older cluster. */
     private long foundedNs;
     private boolean isClosing;
+    /** The peers that had offered their tables when the initial sync found that no member with the tables is left. */
+    private List<Peer> lostSources = List.of();
     private long sourceId;
     private long sourceUs;
     private AuthorizationRules fruitlessRules;
@@ -346,10 +348,17 @@ public final class TableSync
         }
         if (hasEverything && !table.isComplete() && !isNew)
         {
+            // A later node, which never knew the lost sources, can have founded a cluster from the partial copies.
+            if (!lostSources.isEmpty() && lostSources.stream().noneMatch(peers::isLive) &&
+                livePeers.stream().allMatch(Peer::hasBeenNew))
+            {
+                warnOfIncompleteTables(true);
+            }
             complete();
         }
         else if (hasEverything && !table.isComplete() && !mayHaveSyncedPeer())
         {
+            lostSources = List.copyOf(offeringPeers.values());
             completeWithoutSource();
         }
     }
@@ -411,10 +420,7 @@ public final class TableSync
 
         if (offeringPeers.values().stream().anyMatch(peer -> !peers.isLive(peer)))
         {
-            errorHandler.onError(new Warning(Warning.Code.SYNC_INCOMPLETE,
-                "Starting with incomplete tables (" + table.valueCount() + " entries), because every member that had " +
-                "them " + (hasUnreachableSource ? "is unreachable" : "has left") + ". Write the missing entries " +
-                "again. Stop a node only after its successor is ready."));
+            warnOfIncompleteTables(hasUnreachableSource);
         }
         else
         {
@@ -422,6 +428,14 @@ public final class TableSync
         }
         foundedNs = clock.nowNs();
         complete();
+    }
+
+    private void warnOfIncompleteTables(final boolean hasUnreachableSource)
+    {
+        errorHandler.onError(new Warning(Warning.Code.SYNC_INCOMPLETE,
+            "Starting with incomplete tables (" + table.valueCount() + " entries), because every member that had " +
+            "them " + (hasUnreachableSource ? "is unreachable" : "has left") + ". Write the missing entries " +
+            "again. Stop a node only after its successor is ready."));
     }
 
     private void warnOfSilentSeeds()
@@ -456,6 +470,7 @@ public final class TableSync
             table.complete();
             sender.onInitialSyncComplete();
             offeringPeers.clear();
+            lostSources = List.of();
             isolationTimer.wake();
         }
     }

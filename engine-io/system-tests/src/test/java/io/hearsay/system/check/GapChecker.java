@@ -72,11 +72,19 @@ record GapChecker(History history, Consumer<Violation> report)
         });
     }
 
-    private static long gapCount(
+    /** A member that is cut off gets no lag notice, and each range that it cannot repair times out separately. */
+    private boolean isCutOff(final NodeHistory node, final NodeHistory publisher, final long timeNs)
+    {
+        return history.faults.outages(node, publisher, Interval.at(timeNs)).stream()
+            .anyMatch(outage -> outage.covers(timeNs - Timeouts.PEER_NS, timeNs));
+    }
+
+    private long gapCount(
         final Subscriber subscriber, final NodeHistory publisher, final String topic, final Interval period)
     {
         return subscriber.events(Subscriber.GapNotice.class).stream()
             .filter(gap -> gap.cause() == GapCause.LOST && gap.appliesTo(topic) && publisher.hasNodeId(gap.nodeId()))
+            .filter(gap -> !isCutOff(subscriber.node(), publisher, gap.timeNs()))
             .filter(gap -> period.covers(gap.timeNs(), gap.timeNs())).count();
     }
 

@@ -346,6 +346,15 @@ public final class History
             .allMatch(outage -> outage.endNs() <= presence.startNs()));
     }
 
+    /** Returns true if a member with the tables crashed during a node's initial sync, and no other one stayed. */
+    boolean hasLastSourceCrashed(final NodeHistory node)
+    {
+        return nodes.stream()
+            .filter(source -> Math.max(source.readyNs(), node.startNs()) < source.killedNs())
+            .mapToLong(NodeHistory::killedNs).anyMatch(crashNs -> crashNs < node.readyNs() &&
+            nodes.stream().noneMatch(other -> other.readyNs() <= crashNs && crashNs < other.stopNs()));
+    }
+
     /** Returns true if fewer than <code>minMembers</code> members were available to a node throughout a period. */
     boolean hasTooFewMembers(final NodeHistory node, final Interval period)
     {

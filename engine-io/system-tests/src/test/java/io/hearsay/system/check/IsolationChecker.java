@@ -176,7 +176,7 @@ record IsolationChecker(History history, Consumer<Violation> report)
     private boolean fillsLog(final Interval period)
     {
         return history.faults.during(EnumSet.of(Fault.Kind.BLOCKED_READER), period)
-            .filter(fault -> fault.target().equals("POLLING"))
+            .filter(fault -> fault.target().contains(" client "))
             .anyMatch(fault -> fault.nodes().stream().anyMatch(node ->
                 history.load().mayEvict(node, new Interval(fault.period().startNs(), period.endNs()))));
     }

@@ -3,6 +3,8 @@ package io.hearsay.system.check;
 import java.util.List;
 import java.util.function.Consumer;
 
+import io.hearsay.internal.core.spi.Warning;
+
 /**
  * Checks that a node first becomes <code>RUNNING</code> when it has the tables and has caught up, that every node
  * becomes <code>RUNNING</code>, and that <code>requestAny</code> prefers such members.
@@ -63,6 +65,8 @@ record ReadinessChecker(History history, Consumer<Violation> report)
         return history.excuses()
             .add(Excuse.READY_TABLE_FULL, history.load().mayFillTable(node.readyNs()))
             .add(Excuse.READY_SOURCES_FAILED, hasNoOtherSource && hasFailed(seed, node, startup))
+            .add(Excuse.READY_SUCCESSOR_CRASHED, history.hasLastSourceCrashed(node) && node.errors.stream().anyMatch(
+                error -> error.error() instanceof Warning warning && warning.code() == Warning.Code.SYNC_INCOMPLETE))
             .add(Excuse.READY_SOURCES_LEFT_WITHOUT_CONTACT, hasNoOtherSource && hasLeftWithoutServing(seed, node) &&
                 node.errors.stream().anyMatch(error -> error.timeNs() <= node.readyNs() + Timeouts.EVENT_DELAY_NS))
             .add(Excuse.READY_SOURCE_MISSED_WRITE, others.stream().anyMatch(member ->

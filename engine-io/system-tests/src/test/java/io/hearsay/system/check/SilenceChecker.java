@@ -100,6 +100,7 @@ record SilenceChecker(History history, Consumer<Violation> report)
             case CLOSED_UNDELIVERED -> excuses
                 .add(Excuse.WARNING_CLIENT_PAUSED_AT_CLOSE, warning.getMessage().contains("before a client has read") &&
                     node.hasJournal() && hasPausedClientAtClose(node, period.endNs()));
+            case SYNC_INCOMPLETE -> excuses.add(Excuse.WARNING_SYNC_SOURCE_LOST, history.hasLastSourceCrashed(node));
             case OLDER_CLUSTER -> excuses
                 .add(Excuse.WARNING_OLDER_CLUSTER, node.seed() == null &&
                     memberOf(warning).filter(member -> member.startNs() < node.startNs()).isPresent());
@@ -198,6 +199,7 @@ record SilenceChecker(History history, Consumer<Violation> report)
                 .add(Excuse.WARNING_LIMITED_BY_READER, history.faults.has(member, Fault.SLOW_READERS, period));
             case LIMITED_BY_CPU -> history.excuses()
                 .add(Excuse.WARNING_REAL_MACHINE_BUSY, history.schedulingDelayNs(period) > 0)
+                .add(Excuse.WARNING_LIMITED_BY_LATE_TIMERS, history.faults.any(Fault.Kind.LATE_TIMERS, period))
                 .add(Excuse.WARNING_LIMITED_BY_CPU,
                     history.faults.has(member, EnumSet.of(Fault.Kind.SLOW_CPU, Fault.Kind.PAUSE), period));
             default -> history.excuses()

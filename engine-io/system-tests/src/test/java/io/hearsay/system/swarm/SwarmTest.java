@@ -64,6 +64,8 @@ class SwarmTest
         "860370, publishers stopped retaining for a member whose link had become slow",
         "860378, a paused client was not told that its closing engine had discarded its backlog",
         "860542, the checker rejected a client's report of a full table",
+        "873003, nodes whose last source had crashed started with incomplete tables and no error",
+        "873053, a restarted node accepted the lag notice for its predecessor",
         "604823, advertisements flooded a starved member",
         "500474, a restart repeated messages for the faster of two listeners",
         "500607, a loss failed the receipts of later evicted messages",

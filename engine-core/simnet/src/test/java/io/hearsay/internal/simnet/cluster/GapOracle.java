@@ -89,7 +89,8 @@ final class GapOracle
             onAdvertised(sender, packet);
             final int record = PacketFlyweight.BODY_OFFSET + StatusFlyweight.DIGEST_COUNT_LENGTH;
             if (firstStatus() > record && record + RangeFlyweight.LENGTH <= packet.length &&
-                RangeFlyweight.first(view, record) == RangeFlyweight.LAG && RangeFlyweight.origin(view, record) == 1)
+                RangeFlyweight.first(view, record) == RangeFlyweight.LAG &&
+                (RangeFlyweight.origin(view, record) & 1) != 0)
             {
                 lagNoticesNs.put(sender, node.clock().nanoTime());
             }
