@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import io.hearsay.GapCause;
 
@@ -63,7 +64,8 @@ record GapChecker(History history, Consumer<Violation> report)
     {
         history.lag().outOfSync(publisher, subscriber.node(), Interval.ALWAYS).forEach(episode ->
         {
-            final long count = gapCount(subscriber, publisher, Subscriber.EVENTS, episode);
+            final long count = losses(subscriber, publisher, Subscriber.EVENTS, episode)
+                .filter(gap -> !isCutOff(subscriber.node(), publisher, gap.timeNs())).count();
             if (count > 2 * (2 + history.load().halfLogs(publisher, episode)))
             {
                 report.accept(new Violation(Rule.TOO_MANY_GAPS, subscriber.node(), publisher, null, episode,
@@ -72,20 +74,19 @@ record GapChecker(History history, Consumer<Violation> report)
         });
     }
 
-    /** A member that is cut off gets no lag notice, and each range that it cannot repair times out separately. */
+    /** A member that is cut off cannot repair its holes, so each of them times out as a separate gap. */
     private boolean isCutOff(final NodeHistory node, final NodeHistory publisher, final long timeNs)
     {
         return history.faults.outages(node, publisher, Interval.at(timeNs)).stream()
             .anyMatch(outage -> outage.covers(timeNs - Timeouts.PEER_NS, timeNs));
     }
 
-    private long gapCount(
+    private static Stream<Subscriber.GapNotice> losses(
         final Subscriber subscriber, final NodeHistory publisher, final String topic, final Interval period)
     {
         return subscriber.events(Subscriber.GapNotice.class).stream()
             .filter(gap -> gap.cause() == GapCause.LOST && gap.appliesTo(topic) && publisher.hasNodeId(gap.nodeId()))
-            .filter(gap -> !isCutOff(subscriber.node(), publisher, gap.timeNs()))
-            .filter(gap -> period.covers(gap.timeNs(), gap.timeNs())).count();
+            .filter(gap -> period.covers(gap.timeNs(), gap.timeNs()));
     }
 
     /** The period includes the recent past, and reaches back to the last message that was delivered. */
@@ -232,7 +233,7 @@ record GapChecker(History history, Consumer<Violation> report)
             .add(Excuse.LOSS_EVICTED, !retains(peer, message, Math.min(gapNs, peer.endNs())))
             .addFallback(Excuse.LOSS_SKIPPED_BEYOND_MAX_LAG, () -> history.lag()
                 .outOfSync(message.node(), node, declaring).map(episode -> new Interval(episode.startNs(), gapNs))
-                .anyMatch(episode -> gapCount(node.listener(), message.node(), message.key(), episode) > 1))
+                .anyMatch(episode -> losses(node.listener(), message.node(), message.key(), episode).count() > 1))
             .accept();
     }
 

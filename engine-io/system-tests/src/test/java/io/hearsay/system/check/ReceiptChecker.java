@@ -145,6 +145,16 @@ record ReceiptChecker(History history, Consumer<Violation> report)
             history.faults.during(EnumSet.of(Fault.Kind.PAUSE, Fault.Kind.PARTITION), operation.period())
             .filter(fault -> fault.period().covers(operation.startNs(), operation.endNs()))
             .anyMatch(fault -> fault.kind() == Fault.Kind.PAUSE ?
-            fault.affects(member) : fault.affects(member, operation.node()));
+            fault.affects(member) : fault.affects(member, operation.node()) &&
+                !hasCrossedInJournal(fault, member, operation));
+    }
+
+    /** A restarted process is outside the partition, and can supply what its predecessor has journaled inside it. */
+    private boolean hasCrossedInJournal(final Fault partition, final NodeHistory member, final Operation operation)
+    {
+        return (operation.isWrite() || member.listener().receivedNs(operation) < partition.period().endNs()) &&
+            history.nodes.stream().anyMatch(node -> node.journalPredecessor() != null &&
+            partition.affects(node, node.journalPredecessor()) &&
+            operation.period().covers(node.startNs(), node.startNs()));
     }
 }
