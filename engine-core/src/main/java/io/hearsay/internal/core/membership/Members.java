@@ -97,7 +97,7 @@ public final class Members
         this.transport = transport;
         peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
         announcer = new MemberAnnouncer(env, localNode, outbox, security, sharedOptions.addTo(self));
-        successors = new Successors(localNode, peers, transport);
+        successors = new Successors(localNode, peers, store.origins(), transport);
         rows = new MemberRows(env, registry, peers, security, successors);
         list = new MemberList(env, localNode, store, peers, security, registry, rows, announcer);
         presumed = new PresumedMembers(env, localNode, store.origins(), peers, registry, list);

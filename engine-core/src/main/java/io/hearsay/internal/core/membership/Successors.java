@@ -3,6 +3,8 @@ package io.hearsay.internal.core.membership;
 import java.util.HashMap;
 import java.util.Map;
 
+import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.log.OriginTable;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -13,15 +15,18 @@ final class Successors
 {
     private final LocalNode localNode;
     private final PeerTable peers;
+    private final OriginTable origins;
     private final PacketTransport transport;
 
     /** The member that most recently became live at each address, for as long as it is live. */
     private final Map<String, KnownMember> liveByAddress = new HashMap<>();
 
-    Successors(final LocalNode localNode, final PeerTable peers, final PacketTransport transport)
+    Successors(
+        final LocalNode localNode, final PeerTable peers, final OriginTable origins, final PacketTransport transport)
     {
         this.localNode = localNode;
         this.peers = peers;
+        this.origins = origins;
         this.transport = transport;
     }
 
@@ -72,7 +77,7 @@ final class Successors
             (peer == null || member.address().equals(transport.describe(peer.address())));
     }
 
-    /** Returns true if this node has a member's address, or a peer has sent from there since the member was learned. */
+    /** Returns true if this node has a member's address, or a newer peer has used it since the member was learned. */
     boolean hasActiveSuccessor(final KnownMember member)
     {
         if (!isReplaced(member))
@@ -81,6 +86,14 @@ final class Successors
         }
         final long successorId = liveByAddress.get(member.address()).id();
         final Peer successor = peers.find(successorId);
-        return successorId == localNode.id() || successor != null && successor.lastSeenNs() > member.learnedNs();
+        return successorId == localNode.id() ||
+            successor != null && successor.lastSeenNs() > member.learnedNs() && !precedes(successor, member);
+    }
+
+    /** Returns true if a member has published since a peer became live. That peer's packets may merely be delayed. */
+    private boolean precedes(final Peer peer, final KnownMember member)
+    {
+        final Origin origin = origins.find(member.id());
+        return origin != null && origin.latestNs() > peer.liveSinceNs();
     }
 }
