@@ -93,7 +93,9 @@ record CompletionChecker(History history, Consumer<Violation> report)
             .add(Excuse.REQUEST_PENDING_AT_CLOSE, closingNs >= 0 && operation.type() == Operation.Type.REQUEST)
             .add(Excuse.FUTURE_CLOSE_TIMED_OUT, closingNs >= Timeouts.CLOSE_NS - Timeouts.TOLERANCE_NS)
             .add(Excuse.FUTURE_CLOSED_WITHOUT_PEERS,
-                closingNs >= 0 && operation.failure().contains("the node closed") && wasCutOff(node, period));
+                closingNs >= 0 && operation.failure().contains("the node closed") && wasCutOff(node, period))
+            .add(Excuse.FUTURE_BLOCKED_AT_CLOSE, closingNs >= 0 &&
+                operation.failure().contains("NodeClosedException") && history.load().hasBacklog(operation, period));
     }
 
     /** A closing node stops waiting if it has no peer left, but a fault keeps it from knowing that it is alone. */

@@ -63,6 +63,8 @@ class SwarmTest
         "860366, a tombstone was purged before it met a value from the other side of a partition",
         "860370, publishers stopped retaining for a member whose link had become slow",
         "860378, a paused client was not told that its closing engine had discarded its backlog",
+        "872786, a delayed packet from a node's former ID made its new ID fail",
+        "873514, the checker rejected the failure of a publish that was blocked when its node closed",
         "860542, the checker rejected a client's report of a full table",
         "873003, nodes whose last source had crashed started with incomplete tables and no error",
         "873053, a restarted node accepted the lag notice for its predecessor",
