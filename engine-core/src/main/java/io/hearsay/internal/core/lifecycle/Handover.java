@@ -125,7 +125,7 @@ public final class Handover
             clock.nowNs() - Math.max(peer.liveSinceNs(), peer.handover().requestNs()) < peerTimeoutNs;
     }
 
-    /** Only the publisher retains broadcasts for a member that is behind, so no other source can replace it. */
+    /** Only the publisher retains messages for a member that is behind, so no other source can replace it. */
     private boolean isDependent(final Peer peer, final boolean isFinal)
     {
         final boolean isQueried = peer.handover().role() == HandoverState.Role.DEPENDENT;
@@ -135,7 +135,9 @@ public final class Handover
     private boolean isBehind(final Peer peer, final boolean isFinal)
     {
         final PeerProgress progress = peer.broadcastProgress();
-        return isFinal ? progress.acked() < streams.broadcast().origin().window.highest() : !progress.isInSync();
+        return isFinal ?
+            progress.acked() < streams.broadcast().origin().window.highest() || streams.retainsPointToPoint(peer) :
+            !progress.isInSync();
     }
 
     /** A query also advertises everything that this node can supply, so that the reply takes it into account. */

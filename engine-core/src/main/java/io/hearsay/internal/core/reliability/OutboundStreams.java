@@ -329,6 +329,13 @@ public final class OutboundStreams implements PeerHandler
         return false;
     }
 
+    /** Returns true if a point-to-point message is waiting for the ACK of the given peer. */
+    public boolean retainsPointToPoint(final Peer peer)
+    {
+        final Origin origin = store.origins().findPointToPoint(localNode.id(), peer.id());
+        return origin != null && origin.sendWindow() != null;
+    }
+
     /** Returns true if a responsive destination is missing a point-to-point message, which no other node can supply. */
     public boolean awaitsDestination()
     {
