@@ -190,6 +190,8 @@ record ClientChecker(History history, ClientHistory client, Consumer<Violation> 
                 .add(Excuse.CLIENT_TABLE_FULL, event.text().contains("TableFullException") &&
                     client.events(Kind.UNCONFIRMED).map(failure -> Interval.at(failure.timeNs()))
                     .filter(isRecent).anyMatch(history::mayRefuseWrite));
+            case "EPHEMERAL_ENTRIES_LOST" -> excuses
+                .add(Excuse.CLIENT_TABLE_FULL, history.mayRefuseWrite(Interval.at(event.timeNs())));
             case "UNCONFIRMED" -> receiptExcuses(event.timeNs(), isRecent);
             default -> excuses;
         };

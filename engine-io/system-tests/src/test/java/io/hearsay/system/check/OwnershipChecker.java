@@ -26,11 +26,21 @@ record OwnershipChecker(History history, Consumer<Violation> report)
         final List<String> actual = node.clientTraces.get(kind);
         expected.stream().distinct().filter(name -> !actual.contains(name))
             .filter(name -> !history.excuses()
-                .add(Excuse.CLIENT_TABLE_FULL, kind == ClientTraces.Kind.ENTRY && isStillRefused(name)).accept())
+                .add(Excuse.CLIENT_TABLE_FULL, kind == ClientTraces.Kind.ENTRY && isStillRefused(name))
+                .add(Excuse.CLIENT_TABLE_FULL, kind == ClientTraces.Kind.ENTRY && isReportedLost(name)).accept())
             .forEach(name -> report.accept(
                 new Violation(Rule.OWNERSHIP_NOT_RESTORED, node, null, "is missing the " + kind + " " + name)));
         actual.stream().filter(name -> !expected.contains(name)).forEach(name -> report.accept(
             new Violation(Rule.OWNERSHIP_NOT_WITHDRAWN, node, null, "still has the " + kind + " " + name)));
+    }
+
+    /** Returns true if every owner has reported a failed restoration. {@link ClientChecker} judges those reports. */
+    private boolean isReportedLost(final String key)
+    {
+        return history.clients.stream().filter(ClientHistory::isRunning)
+            .filter(client -> key.equals(ClientTraces.SHARED_KEY) || key.equals(client.toString()))
+            .allMatch(client -> client.events(ClientHistory.Kind.ERROR)
+            .anyMatch(event -> event.text().startsWith("EPHEMERAL_ENTRIES_LOST")));
     }
 
     /** A client repeats its first write until it is confirmed, which a full table can prevent until the end. */

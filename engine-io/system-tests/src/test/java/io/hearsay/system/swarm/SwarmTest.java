@@ -66,6 +66,8 @@ class SwarmTest
         "872786, a delayed packet from a node's former ID made its new ID fail",
         "873514, the checker rejected the failure of a publish that was blocked when its node closed",
         "860542, the checker rejected a client's report of a full table",
+        "872852, a closing node abandoned a message to a member that packet loss had suspended",
+        "872867, the checker rejected a report of ephemeral entries that did not fit",
         "873003, nodes whose last source had crashed started with incomplete tables and no error",
         "873053, a restarted node accepted the lag notice for its predecessor",
         "873147, unresponsive sources with outdated RTTs used up the gap timeout",
