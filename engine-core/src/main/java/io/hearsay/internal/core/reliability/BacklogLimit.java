@@ -18,6 +18,7 @@ final class BacklogLimit
 {
     private static final long BACKLOG_NS = 150 * CycleClock.MS_NS;
     private static final long BURST_NS = 10 * CycleClock.MS_NS;
+    private static final long MAX_TRAILING_WINDOW = 64 * 1024;
     private static final long SLOW_TIMEOUT_NS = 20 * CycleClock.MS_NS;
 
     /** A link that has just become slow also begins with a silence, so a shorter one does not count as a pause. */
@@ -32,9 +33,11 @@ final class BacklogLimit
     /** The bytes per nanosecond that any member is assumed to manage, so that light traffic is not delayed. */
     private static final double MIN_RATE = 32e3 / 1e9;
 
-    /** The bytes that the log released in about {@link #BACKLOG_NS} before {@link #releasedNs}. */
-    private double recentLength;
-    private long releasedNs;
+    /** The rate is measured over whole intervals between releases, because a starved member acknowledges in bursts. */
+    private long intervalStartNs;
+    private long intervalLength;
+    private long previousIntervalNs = BACKLOG_NS;
+    private double previousRate;
     private long slowNs;
     private long updatedNs;
     private double limit = Double.POSITIVE_INFINITY;
@@ -48,11 +51,14 @@ final class BacklogLimit
      */
     long update(final Peer slowest, final long retained, final long released, final long nowNs)
     {
-        if (released > 0)
+        if (released > 0 && nowNs - intervalStartNs >= BACKLOG_NS)
         {
-            recentLength = (recentLength + released) * BACKLOG_NS / (BACKLOG_NS + nowNs - releasedNs);
-            releasedNs = nowNs;
+            previousIntervalNs = nowNs - intervalStartNs;
+            previousRate = (double)intervalLength / previousIntervalNs;
+            intervalStartNs = nowNs;
+            intervalLength = 0;
         }
+        intervalLength += Math.max(0, released);
         if (slowest != null && isSlow(slowest))
         {
             slowNs = nowNs;
@@ -88,7 +94,8 @@ final class BacklogLimit
         // A link that has just become slow shows its new rate in its window and its RTT first.
         final double windowRate =
             path.isCongested() ? (double)path.congestionWindow() / path.rtt().smoothedNs() : Double.MAX_VALUE;
-        return Math.max(MIN_RATE, Math.min(windowRate, recentLength / BACKLOG_NS));
+        final double currentRate = (double)intervalLength / Math.min(previousIntervalNs, 2 * BACKLOG_NS);
+        return Math.max(MIN_RATE, Math.min(windowRate, Math.max(previousRate, currentRate)));
     }
 
     private static double target(final Peer member, final double rate, final long nowNs)
@@ -97,7 +104,9 @@ final class BacklogLimit
         final long waitingNs = nowNs - progress.stalledSinceNs();
         final boolean isPaused = progress.isTrailing() && !progress.wasTrailingAtAck() &&
             Math.min(waitingNs, nowNs - member.lastSeenNs()) >= PAUSE_NS + 2 * member.path().rtt().timeoutNs();
-        return isPaused ? Double.POSITIVE_INFINITY :
-            member.path().congestionWindow() + rate * (BACKLOG_NS + 2 * member.rttNs() + waitingNs);
+        // The window of a member that has just fallen behind can be far more than it now manages.
+        final long window =
+            Math.min(member.path().congestionWindow(), progress.isTrailing() ? MAX_TRAILING_WINDOW : Long.MAX_VALUE);
+        return isPaused ? Double.POSITIVE_INFINITY : window + rate * (BACKLOG_NS + 2 * member.rttNs() + waitingNs);
     }
 }

@@ -87,6 +87,9 @@ class IsolationCheck
         final Faults.Active limit = c.limitCpu();
         try (limit)
         {
+            // The limit begins like a pause, in which the publisher must continue at its previous rate.
+            RealTime.pass(ofSeconds(3));
+            a.call("probe forget receipt");
             RealTime.pass(DURATION);
             assertIsolated();
             assertTimelyReceipts();
