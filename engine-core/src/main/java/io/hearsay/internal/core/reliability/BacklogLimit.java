@@ -107,6 +107,9 @@ final class BacklogLimit
         // The window of a member that has just fallen behind can be far more than it now manages.
         final long window =
             Math.min(member.path().congestionWindow(), progress.isTrailing() ? MAX_TRAILING_WINDOW : Long.MAX_VALUE);
-        return isPaused ? Double.POSITIVE_INFINITY : window + rate * (BACKLOG_NS + 2 * member.rttNs() + waitingNs);
+        // A starved member is silent most of the time, so its silence is part of the backlog and does not add to it.
+        final long backlogNs =
+            member.acks().isPeerOverloaded() ? Math.max(BACKLOG_NS, waitingNs) : BACKLOG_NS + waitingNs;
+        return isPaused ? Double.POSITIVE_INFINITY : window + rate * (backlogNs + 2 * member.rttNs());
     }
 }
