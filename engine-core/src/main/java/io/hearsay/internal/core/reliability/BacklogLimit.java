@@ -107,9 +107,9 @@ final class BacklogLimit
         // The window of a member that has just fallen behind can be far more than it now manages.
         final long window =
             Math.min(member.path().congestionWindow(), progress.isTrailing() ? MAX_TRAILING_WINDOW : Long.MAX_VALUE);
-        // A starved member is silent most of the time, so its silence is part of the backlog and does not add to it.
-        final long backlogNs =
-            member.acks().isPeerOverloaded() ? Math.max(BACKLOG_NS, waitingNs) : BACKLOG_NS + waitingNs;
-        return isPaused ? Double.POSITIVE_INFINITY : window + rate * (backlogNs + 2 * member.rttNs());
+        // A starved member is silent most of the time, and takes one window whenever it runs, so these do not add up.
+        return isPaused ? Double.POSITIVE_INFINITY : member.acks().isPeerOverloaded() ?
+            Math.max(window, rate * Math.max(BACKLOG_NS + 2 * member.rttNs(), waitingNs)) :
+            window + rate * (BACKLOG_NS + 2 * member.rttNs() + waitingNs);
     }
 }
