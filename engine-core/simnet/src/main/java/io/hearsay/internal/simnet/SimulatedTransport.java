@@ -187,7 +187,7 @@ public final class SimulatedTransport implements PacketTransport
     public int poll(final PacketHandler handler, final int limit)
     {
         int count = 0;
-        while (count < limit && !receiveQueue.isEmpty())
+        while (count < limit && handler.acceptsMore() && !receiveQueue.isEmpty())
         {
             final Datagram datagram = receiveQueue.poll();
             final int handle = handles.handleOf(datagram.from());

@@ -90,7 +90,7 @@ public final class NodeComponents
         final int configured = settings.getInt(EngineOption.MAX_DATAGRAM_LENGTH);
         final int maxDatagramLength = configured > 0 ? configured : context.transport().maxDatagramLength();
         sender = new PacketSender(
-            nodeId, context.transport(), context.protection(), peers, counters, maxDatagramLength);
+            nodeId, context.transport(), context.protection(), peers, counters, maxDatagramLength, env.budget());
         sender.notReadyListener(env.timers()::retryRunning);
     }
 

@@ -6,6 +6,7 @@ import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.ReceiptFailure;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.membership.EndpointRegistry;
 import io.hearsay.internal.core.node.LocalNode;
@@ -29,9 +30,7 @@ import org.agrona.concurrent.ControlledMessageHandler.Action;
  */
 final class ClientPublication implements ControlledMessageHandler
 {
-    /** The maximum number of records that one duty cycle reads from a client. */
-    private static final int PUBLISH_LIMIT = 4_096;
-
+    private final WorkBudget budget;
     private final LocalNode localNode;
     private final Topology topology;
     private final EngineCounters counters;
@@ -78,6 +77,7 @@ final class ClientPublication implements ControlledMessageHandler
         final long clientId,
         final PublicationPort port)
     {
+        budget = env.budget();
         this.localNode = localNode;
         this.topology = topology;
         counters = env.counters();
@@ -98,7 +98,7 @@ final class ClientPublication implements ControlledMessageHandler
     }
 
     /**
-     * Publishes up to {@link #PUBLISH_LIMIT} records from the client's ring buffer. Returns the number of records read,
+     * Publishes records from the client's ring buffer within the budget. Returns the number of records read,
      * or {@link RingReader#CORRUPT}.
      */
     int drain()
@@ -110,7 +110,7 @@ final class ClientPublication implements ControlledMessageHandler
             isReceiptFailed = false;
             hasRead = false;
             isKindChanged = false;
-            final int count = reader.read(this, PUBLISH_LIMIT - total);
+            final int count = budget.hasRemaining() ? reader.read(this, Integer.MAX_VALUE) : 0;
             if (count <= 0)
             {
                 return count == RingReader.CORRUPT ? count : total;
@@ -121,7 +121,7 @@ final class ClientPublication implements ControlledMessageHandler
                 isReceiptFailed ? ReceiptMarks.UNCONFIRMED : before, publisher.lastNumber(), reader.position(),
                 areTableWrites);
         }
-        while (isKindChanged && total < PUBLISH_LIMIT);
+        while (isKindChanged);
 
         return total;
     }
@@ -223,6 +223,13 @@ final class ClientPublication implements ControlledMessageHandler
     @Override
     public Action onMessage(
         final int msgTypeId, final MutableDirectBuffer buffer, final int index, final int length)
+    {
+        budget.spend(WorkBudget.copyCost(length));
+        final Action action = onRecord(msgTypeId, buffer, index, length);
+        return action == Action.CONTINUE && !budget.hasRemaining() ? Action.BREAK : action;
+    }
+
+    private Action onRecord(final int msgTypeId, final MutableDirectBuffer buffer, final int index, final int length)
     {
         // Read the message's flags only once. They are in shared memory, so the client could change them after the
         // engine has validated them.

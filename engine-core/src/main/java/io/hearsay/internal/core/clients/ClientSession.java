@@ -41,7 +41,6 @@ final class ClientSession
         DETACHING
     }
 
-    private static final int RECORDS_PER_CYCLE = 256;
     private static final int OPEN = -1;
 
     /** Time that a client gets at engine shutdown to commit a ring buffer record that it is still writing. */
@@ -213,7 +212,7 @@ final class ClientSession
             return 0;
         }
         final long position = delivery.cursor().position();
-        final int count = delivery.onCycle(RECORDS_PER_CYCLE);
+        final int count = delivery.onCycle();
         readLength += delivery.cursor().position() - position;
         if (state == State.ATTACHED || finalDelivery != null)
         {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.journal.JournalCursor;
 import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.membership.MemberSource;
@@ -22,6 +23,7 @@ public final class ClientSessions
 {
     private static final int STATUS_ROWS_PER_UPDATE = 4;
 
+    private final WorkBudget budget;
     private final Env env;
     private final LocalNode localNode;
     private final Topology topology;
@@ -35,6 +37,7 @@ public final class ClientSessions
     private final ArrayList<ClientSession> sessions = new ArrayList<>();
     private final int maxClients;
     private int first;
+    private int firstReceiver;
     private int statusIndex;
     private boolean isLeaving;
 
@@ -47,6 +50,7 @@ public final class ClientSessions
         final JournalCursor journalCursor,
         final MemberSource members)
     {
+        budget = env.budget();
         this.env = env;
         this.localNode = localNode;
         this.topology = topology;
@@ -175,12 +179,21 @@ public final class ClientSessions
     public int deliver()
     {
         int work = 0;
+        final int size = sessions.size();
+        final int start = firstReceiver;
+        for (int i = 0; i < size; i++)
+        {
+            final ClientSession session = sessions.get((start + i) % size);
+            // The first client that the budget does not reach goes first next time.
+            firstReceiver = budget.hasRemaining() ? (start + i + 1) % size : firstReceiver;
+            work += session.deliver();
+            session.flush();
+        }
+
         int readAhead = 0;
         for (int i = sessions.size() - 1; i >= 0; i--)
         {
             final ClientSession session = sessions.get(i);
-            work += session.deliver();
-            session.flush();
             readAhead = Math.max(readAhead, session.readAheadLength());
             if (session.closeReason() >= 0)
             {

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.log.LogCursor;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
@@ -23,6 +24,7 @@ final class Delivery
     /** The result of {@link #onCycle} if it wrote nothing because the ring is full. */
     static final int BACK_PRESSURED = -1;
 
+    private final WorkBudget budget;
     private final MessageLog log;
     private final UnsafeBuffer buffer;
     private final DeliveryRing ring;
@@ -61,6 +63,7 @@ final class Delivery
         final TopicFilter topics,
         final JournalMarks marks)
     {
+        budget = env.budget();
         this.marks = marks;
         this.log = log;
         this.ring = ring;
@@ -118,8 +121,8 @@ final class Delivery
         return marks == null ? CycleClock.NEVER : marks.deadlineNs();
     }
 
-    /** Copies up to {@code limit} records to the ring. Returns the number of messages, or {@link #BACK_PRESSURED}. */
-    int onCycle(final int limit)
+    /** Copies records to the ring within the budget. Returns the number of messages, or {@link #BACK_PRESSURED}. */
+    int onCycle()
     {
         if (!missed.report() || !writeSnapshot())
         {
@@ -127,12 +130,13 @@ final class Delivery
         }
 
         deliveredCount = 0;
-        for (int i = 0; i < limit && writeMark() && cursor.position() < log.head(); i++)
+        while (budget.hasRemaining() && writeMark() && cursor.position() < log.head())
         {
             if (!write(log.offset(cursor.position())))
             {
                 return deliveredCount == 0 && ring.isBlocked() ? BACK_PRESSURED : deliveredCount;
             }
+            budget.spend(WorkBudget.RECORD);
             cursor.position(log.next(cursor.position()));
         }
         return deliveredCount;
@@ -219,6 +223,7 @@ final class Delivery
             entry = passedCount < count ? BatchFlyweight.skipEntries(buffer, entry, passed) : entry;
         }
         passedCount = 0;
+        budget.spend(WorkBudget.copyCost(RecordDescriptor.length(buffer, record)));
         if (BatchFlyweight.isPointToPoint(buffer, batch) && ring.position() != ringPosition)
         {
             pointToPointEnd = ring.position();

@@ -22,4 +22,9 @@ public record Env(
     {
         return timers.get(id);
     }
+
+    public WorkBudget budget()
+    {
+        return timers.budget();
+    }
 }

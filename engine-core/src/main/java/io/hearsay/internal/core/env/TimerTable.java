@@ -15,6 +15,7 @@ public final class TimerTable
     private static final long MAX_DEFERRAL_NS = 100 * CycleClock.MS_NS;
 
     private final CycleClock clock;
+    private final WorkBudget budget = new WorkBudget();
     private final Timer[] timers = new Timer[TimerId.values().length];
 
     /** The index of the timer whose handler is running or has thrown an exception, or -1. */
@@ -31,6 +32,12 @@ public final class TimerTable
     public Timer get(final TimerId id)
     {
         return timers[id.ordinal()];
+    }
+
+    /** Returns the budget, in which each handler runs as one step. */
+    public WorkBudget budget()
+    {
+        return budget;
     }
 
     /** Begins a duty cycle. */
@@ -62,6 +69,7 @@ public final class TimerTable
             if (clock.nowNs() >= timer.dueNs())
             {
                 running = i;
+                budget.beginStep();
                 work += timer.fire();
             }
         }

@@ -6,6 +6,7 @@ import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
+import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.log.LogCursor;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.MessageStore;
@@ -28,9 +29,7 @@ import static io.hearsay.internal.core.options.ProtocolParameters.ORIGIN_TOMBSTO
  */
 public final class JournalCursor
 {
-    private static final int RECORDS_PER_CYCLE = 256;
-    private static final int SKIPPED_PER_CYCLE = 4_096;
-
+    private final WorkBudget budget;
     private final CycleClock clock;
     private final Timer timer;
     private final MessageStore store;
@@ -45,6 +44,7 @@ public final class JournalCursor
 
     public JournalCursor(final Env env, final MessageStore store)
     {
+        budget = env.budget();
         clock = env.clock();
         timer = env.timer(TimerId.JOURNAL).handler(this::onCycle).poller(this::pollLog);
         this.store = store;
@@ -119,7 +119,7 @@ public final class JournalCursor
     {
         final UnsafeBuffer logBuffer = log.buffer();
         int work = 0;
-        for (int i = 0; i < RECORDS_PER_CYCLE && cursor.position() < log.head(); i++)
+        while (budget.hasRemaining() && cursor.position() < log.head())
         {
             final int record = log.offset(cursor.position());
             if (needsAppend(logBuffer, record))
@@ -138,6 +138,7 @@ public final class JournalCursor
             {
                 break;
             }
+            budget.spend(WorkBudget.RECORD);
             cursor.position(log.next(cursor.position()));
         }
 
@@ -156,6 +157,7 @@ public final class JournalCursor
             return false;
         }
 
+        budget.spend(WorkBudget.copyCost(length));
         RecordDescriptor.flags(logBuffer, record, flags | RecordDescriptor.JOURNALED);
         counters.add(CounterDescriptor.JOURNAL_APPENDED, BatchFlyweight.count(logBuffer, batch));
         return true;
@@ -208,7 +210,7 @@ public final class JournalCursor
         final UnsafeBuffer logBuffer = log.buffer();
         long count = 0;
         int work = 0;
-        while (work < SKIPPED_PER_CYCLE && cursor.position() < log.head())
+        while (budget.hasRemaining() && cursor.position() < log.head())
         {
             final int record = log.offset(cursor.position());
             if (needsAppend(logBuffer, record))
@@ -231,6 +233,7 @@ public final class JournalCursor
                     skippedStreams.add(gapOrigin(logBuffer, record), RecordDescriptor.last(logBuffer, record));
                 }
             }
+            budget.spend(WorkBudget.RECORD);
             cursor.position(log.next(cursor.position()));
             work++;
         }

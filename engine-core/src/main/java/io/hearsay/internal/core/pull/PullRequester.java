@@ -7,6 +7,7 @@ import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
+import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.OriginTable;
@@ -23,8 +24,7 @@ import org.agrona.collections.IntArrayQueue;
  */
 public final class PullRequester implements OriginHandler
 {
-    private static final int MAX_STREAMS_PER_CYCLE = 64;
-
+    private final WorkBudget budget;
     private final CycleClock clock;
     private final Timer timer;
     private final OriginTable origins;
@@ -47,6 +47,7 @@ public final class PullRequester implements OriginHandler
         final AckSender ackSender,
         final Advertiser advertiser)
     {
+        budget = env.budget();
         clock = env.clock();
         timer = env.timer(TimerId.REPAIR).handler(this::onCycle);
         origins = store.origins();
@@ -147,8 +148,9 @@ public final class PullRequester implements OriginHandler
     public int onCycle()
     {
         int work = 0;
-        for (int i = Math.min(MAX_STREAMS_PER_CYCLE, active.size()); i > 0; i--)
+        for (int i = active.size(); i > 0 && budget.hasRemaining(); i--)
         {
+            budget.spend(WorkBudget.DATAGRAM);
             final int index = active.pollInt();
             final Origin origin = origins.at(index);
             if (repairs[index].wanted(origin) <= origin.window.contiguous())

@@ -6,6 +6,7 @@ import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
+import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.Origin;
@@ -32,14 +33,13 @@ import org.agrona.DirectBuffer;
 public final class PullResponder
 {
     private static final int MAX_RESPONSES = 64;
-    /** The maximum number of turns per duty cycle. A turn sends at most one response packet. */
-    private static final int MAX_TURNS_PER_CYCLE = 32;
     /**
      * The maximum number of datagrams per duty cycle that serve peers' requests from the on-disk journal. The limit
      * leaves send capacity for requests that are served from the in-memory log.
      */
     private static final int MAX_STORED_PACKETS_PER_CYCLE = 8;
 
+    private final WorkBudget budget;
     private final CycleClock clock;
     private final Timer timer;
     private final LocalNode localNode;
@@ -66,6 +66,7 @@ public final class PullResponder
         final PacketSender sender,
         final SyncWriter writer)
     {
+        budget = env.budget();
         clock = env.clock();
         timer = env.timer(TimerId.RESPONSE).handler(this::onCycle);
         this.localNode = localNode;
@@ -123,10 +124,12 @@ public final class PullResponder
     public int onCycle()
     {
         int work = journalResponder.onCycle(MAX_STORED_PACKETS_PER_CYCLE);
-        for (int idleCount = 0; idleCount < openCount && work < MAX_TURNS_PER_CYCLE && sender.isReady(clock.nowNs());)
+        budget.beginStep();
+        for (int idleCount = 0; idleCount < openCount && budget.hasRemaining() && sender.isReady(clock.nowNs());)
         {
             next = next < openCount ? next : 0;
             final boolean hasWorked = step(responses[next++]);
+            budget.spend(hasWorked ? WorkBudget.DATAGRAM : 0);
             work += hasWorked ? 1 : 0;
             idleCount = hasWorked ? 0 : idleCount + 1;
         }

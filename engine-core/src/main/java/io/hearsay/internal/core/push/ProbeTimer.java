@@ -8,6 +8,7 @@ import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
+import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
@@ -35,6 +36,7 @@ public final class ProbeTimer
     /** An outage suspends the pushes to a member, so random loss must not plausibly defeat all probes before it. */
     private static final long MAX_BACKOFF_NS = ACK_TIMEOUT_NS / 10;
 
+    private final WorkBudget budget;
     private final CycleClock clock;
     private final Timer timer;
     private final Topology topology;
@@ -54,6 +56,7 @@ public final class ProbeTimer
         final SyncWriter writer,
         final RelayControl relayControl)
     {
+        budget = env.budget();
         clock = env.clock();
         timer = env.timer(TimerId.PROBE_TIMEOUT).handler(this::onCycle);
         this.topology = topology;
@@ -70,7 +73,7 @@ public final class ProbeTimer
 
         int sent = 0;
         final ArrayList<Peer> members = streams.broadcast().members();
-        for (int i = Math.min(MEMBERS_PER_SCAN, members.size()); i > 0; i--)
+        for (int i = Math.min(MEMBERS_PER_SCAN, members.size()); i > 0 && budget.hasRemaining(); i--)
         {
             next = next + 1 < members.size() ? next + 1 : 0;
             final Peer member = members.get(next);

@@ -6,6 +6,7 @@ import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
+import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
@@ -31,8 +32,7 @@ import io.hearsay.internal.core.security.signing.BroadcastSigner;
  */
 public final class Pusher
 {
-    private static final int MAX_PACKETS_PER_CYCLE = 32;
-
+    private final WorkBudget budget;
     private final CycleClock clock;
     private final Timer timer;
     private final MessageStore store;
@@ -56,6 +56,7 @@ public final class Pusher
         final RelayControl relayControl,
         final BroadcastSigner signer)
     {
+        budget = env.budget();
         clock = env.clock();
         timer = env.timer(TimerId.PUSH).handler(this::onCycle);
         this.store = store;
@@ -76,11 +77,12 @@ public final class Pusher
         for (int i = 0; i < streams.size(); i++)
         {
             final OutboundStream stream = streams.get((first + i) % streams.size());
-            while (packets < MAX_PACKETS_PER_CYCLE && stream.origin().sendWindow().unsentLength() > 0 &&
+            while (budget.hasRemaining() && stream.origin().sendWindow().unsentLength() > 0 &&
                 isSigned(stream.origin(), stream.origin().sendWindow().sent() + 1) &&
                 writer.begin() && selectTargets(stream))
             {
                 push(stream.origin());
+                budget.spend(WorkBudget.copyCost(writer.length()));
                 packets++;
                 next = (first + i + 1) % streams.size();
             }

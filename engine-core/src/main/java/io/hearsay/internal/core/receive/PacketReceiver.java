@@ -5,6 +5,7 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.lifecycle.IdRenewal;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.peer.Peer;
@@ -23,6 +24,7 @@ import org.agrona.MutableDirectBuffer;
  */
 public final class PacketReceiver implements PacketHandler
 {
+    private final WorkBudget budget;
     private final CycleClock clock;
     private final LocalNode localNode;
     private final PeerTable peers;
@@ -44,6 +46,7 @@ public final class PacketReceiver implements PacketHandler
         final IdRenewal idRenewal,
         final SecurityPolicy security)
     {
+        budget = env.budget();
         clock = env.clock();
         this.localNode = localNode;
         this.peers = peers;
@@ -56,10 +59,17 @@ public final class PacketReceiver implements PacketHandler
     }
 
     @Override
+    public boolean acceptsMore()
+    {
+        return budget.hasRemaining();
+    }
+
+    @Override
     public void onPacket(final int address, final MutableDirectBuffer buffer, final int offset, final int length)
     {
         buffer.boundsCheck(offset, length); // The fields of the packet are read without further checks.
         clock.onDatagram(length);
+        budget.spend(WorkBudget.DATAGRAM + length);
         counters.increment(CounterDescriptor.PACKETS_RECEIVED);
         counters.add(CounterDescriptor.BYTES_RECEIVED, length);
         if (!isHeaderValid(buffer, offset, length))

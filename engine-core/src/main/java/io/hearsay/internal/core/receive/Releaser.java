@@ -3,6 +3,7 @@ package io.hearsay.internal.core.receive;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
+import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.Origin;
@@ -26,8 +27,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  */
 public final class Releaser
 {
-    private static final int RECORDS_PER_STREAM = 256;
-
+    private final WorkBudget budget;
     private final Timer timer;
     private final MessageStore store;
     private final PresumedMembers members;
@@ -37,6 +37,7 @@ public final class Releaser
     private final FragmentRereader rereader;
     private final UnsafeBuffer log;
     private final IntArrayList indexes = new IntArrayList();
+    private int next;
 
     /** The readers of the internal topics. */
     public record Readers(EntryReceiver entries, TableSync tableSync, MemberSync members)
@@ -52,6 +53,7 @@ public final class Releaser
         final PullResponder responder,
         final AckSender ackSender)
     {
+        budget = env.budget();
         timer = env.timer(TimerId.RELEASE).handler(this::onCycle);
         this.store = store;
         this.members = members;
@@ -122,7 +124,7 @@ public final class Releaser
     int release(final Origin origin)
     {
         int count = 0;
-        while (count < RECORDS_PER_STREAM && origin.window.released() < origin.window.contiguous())
+        while (budget.hasRemaining() && origin.window.released() < origin.window.contiguous())
         {
             final int held = store.nextHeld(origin);
             final int topic = BatchFlyweight.topic(log, held + RecordDescriptor.BODY_OFFSET);
@@ -133,6 +135,7 @@ public final class Releaser
                 break;
             }
             onReleased(origin, record);
+            budget.spend(WorkBudget.copyCost(RecordDescriptor.length(log, record)));
             count++;
         }
 
@@ -158,9 +161,10 @@ public final class Releaser
             indexes.addInt(iterator.nextValue());
         }
         int work = 0;
-        for (int i = 0; i < indexes.size(); i++)
+        for (int i = 0; i < indexes.size() && budget.hasRemaining(); i++)
         {
-            work += release(store.origins().at(indexes.getInt(i)));
+            next = (next + 1) % indexes.size();
+            work += release(store.origins().at(indexes.getInt(next)));
         }
         if (!store.releasable().isEmpty())
         {

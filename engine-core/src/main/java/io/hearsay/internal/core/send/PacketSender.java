@@ -2,6 +2,7 @@ package io.hearsay.internal.core.send;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketProtection;
@@ -40,6 +41,7 @@ public final class PacketSender
     private final EngineCounters counters;
     private final int interfaceLength;
     private final int maxDatagramLength;
+    private final WorkBudget budget;
     private int sharedPathMtu;
     private int minPathMtu;
     private int waitingCount;
@@ -65,7 +67,8 @@ public final class PacketSender
         final PacketProtection protection,
         final PeerTable peers,
         final EngineCounters counters,
-        final int maxDatagramLength)
+        final int maxDatagramLength,
+        final WorkBudget budget)
     {
         this.nodeId = nodeId;
         this.transport = transport;
@@ -77,6 +80,7 @@ public final class PacketSender
         this.interfaceLength = transport.maxDatagramLength();
         this.maxDatagramLength = maxDatagramLength;
         updatePathMtus(interfaceLength, interfaceLength);
+        this.budget = budget;
     }
 
     /**
@@ -370,6 +374,7 @@ public final class PacketSender
         final int flags,
         final long nowUs)
     {
+        budget.spend(bodyLength);
         final long packetNumber = nextPacketNumber++;
         PacketFlyweight.putHeader(packet, 0, type, nodeId, packetNumber, nowUs);
         isPairwise = pairwise != null && type != PacketFlyweight.KEY_EXCHANGE;
@@ -403,6 +408,7 @@ public final class PacketSender
             return false;
         }
 
+        budget.spend(WorkBudget.DATAGRAM + WorkBudget.copyCost(packetLength));
         waitingSinceNs = nowNs;
         send(address, nowNs);
         return true;

@@ -10,4 +10,10 @@ import org.agrona.MutableDirectBuffer;
 public interface PacketHandler
 {
     void onPacket(int address, MutableDirectBuffer buffer, int offset, int length);
+
+    /** Returns false if the transport should leave its remaining datagrams for the next poll. */
+    default boolean acceptsMore()
+    {
+        return true;
+    }
 }

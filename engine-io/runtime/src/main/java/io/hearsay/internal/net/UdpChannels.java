@@ -49,6 +49,8 @@ final class UdpChannels
     private int failureCount;
     private int readyCount;
     private int readyIndex;
+    /** Rotates the channel that a poll reads first, because the poll may end before it has read them all. */
+    private int turn;
     private int selectCount;
 
     /**
@@ -238,7 +240,7 @@ final class UdpChannels
         }
 
         Arrays.fill(ready, 0, readyCount, null);
-        readyIndex = 0;
+        readyIndex = ++turn & Integer.MAX_VALUE;
         final long nowNs = clock.nanoTime();
         if (directPollChannel != null && nowNs - selectedNs < SELECT_INTERVAL_NS)
         {
@@ -255,7 +257,7 @@ final class UdpChannels
     void await(final long timeoutMs) throws IOException
     {
         Arrays.fill(ready, 0, readyCount, null);
-        readyIndex = 0;
+        readyIndex = ++turn & Integer.MAX_VALUE;
         select(timeoutMs);
         selectedNs = clock.nanoTime();
         isSelected = true;
@@ -295,7 +297,7 @@ final class UdpChannels
             return null;
         }
 
-        readyIndex = readyIndex < readyCount ? readyIndex : 0;
+        readyIndex = readyIndex < readyCount ? readyIndex : readyIndex % readyCount;
         return ready[readyIndex++];
     }
 

@@ -38,6 +38,12 @@ final class UdpReceiver
     private final ByteBuffer byteBuffer = ByteBuffer.allocateDirect(BUFFER_LENGTH);
     private final UnsafeBuffer buffer = new UnsafeBuffer(byteBuffer);
 
+    /** The channel whose coalesced datagrams the handler has not accepted yet, or null. */
+    private UdpChannel unfinished;
+    private InetSocketAddress sender;
+    private int nextOffset;
+    private int segmentLength;
+
     UdpReceiver(
         final UdpChannels channels,
         final AddressTable addresses,
@@ -58,10 +64,10 @@ final class UdpReceiver
      */
     int poll(final PacketHandler handler, final int limit)
     {
-        int dispatched = 0;
+        int dispatched = hasUnread() ? resume(handler) : 0;
         int budget = limit;
         UdpChannel channel;
-        while (budget > 0 && (channel = channels.nextReady()) != null)
+        while (budget > 0 && !hasUnread() && handler.acceptsMore() && (channel = channels.nextReady()) != null)
         {
             // Check that the channel is still open, because the packet handler may have closed it while processing an
             // earlier datagram.
@@ -80,9 +86,28 @@ final class UdpReceiver
         return dispatched;
     }
 
+    /** Returns true if datagrams are waiting here, where no selector can see them. */
+    boolean hasUnread()
+    {
+        return unfinished != null;
+    }
+
+    private int resume(final PacketHandler handler)
+    {
+        final UdpChannel channel = unfinished;
+        unfinished = null;
+        if (!channel.isOpen())
+        {
+            return DROPPED;
+        }
+        return channel.isConnected() ?
+            dispatch(channel, channel.address, handler) : dispatchUnconnected(channel, handler);
+    }
+
     private int receive(final UdpChannel channel, final PacketHandler handler)
     {
         byteBuffer.clear();
+        nextOffset = 0;
         try
         {
             return channel.isConnected() ? receiveConnected(channel, handler) : receiveUnconnected(channel, handler);
@@ -113,12 +138,12 @@ final class UdpReceiver
 
     private int receiveUnconnected(final UdpChannel channel, final PacketHandler handler) throws IOException
     {
-        final InetSocketAddress sender = (InetSocketAddress)channel.channel.receive(byteBuffer);
-        if (sender == null)
-        {
-            return NOTHING;
-        }
+        sender = (InetSocketAddress)channel.channel.receive(byteBuffer);
+        return sender == null ? NOTHING : dispatchUnconnected(channel, handler);
+    }
 
+    private int dispatchUnconnected(final UdpChannel channel, final PacketHandler handler)
+    {
         final int known = addresses.find(sender);
         if (known != NULL_ADDRESS)
         {
@@ -140,7 +165,11 @@ final class UdpReceiver
     private int dispatch(final UdpChannel channel, final int address, final PacketHandler handler)
     {
         final int end = byteBuffer.position();
-        final int length = channel.isGroEnabled() ? inferSegmentLength(buffer, end) : end;
+        if (nextOffset == 0)
+        {
+            segmentLength = channel.isGroEnabled() ? inferSegmentLength(buffer, end) : end;
+        }
+        final int length = segmentLength;
         if (length > PacketFlyweight.MAX_PACKET_LENGTH)
         {
             counters.increment(PACKETS_RECEIVED);
@@ -149,7 +178,7 @@ final class UdpReceiver
         }
 
         int count = 0;
-        int at = 0;
+        int at = nextOffset;
         do
         {
             if (addresses.isRetained(address))
@@ -167,8 +196,10 @@ final class UdpReceiver
             count++;
             at += length;
         }
-        while (at < end && channel.isOpen()); // The packet handler may have closed the channel.
-        counters.add(OFFLOADED_DATAGRAMS, count > 1 ? count : 0);
+        while (at < end && channel.isOpen() && handler.acceptsMore()); // The handler may have closed the channel.
+        nextOffset = at;
+        unfinished = at < end ? channel : null;
+        counters.add(OFFLOADED_DATAGRAMS, length < end ? count : 0);
         return count;
     }
 

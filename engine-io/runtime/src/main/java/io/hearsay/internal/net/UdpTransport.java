@@ -270,7 +270,8 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
         isPolling = true;
         try
         {
-            if (channels.canConnect() && ranking.sweep(addresses, channels.byAddress(), channels.isFull()))
+            if (channels.canConnect() && !receiver.hasUnread() &&
+                ranking.sweep(addresses, channels.byAddress(), channels.isFull()))
             {
                 reassign();
             }
@@ -351,7 +352,7 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
     {
         try
         {
-            if (!isClosed)
+            if (!isClosed && !receiver.hasUnread())
             {
                 channels.await(sender.hasUnsent() ? 1 : Math.max(1, TimeUnit.NANOSECONDS.toMillis(timeoutNs - 1) + 1));
             }
