@@ -13,6 +13,8 @@ public final class Timer
 
     final boolean isDataPath;
     private final CycleClock clock;
+    private final TimerTable table;
+    private final long bit;
     private IntSupplier handler = NO_HANDLER;
     private Runnable poller;
 
@@ -22,9 +24,11 @@ public final class Timer
     /** The time at which a sleeping agent must wake up for this timer. It is never before {@link #dueNs}. */
     private long deadlineNs;
 
-    Timer(final CycleClock clock, final boolean isDataPath)
+    Timer(final CycleClock clock, final TimerTable table, final TimerId id)
     {
-        this.isDataPath = isDataPath;
+        isDataPath = id.isDataPath();
+        bit = 1L << id.ordinal();
+        this.table = table;
         this.clock = clock;
     }
 
@@ -37,11 +41,13 @@ public final class Timer
 
     /**
      * Sets a function that arms the timer for input whose source cannot do so, such as another thread. It is called in
-     * most duty cycles and before every sleep, so it must be cheap. Returns this timer.
+     * every duty cycle, or once per millisecond for housekeeping, and before every sleep, so it must be cheap. Returns
+     * this timer.
      */
     public Timer poller(final Runnable function)
     {
         poller = function;
+        table.onPollerAdded(bit, isDataPath);
         return this;
     }
 
@@ -56,6 +62,7 @@ public final class Timer
     public void arm(final long timeNs)
     {
         dueNs = Math.min(dueNs, timeNs);
+        table.onArmed(bit, timeNs);
         deadlineNs = Math.min(deadlineNs, timeNs);
     }
 
@@ -66,6 +73,7 @@ public final class Timer
     public void armDeferrable(final long delayNs)
     {
         dueNs = Math.min(dueNs, clock.nowNs() + delayNs);
+        table.onArmed(bit, dueNs);
     }
 
     /** Runs the handler as soon as possible, because its component has input. */

@@ -5,7 +5,7 @@ import java.util.Arrays;
 /**
  * The named timers of a node, as in the QUIC implementation quinn. A component arms its timer when it receives input or
  * when its state changes. A duty cycle runs only the timers that are due, and an idle agent sleeps until the earliest
- * deadline. There are few timers, so a linear scan is faster than a priority queue or a timing wheel.
+ * deadline. There are few timers, so bit sets are faster than a priority queue or a timing wheel.
  * <p>
  * An agent that has been woken for a message has cold caches, so each component that it visits delays the message. The
  * first cycle after a sleep therefore runs only the data path, and the housekeeping that would have ended the sleep.
@@ -23,10 +23,19 @@ public final class TimerTable
     private boolean defersHousekeeping;
     private long housekeepingNs;
 
+    /** The timers that the next run visits, because they are due or have to be polled. */
+    private long pending;
+    private long dataPathPollers;
+    private long housekeepingPollers;
+    private long pollDueNs;
+    /** A lower bound of the due times of the timers that are not pending. */
+    private long earliestNs;
+
     public TimerTable(final CycleClock clock)
     {
+        assert timers.length < Long.SIZE : "The timers do not fit into a bit set";
         this.clock = clock;
-        Arrays.setAll(timers, (index) -> new Timer(clock, TimerId.values()[index].isDataPath()));
+        Arrays.setAll(timers, (index) -> new Timer(clock, this, TimerId.values()[index]));
     }
 
     public Timer get(final TimerId id)
@@ -45,6 +54,11 @@ public final class TimerTable
     {
         defersHousekeeping = hasSlept && clock.nowNs() - housekeepingNs < MAX_DEFERRAL_NS;
         housekeepingNs = defersHousekeeping ? housekeepingNs : clock.nowNs();
+        if (clock.nowNs() >= pollDueNs && !defersHousekeeping)
+        {
+            pollDueNs = clock.retryNs();
+            pending |= housekeepingPollers;
+        }
     }
 
     /** Runs the timers that are due in an inclusive range, and returns their work count. */
@@ -53,8 +67,13 @@ public final class TimerTable
         // A handler that has thrown an exception may not have armed its timer.
         retryRunning();
 
+        if (clock.nowNs() >= earliestNs)
+        {
+            collectDue();
+        }
+
         int work = 0;
-        for (int i = first.ordinal(); i <= last.ordinal(); i++)
+        for (int i = nextPending(first.ordinal()); i <= last.ordinal(); i = nextPending(i + 1))
         {
             final Timer timer = timers[i];
             if (timer.isDataPath || !defersHousekeeping)
@@ -66,11 +85,14 @@ public final class TimerTable
                 continue;
             }
 
+            pending &= ~(1L << i);
             if (clock.nowNs() >= timer.dueNs())
             {
                 running = i;
                 budget.beginStep();
-                work += timer.fire();
+                final int count = timer.fire();
+                pending |= count > 0 ? housekeepingPollers & 1L << i : 0; // Its poller may find more work.
+                work += count;
             }
         }
         running = -1;
@@ -107,5 +129,37 @@ public final class TimerTable
             deadlineNs = Math.min(deadlineNs, timer.deadlineNs());
         }
         return deadlineNs;
+    }
+
+    void onPollerAdded(final long bit, final boolean isDataPath)
+    {
+        dataPathPollers |= isDataPath ? bit : 0;
+        housekeepingPollers |= isDataPath ? 0 : bit;
+    }
+
+    void onArmed(final long bit, final long timeNs)
+    {
+        if (timeNs <= clock.nowNs())
+        {
+            pending |= bit;
+        }
+        else
+        {
+            earliestNs = Math.min(earliestNs, timeNs);
+        }
+    }
+
+    private void collectDue()
+    {
+        earliestNs = CycleClock.NEVER;
+        for (int i = 0; i < timers.length; i++)
+        {
+            onArmed(1L << i, timers[i].dueNs());
+        }
+    }
+
+    private int nextPending(final int from)
+    {
+        return Long.numberOfTrailingZeros((pending | dataPathPollers) & -1L << from);
     }
 }

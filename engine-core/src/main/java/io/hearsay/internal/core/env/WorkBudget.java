@@ -20,9 +20,10 @@ public final class WorkBudget
     /** The cost of hashing and indexing a table entry, apart from its bytes. */
     public static final int TABLE_ENTRY = 1_024;
 
-    static final int CYCLE = 192 * 1024;
-    static final int MIN_SHARE = CYCLE / 16;
+    /** The budget of a cycle. The minimum shares and the last item of each step can exceed it. */
+    public static final int CYCLE = 192 * 1024;
 
+    private static final int MIN_SHARE = CYCLE / 16;
     private static final int COPIED_BYTES_PER_UNIT = 8;
 
     private long spent;

@@ -134,8 +134,8 @@ public final class AckSender
         {
             peer.acks().isQueued(true);
             queue.add(peer);
-            timer.wake();
         }
+        timer.wake();
     }
 
     /** Acknowledges a probe immediately. */
@@ -184,8 +184,10 @@ public final class AckSender
             }
             else
             {
-                // A closed window is polled, because clients open it without notice.
-                timer.retry();
+                if (acks.isWindowClosed())
+                {
+                    timer.retry(); // A closed window is polled, because clients open it without notice.
+                }
                 timer.arm(acks.dueNs(intervalNs(peer)));
             }
         }

@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Test;
 import static io.hearsay.internal.core.env.CycleClock.MS_NS;
 import static io.hearsay.internal.core.env.CycleClock.NEVER;
 import static io.hearsay.internal.core.env.CycleClock.START_NS;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -65,6 +66,22 @@ class TimerTableTest
         timer.stop();
         assertEquals(0, runAt(START_NS));
         assertEquals(NEVER, timers.pollDeadlineNs());
+    }
+
+    @Test
+    void shouldPollHousekeepingOncePerMillisecondAndTheDataPathInEveryCycle()
+    {
+        final int[] counts = new int[2];
+        timer.poller(() -> counts[0]++);
+        timers.get(TimerId.JOURNAL).poller(() -> counts[1]++);
+        for (int i = 0; i < 30; i++)
+        {
+            clock.update(START_NS + i * MS_NS / 10, 0);
+            timers.onCycle(false);
+            runAt(clock.nowNs());
+        }
+
+        assertArrayEquals(new int[]{3, 30}, counts);
     }
 
     @Test
