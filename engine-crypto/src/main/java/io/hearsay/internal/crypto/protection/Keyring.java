@@ -31,7 +31,16 @@ public interface Keyring extends PacketProtection
      *
      * @throws IllegalArgumentException if the keyring has {@link #MAX_KEYS} keys, or a different key with the same ID.
      */
-    void addKey(ClusterKey key);
+    void addKey(PreparedKey key);
+
+    /** Prepares a key on the calling thread, and {@linkplain #addKey(PreparedKey) adds} it. */
+    default void addKey(final ClusterKey key)
+    {
+        try (PreparedKey prepared = new PreparedKey(key))
+        {
+            addKey(prepared);
+        }
+    }
 
     /**
      * Encrypts all subsequent outgoing packets with the given key.

@@ -8,7 +8,6 @@ import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.PairwiseProtection;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.cipher.Algorithm;
-import io.hearsay.internal.crypto.keys.ClusterKey;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -94,7 +93,7 @@ final class NodeProtection implements Keyring, PairwiseProtection
     }
 
     @Override
-    public void addKey(final ClusterKey key)
+    public void addKey(final PreparedKey key)
     {
         handshake.addKey(key);
     }

@@ -1,12 +1,12 @@
 package io.hearsay.internal.crypto.protection;
 
+import java.security.MessageDigest;
+import java.util.Arrays;
+
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.cipher.HkdfSha256;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import org.agrona.concurrent.UnsafeBuffer;
-
-import java.security.MessageDigest;
-import java.util.Arrays;
 
 import static java.nio.ByteOrder.BIG_ENDIAN;
 
@@ -24,6 +24,8 @@ final class PacketKeys implements AutoCloseable
 
     private final int keyId;
     private final HkdfSha256 hkdf;
+    /** Is derived from the purpose alone, so it differs from every packet key. */
+    private final byte[] fingerprint = new byte[ClusterKey.LENGTH];
     private final byte[] info = new byte[INFO_LENGTH];
     private final UnsafeBuffer infoBuffer = new UnsafeBuffer(info);
 
@@ -32,6 +34,7 @@ final class PacketKeys implements AutoCloseable
         keyId = clusterKey.id();
         hkdf = new HkdfSha256(clusterKey.bytes(), new byte[0]);
         infoBuffer.putBytes(0, INFO_PURPOSE);
+        hkdf.expand(INFO_PURPOSE, fingerprint, fingerprint.length);
     }
 
     int keyId()
@@ -57,20 +60,13 @@ final class PacketKeys implements AutoCloseable
      */
     boolean isSame(final PacketKeys other)
     {
-        final Algorithm algorithm = Algorithm.AES_256_OCB;
-        final byte[] thisKey = new byte[algorithm.keyLength()];
-        final byte[] otherKey = new byte[algorithm.keyLength()];
-        derive(algorithm, 0, 0, thisKey);
-        other.derive(algorithm, 0, 0, otherKey);
-        final boolean isSame = MessageDigest.isEqual(thisKey, otherKey);
-        Arrays.fill(thisKey, (byte)0);
-        Arrays.fill(otherKey, (byte)0);
-        return isSame;
+        return MessageDigest.isEqual(fingerprint, other.fingerprint);
     }
 
     @Override
     public void close()
     {
         hkdf.close();
+        Arrays.fill(fingerprint, (byte)0);
     }
 }

@@ -8,7 +8,6 @@ import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.cipher.PacketCipher;
-import io.hearsay.internal.crypto.keys.ClusterKey;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -166,7 +165,7 @@ final class SuiteProtection implements Keyring
     }
 
     @Override
-    public void addKey(final ClusterKey key)
+    public void addKey(final PreparedKey key)
     {
         requireOpen();
         ring.addKey(key);

@@ -139,17 +139,14 @@ final class SuiteRing implements AutoCloseable
             .map(Algorithm::label).findFirst().orElse(number + " (unknown to this release)");
     }
 
-    void addKey(final ClusterKey key)
+    void addKey(final PreparedKey key)
     {
         requireKeyed();
-        final PacketKeys added = new PacketKeys(key);
         for (final PacketKeys known : keys)
         {
-            if (known.keyId() == added.keyId())
+            if (known.keyId() == key.id())
             {
-                final boolean isSame = known.isSame(added);
-                added.close();
-                if (!isSame)
+                if (!key.isSame(known))
                 {
                     throw new IllegalArgumentException(
                         "A different key in the keyring has the ID " + ClusterKey.format(key.id()) +
@@ -160,12 +157,11 @@ final class SuiteRing implements AutoCloseable
         }
         if (keys.size() == Keyring.MAX_KEYS)
         {
-            added.close();
             throw new IllegalArgumentException(
                 "The keyring is full (" + Keyring.MAX_KEYS + " keys). Remove an unused key first.");
         }
 
-        keys.add(added);
+        keys.add(key.take());
         rebuild();
     }
 
@@ -190,15 +186,13 @@ final class SuiteRing implements AutoCloseable
                 suite.close();
             }
         }
-        keys.removeIf(key ->
+        for (int i = keys.size() - 1; i >= 0; i--)
         {
-            final boolean isMatch = key.keyId() == keyId;
-            if (isMatch)
+            if (keys.get(i).keyId() == keyId)
             {
-                key.close();
+                keys.remove(i).close();
             }
-            return isMatch;
-        });
+        }
         rebuild();
     }
 

@@ -1,6 +1,8 @@
 package io.hearsay.internal.keys;
 
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -8,13 +10,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.protection.Keyring;
 import io.hearsay.internal.crypto.protection.KeyringEntry;
+import io.hearsay.internal.crypto.protection.PreparedKey;
 import io.hearsay.internal.host.Host;
+import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.AtomicBuffer;
 
 /**
- * Keeps a keyring equal to its {@link KeyFiles}. A background thread reads the files, and the agent thread installs the
- * keys at its next heartbeat.
+ * Keeps a keyring equal to its {@link KeyFiles}. A background thread reads the files and prepares the keys, and the
+ * agent thread installs them at its next heartbeat.
  * <p>
  * New keys are accepted if they include the current sending key, or if this node already accepts the first of them. A
  * node can therefore miss any one step of a rotation. A file that meets neither condition would disconnect the node.
@@ -27,7 +31,7 @@ public final class KeyRotation implements AutoCloseable
     private final KeyFiles files;
     private final KeyTable table;
     private final ErrorHandler errorHandler;
-    private final AtomicReference<List<ClusterKey>> pending = new AtomicReference<>(List.of());
+    private final AtomicReference<List<PreparedKey>> pending = new AtomicReference<>(List.of());
     private ScheduledExecutorService thread;
     /** The verdict on the latest keys. It outlasts a failed read, because unchanged passphrases yield no keys. */
     private boolean areKeysRefused;
@@ -50,6 +54,7 @@ public final class KeyRotation implements AutoCloseable
     {
         if (!files.isEmpty())
         {
+            keyring.entries(); // The first call takes milliseconds to link, which must not delay a duty cycle.
             thread = host.newScheduler("hearsay-keys");
             thread.scheduleWithFixedDelay(
                 () -> poll(host.nanoTime()), POLL_INTERVAL_MS, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
@@ -63,7 +68,7 @@ public final class KeyRotation implements AutoCloseable
      */
     public void onHeartbeat(final boolean isAlone)
     {
-        final List<ClusterKey> keys = pending.getAndSet(List.of());
+        final List<PreparedKey> keys = pending.getAndSet(List.of());
         if (!keys.isEmpty())
         {
             try
@@ -82,7 +87,7 @@ public final class KeyRotation implements AutoCloseable
             }
             finally
             {
-                keys.forEach(ClusterKey::close);
+                CloseHelper.closeAll(keys);
             }
         }
         table.write(keyring);
@@ -120,9 +125,16 @@ public final class KeyRotation implements AutoCloseable
 
     private void onKeys(final List<ClusterKey> keys)
     {
-        if (!keys.isEmpty())
+        try
         {
-            pending.getAndSet(keys).forEach(ClusterKey::close);
+            if (!keys.isEmpty())
+            {
+                CloseHelper.closeAll(pending.getAndSet(keys.stream().map(PreparedKey::new).toList()));
+            }
+        }
+        finally
+        {
+            keys.forEach(ClusterKey::close);
         }
         hasReadFailed = false;
         if (isClosed)
@@ -139,7 +151,7 @@ public final class KeyRotation implements AutoCloseable
 
     private void discardPending()
     {
-        pending.getAndSet(List.of()).forEach(ClusterKey::close);
+        CloseHelper.closeAll(pending.getAndSet(List.of()));
     }
 
     private void onError(final Throwable error)
@@ -150,20 +162,28 @@ public final class KeyRotation implements AutoCloseable
         }
     }
 
-    private void install(final List<ClusterKey> keys)
+    /** Uses no lambdas or streams, because the agent thread would have to link them. */
+    private void install(final List<PreparedKey> keys)
     {
         final int sendingId = keys.get(0).id();
-        if (keyring.entries().stream().anyMatch(entry -> entry.keyId() == sendingId))
+        final Set<Integer> unlisted = new LinkedHashSet<>();
+        for (final KeyringEntry entry : keyring.entries())
+        {
+            unlisted.add(entry.keyId());
+        }
+        if (unlisted.contains(sendingId))
         {
             keyring.addKey(keys.get(0)); // This rejects a different key with the same ID.
             keyring.useKey(sendingId);
         }
 
-        final List<KeyringEntry> unlisted = keyring.entries().stream()
-            .filter(entry -> keys.stream().noneMatch(key -> key.id() == entry.keyId())).toList();
-        for (final KeyringEntry entry : unlisted)
+        for (final PreparedKey key : keys)
         {
-            if (entry.isSending())
+            unlisted.remove(key.id());
+        }
+        for (final KeyringEntry entry : keyring.entries())
+        {
+            if (entry.isSending() && unlisted.contains(entry.keyId()))
             {
                 throw new IllegalArgumentException(
                     "Key " + ClusterKey.format(entry.keyId()) + " is used for sending, but is no longer listed, and " +
@@ -172,8 +192,14 @@ public final class KeyRotation implements AutoCloseable
         }
 
         // Remove keys first, because the keyring may be full.
-        unlisted.stream().mapToInt(KeyringEntry::keyId).distinct().forEach(keyring::removeKey);
-        keys.forEach(keyring::addKey);
+        for (final int keyId : unlisted)
+        {
+            keyring.removeKey(keyId);
+        }
+        for (final PreparedKey key : keys)
+        {
+            keyring.addKey(key);
+        }
         keyring.useKey(sendingId);
     }
 }
