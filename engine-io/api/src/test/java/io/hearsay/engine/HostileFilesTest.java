@@ -12,6 +12,7 @@ import java.util.SplittableRandom;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.testing.Seeded;
+import io.hearsay.internal.engine.EngineAgent;
 import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.ClientInfo;
@@ -80,6 +81,7 @@ class HostileFilesTest
             offered++;
         }
         invoker.invoke();
+        ((EngineAgent)engine.agent()).fileTasks().drain(); // The seed alone decides when a file is opened or deleted.
         received += client.poll(
             (payload, at, length, header) -> assertEquals(message.capacity(), length), 1_000);
     }

@@ -201,6 +201,8 @@ public final class EngineLauncher
         final LocalMember member = new LocalMember(
             self, port, thenWake(gossip::describe, wakeups), thenWake(gossip::discovered, wakeups));
         final DiscoveryRefresh discovery = startDiscovery(member, resources, agent);
+        new EngineMonitor(inputs.host, agent.fileTasks(), resources, discovery, member, inputs.isExternalAgent).start();
+        resources.table().reserveAheadOn(agent.fileTasks());
         // Refresh the engine's heartbeat timestamp. After a slow startup, the timestamp could be so old that clients
         // would consider the engine dead.
         resources.file().activityMs(inputs.host.time());
@@ -305,11 +307,6 @@ public final class EngineLauncher
             resources.errors(),
             inputs.host));
         discovery.start(agent.released());
-        // The monitor checks real files, threads and network interfaces, so simulations omit it.
-        if (inputs.host == Host.REAL)
-        {
-            new EngineMonitor(resources, discovery, member, inputs.isExternalAgent).start(agent.released());
-        }
         return discovery;
     }
 

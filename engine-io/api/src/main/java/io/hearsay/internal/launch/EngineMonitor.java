@@ -1,38 +1,53 @@
 package io.hearsay.internal.launch;
 
 import java.nio.file.Path;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.engine.EngineResources;
+import io.hearsay.internal.engine.FileTasks;
+import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Service;
 import io.hearsay.internal.host.ServiceTask;
+import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.shm.HeartbeatMonitor;
 
 /**
- * Periodically checks for an agent that is not run, deleted engine files, stalled address lookups and new network
- * interfaces. The checks run on a separate thread, because the engine thread must not allocate or wait for the file
- * system.
+ * Runs an engine's {@link FileTasks}, and periodically checks for an agent that is not run, deleted engine files,
+ * stalled address lookups and new network interfaces. It has a separate thread, because the engine thread must not
+ * allocate or wait for the file system.
  */
-final class EngineMonitor
+final class EngineMonitor implements Service
 {
-    private static final long INTERVAL_MS = 1_000;
+    private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
+    private final Host host;
+    private final FileTasks tasks;
+    private final Signal signal;
     private final EngineResources resources;
     private final DiscoveryRefresh discovery;
     private final LocalMember member;
     private final boolean isExternalAgent;
     private final HeartbeatMonitor progress;
+    /** The state of the signal before the latest cycle. */
+    private long token;
+    private long checkDeadlineNs;
     private boolean isStuck;
     private boolean isDirectoryLost;
 
     EngineMonitor(
+        final Host host,
+        final FileTasks tasks,
         final EngineResources resources,
         final DiscoveryRefresh discovery,
         final LocalMember member,
         final boolean isExternalAgent)
     {
+        this.host = host;
+        this.tasks = tasks;
+        signal = new Signal(host);
+        checkDeadlineNs = host.nanoTime() + INTERVAL_NS;
         this.resources = resources;
         this.discovery = discovery;
         this.member = member;
@@ -40,43 +55,69 @@ final class EngineMonitor
         progress = new HeartbeatMonitor(resources.file().info().livenessTimeoutNs(), 0, System.nanoTime());
     }
 
-    /**
-     * Starts the monitoring thread. This daemon thread ends when the <code>released</code> latch reaches zero, or
-     * within a second after the engine starts closing.
-     */
-    void start(final CountDownLatch released)
+    /** Starts the daemon thread, which ends when the engine releases its resources. */
+    void start()
     {
-        new ServiceTask(
-            () -> run(released),
-            () -> {},
+        tasks.start(signal::signal);
+        host.start(this);
+    }
+
+    @Override
+    public Thread startThread(final Runnable loop)
+    {
+        return new ServiceTask(
+            loop,
+            tasks::stop,
             "the engine directory and discovery are no longer monitored. Restart the node." + Warning.KEEP_TABLES,
             resources.errors()).start("hearsay-monitor");
     }
 
-    private void run(final CountDownLatch released)
+    @Override
+    public int doWork()
     {
-        while (released.getCount() > 0 && !discovery.isClosed())
+        token = signal.prepare();
+        if (tasks.isStopped())
         {
-            try
-            {
-                if (!released.await(INTERVAL_MS, TimeUnit.MILLISECONDS))
-                {
-                    checkAgent();
-                    checkDirectory();
-                    discovery.reportStalledLookups();
-                    member.recheckLoopbackAddress();
-                }
-            }
-            catch (final InterruptedException ignore)
-            {
-                // Ignore the interrupt and keep monitoring. The application's error handler runs on this thread and may
-                // have set the interrupt flag.
-            }
-            catch (final OutOfMemoryError ignore)
-            {
-                // The heap may be exhausted only temporarily, so keep the monitoring loop running.
-            }
+            return Host.TERMINATED;
         }
+
+        try
+        {
+            final int work = tasks.drain();
+            if (checkDelayNs() == 0)
+            {
+                checkDeadlineNs = host.nanoTime() + INTERVAL_NS;
+                checkAgent();
+                checkDirectory();
+                discovery.reportStalledLookups();
+                member.recheckLoopbackAddress();
+            }
+            return work;
+        }
+        catch (final OutOfMemoryError ignore)
+        {
+            return 1; // The heap may be exhausted only temporarily, and tasks may be left.
+        }
+    }
+
+    /** The checks concern real files, threads and network interfaces, so simulations omit them. */
+    private long checkDelayNs()
+    {
+        return host != Host.REAL || discovery.isClosed() ?
+            Long.MAX_VALUE : Math.max(0, checkDeadlineNs - host.nanoTime());
+    }
+
+    @Override
+    public long idleNs()
+    {
+        return signal.prepare() == token ? checkDelayNs() : 0;
+    }
+
+    @Override
+    public void sleep(final long durationNs)
+    {
+        signal.await(token, durationNs);
+        Thread.interrupted(); // An interrupt would close the channel of the next file.
     }
 
     private void checkDirectory()

@@ -2,7 +2,9 @@ package io.hearsay.internal.engine;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Queue;
 import java.util.function.Consumer;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -24,6 +26,7 @@ import org.agrona.concurrent.NanoClock;
 
 /**
  * Attaches clients to the protocol agent, detaches those that have closed, died or timed out, and owns their memory.
+ * It leaves opening, unmapping and deleting their files to {@link FileTasks}.
  */
 final class ClientRegistry implements MessageHandler
 {
@@ -49,14 +52,54 @@ final class ClientRegistry implements MessageHandler
     private final long livenessTimeoutNs;
     private final ClientAdmission admission;
     private final Consumer<ClientFile> adopter = this::adopt;
+    private final FileTasks fileTasks;
+    private final Queue<Opening> openings = new ArrayDeque<>();
     private int detailedCount;
+
+    /** Opens the file of a client that has sent an attach command. */
+    private final class Opening implements Runnable
+    {
+        private final long clientId;
+        private ClientFile file;
+        private IOException failure;
+        private volatile boolean isDone;
+
+        Opening(final long clientId)
+        {
+            this.clientId = clientId;
+        }
+
+        @Override
+        public void run()
+        {
+            try
+            {
+                file = ClientFile.open(directory.path(), clientId);
+            }
+            catch (final NoSuchFileException ignore)
+            {
+                // The client has stopped waiting for a response.
+            }
+            catch (final IOException ex)
+            {
+                failure = ex;
+            }
+            finally
+            {
+                isDone = true;
+                wakeups.wakeEngine();
+            }
+        }
+    }
 
     ClientRegistry(
         final EngineResources resources,
         final ProtocolAgent protocol,
         final Wakeups wakeups,
-        final ClientAdmission admission)
+        final ClientAdmission admission,
+        final FileTasks fileTasks)
     {
+        this.fileTasks = fileTasks;
         this.wakeups = wakeups;
         this.protocol = protocol;
         directory = resources.directory();
@@ -100,17 +143,58 @@ final class ClientRegistry implements MessageHandler
 
     private void attach(final long clientId)
     {
-        if (find(clientId) != null)
+        if (find(clientId) != null || isOpening(clientId))
         {
             reject("Cannot attach client " + clientId + ": it is already attached.");
             return;
         }
 
-        final ClientFile file = open(clientId);
-        if (file != null && !(admission.tryReserve(file) && tryAdd(file)))
+        final Opening opening = new Opening(clientId);
+        openings.add(opening);
+        fileTasks.execute(opening);
+        pollOpened();
+    }
+
+    /** Returns true while an attach command is waiting for its file. */
+    boolean isOpening()
+    {
+        return !openings.isEmpty();
+    }
+
+    private boolean isOpening(final long clientId)
+    {
+        for (final Opening opening : openings)
         {
-            refuse(file);
+            if (opening.clientId == clientId)
+            {
+                return true;
+            }
         }
+
+        return false;
+    }
+
+    private boolean hasOpened()
+    {
+        return isOpening() && openings.element().isDone;
+    }
+
+    private int pollOpened()
+    {
+        int count = 0;
+        for (; hasOpened(); count++)
+        {
+            final Opening opening = openings.remove();
+            if (opening.file == null)
+            {
+                onOpenFailed(opening);
+            }
+            else if (find(opening.clientId) != null || !admission.tryReserve(opening.file) || !tryAdd(opening.file))
+            {
+                refuse(opening.file);
+            }
+        }
+        return count;
     }
 
     private void adopt(final ClientFile file)
@@ -152,24 +236,14 @@ final class ClientRegistry implements MessageHandler
         }
     }
 
-    private ClientFile open(final long clientId)
+    private void onOpenFailed(final Opening opening)
     {
-        try
+        counters.increment(CounterDescriptor.CLIENTS_REJECTED);
+        if (opening.failure != null)
         {
-            return ClientFile.open(directory.path(), clientId);
-        }
-        catch (final NoSuchFileException ignore)
-        {
-            counters.increment(CounterDescriptor.CLIENTS_REJECTED); // The client has stopped waiting for a response.
-            return null;
-        }
-        catch (final IOException ex)
-        {
-            counters.increment(CounterDescriptor.CLIENTS_REJECTED);
-            errorHandler.onError(detailedCount < MAX_DETAILED ? ex : new IOException(MORE_REJECTED));
+            errorHandler.onError(detailedCount < MAX_DETAILED ? opening.failure : new IOException(MORE_REJECTED));
             detailedCount = Math.min(detailedCount + 1, MAX_DETAILED);
-            notifyRejected(clientId);
-            return null;
+            fileTasks.execute(() -> notifyRejected(opening.clientId));
         }
     }
 
@@ -208,23 +282,37 @@ final class ClientRegistry implements MessageHandler
     /** Removes a client whose doorbell has disconnected, and returns the work done. Read the commands first. */
     int pollDisconnected()
     {
-        if (!wakeups.doorbell().hasDisconnected())
+        if (!hasDisconnected())
         {
             return 0;
         }
 
         final long clientId = wakeups.doorbell().takeDisconnected();
         final AttachedClient client = find(clientId);
-        if (client == null && directory.isOwned())
+        if (client == null)
         {
-            // The process may have died between the creation of its file and its attach command.
-            directory.path().resolve(ClientFileDescriptor.fileName(clientId)).toFile().delete();
+            fileTasks.execute(() -> deleteOrphan(clientId));
         }
-        else if (client != null && client.isPresent() && !client.hasDetached())
+        else if (client.isPresent() && !client.hasDetached())
         {
             evict(client, "has ended without closing");
         }
         return 1;
+    }
+
+    /** A disconnection must not overtake the attach command of its client. */
+    private boolean hasDisconnected()
+    {
+        return !isOpening() && wakeups.doorbell().hasDisconnected();
+    }
+
+    /** A process may die between the creation of its file and its attach command. */
+    private void deleteOrphan(final long clientId)
+    {
+        if (directory.isOwned())
+        {
+            directory.path().resolve(ClientFileDescriptor.fileName(clientId)).toFile().delete();
+        }
     }
 
     private AttachedClient find(final long clientId)
@@ -240,7 +328,7 @@ final class ClientRegistry implements MessageHandler
         return null;
     }
 
-    /** Adopts the new clients of this process, and removes the clients that have closed. Returns the work done. */
+    /** Removes the clients that have closed, and attaches the new ones. Returns the work done. */
     int sweep()
     {
         int count = admission.adopt(adopter);
@@ -268,13 +356,13 @@ final class ClientRegistry implements MessageHandler
             }
         }
 
-        return count;
+        return count + pollOpened();
     }
 
     /** Returns the nanoseconds for which the clients allow the engine to sleep. */
     long idleNs()
     {
-        long idleNs = admission.hasUnadopted() || wakeups.doorbell().hasDisconnected() ? 0 : Long.MAX_VALUE;
+        long idleNs = admission.hasUnadopted() || hasOpened() || hasDisconnected() ? 0 : Long.MAX_VALUE;
         for (int i = 0; i < clients.size(); i++)
         {
             final AttachedClient client = clients.get(i);
@@ -321,7 +409,7 @@ final class ClientRegistry implements MessageHandler
         clients.forEach(AttachedClient::abort);
     }
 
-    /** Closes all clients. Must be called after the protocol agent has been closed. */
+    /** Closes all clients. Must be called after the protocol agent has been closed and the file tasks stopped. */
     void close()
     {
         admission.close();
@@ -333,6 +421,6 @@ final class ClientRegistry implements MessageHandler
     private void release(final ClientFile file)
     {
         admission.release(file);
-        CloseHelper.closeAll(errorHandler, file, file::delete);
+        fileTasks.execute(() -> CloseHelper.closeAll(file, file::delete));
     }
 }

@@ -50,6 +50,7 @@ public final class EngineAgent implements Agent
     private final Journal journal;
     private final ProtocolAgent protocol;
     private final ClientRegistry clients;
+    private final FileTasks fileTasks;
     private final KeyRotation keys;
     private final Wakeups wakeups;
 
@@ -114,7 +115,8 @@ public final class EngineAgent implements Agent
             CycleClock.HOUSEKEEPING_NS, resources.file().info().livenessTimeoutNs() / 10) - HEARTBEAT_INTERVAL_NS);
         this.roleName = roleName;
         final ClientAdmission admission = new ClientAdmission(resources, this::isRunningElsewhere);
-        clients = new ClientRegistry(resources, protocol, wakeups, admission);
+        fileTasks = new FileTasks(errors);
+        clients = new ClientRegistry(resources, protocol, wakeups, admission, fileTasks);
         onCommand = clients::onMessage;
         commands = new CommandRing(file.commands(), errors);
         dutyCycle = new DutyCycle(counters);
@@ -188,16 +190,17 @@ public final class EngineAgent implements Agent
     {
         final long nowNs = resources.clock().update();
         dutyCycle.onCycle(nowNs);
-        int work = clients.sweep();
-        final int commandCount = commands.read(onCommand, COMMAND_LIMIT);
-        work += commandCount < COMMAND_LIMIT ? commandCount + clients.pollDisconnected() : commandCount;
+        int work = clients.sweep() + pollCommands();
         if (nowNs - heartbeatDeadlineNs >= 0)
         {
             heartbeatDeadlineNs = nowNs + HEARTBEAT_INTERVAL_NS;
             file.activityMs(resources.clock().milliTime());
             clients.checkHeartbeats(nowNs);
             clients.collectCounters();
-            commands.checkStuck();
+            if (!clients.isOpening())
+            {
+                commands.checkStuck();
+            }
             keys.onHeartbeat(counters.get(EngineField.SILENT_SEEDS) > 0);
             counters.set(EngineField.KEY_FILE_REFUSED, keys.isRefused() ? 1 : 0);
             updateJournalCounters(nowNs);
@@ -211,6 +214,13 @@ public final class EngineAgent implements Agent
         }
         wakeups.onCycle();
         return work;
+    }
+
+    /** Further commands stay in their ring while files are being opened, which bounds the number of open files. */
+    private int pollCommands()
+    {
+        final int count = clients.isOpening() ? 0 : commands.read(onCommand, COMMAND_LIMIT);
+        return count < COMMAND_LIMIT ? count + clients.pollDisconnected() : count;
     }
 
     /** Blocks until the engine has input or a deadline. */
@@ -268,7 +278,7 @@ public final class EngineAgent implements Agent
         final long pollNs = isCloseRequested ? Signal.POLL_INTERVAL_NS : Long.MAX_VALUE;
         final long idleNs = Math.max(0, Math.min(
             Math.min(protocol.prepareSleep().getAsLong(), heartbeatDeadlineNs + heartbeatSlackNs - nowNs),
-            Math.min(pollNs, Math.min(clients.idleNs(), commands.idleNs()))));
+            Math.min(pollNs, Math.min(clients.idleNs(), clients.isOpening() ? Long.MAX_VALUE : commands.idleNs()))));
         dutyCycle.onSleep(nowNs, idleNs);
         return isCloseRequested && !clients.isLeaving() ? 0 : idleNs;
     }
@@ -277,6 +287,11 @@ public final class EngineAgent implements Agent
     public void closeFirst(final AutoCloseable reader)
     {
         monitoring = reader;
+    }
+
+    public FileTasks fileTasks()
+    {
+        return fileTasks;
     }
 
     public Wakeups wakeups()
@@ -369,6 +384,7 @@ public final class EngineAgent implements Agent
             close(local);
             close(protocol.agent()::onClose);
             close(journal);
+            close(fileTasks::stop);
             close(clients::close);
             close(keys);
             close(isAborted ? null : () -> file.activityMs(EngineFileDescriptor.ACTIVITY_CLOSED));

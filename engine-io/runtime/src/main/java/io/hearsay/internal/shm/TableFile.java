@@ -10,7 +10,10 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.spi.TableMemory;
@@ -63,6 +66,8 @@ public final class TableFile implements TableMemory, AutoCloseable
 
     private static final int BLOCK_LENGTH = 64 * 1024;
     private static final int CLIENT_HEADROOM = 8 * 1024 * 1024;
+    private static final int AHEAD_HEADROOM = 4 * CLIENT_HEADROOM;
+    private static final int MAX_AHEAD_LENGTH = 4 * 1024 * 1024;
 
     private final AtomicLong generation = new AtomicLong();
     private final Memory region;
@@ -71,8 +76,15 @@ public final class TableFile implements TableMemory, AutoCloseable
 
     /** Null if the file is open for reading only. */
     private final Writing writing;
-    /** The length of the part of private memory that has been zeroed. */
-    private int zeroedLength;
+    /** Guards allocation. It is fair, so that an engine that has caught up waits for one block at most. */
+    private final ReentrantLock lock = new ReentrantLock(true);
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+    private final Runnable aheadTask = this::allocateAhead;
+    /** The length of the memory that can be written. Nothing but allocation accesses the rest. */
+    private volatile int allocatedLength;
+    /** The length of the memory that the table has asked for. */
+    private volatile int reservedLength;
+    private Executor background;
     private boolean isClosed;
 
     /**
@@ -218,23 +230,78 @@ public final class TableFile implements TableMemory, AutoCloseable
         return memory;
     }
 
+    /** Allocates space before the table needs it. The executor must finish its tasks before this file is closed. */
+    public void reserveAheadOn(final Executor executor)
+    {
+        background = executor;
+        scheduleAhead();
+    }
+
+    /** Accesses the file only if the space has not been allocated ahead, because a refusal would reject a write. */
+    @Override
+    public boolean reserve(final int offset, final int length)
+    {
+        final int end = offset + length;
+        // Leave space for another client, such as the command-line tool with which an operator removes keys.
+        if (end > allocatedLength && !allocateTo(end, Math.min(offset, CLIENT_HEADROOM)))
+        {
+            return false;
+        }
+
+        reservedLength = Math.max(reservedLength, end);
+        scheduleAhead();
+        return true;
+    }
+
+    private void scheduleAhead()
+    {
+        if (background != null && isScheduled.compareAndSet(false, true))
+        {
+            background.execute(aheadTask);
+        }
+    }
+
+    /** Stops early if space is scarce, because other engines and clients may need it first. */
+    private void allocateAhead()
+    {
+        isScheduled.set(false);
+        final int end = Math.min(memory.capacity(), reservedLength + Math.min(reservedLength / 2, MAX_AHEAD_LENGTH));
+        boolean hasSpace = true;
+        while (hasSpace && allocatedLength < end)
+        {
+            hasSpace = allocateTo(Math.min(memory.capacity(), allocatedLength + BLOCK_LENGTH), AHEAD_HEADROOM);
+        }
+    }
+
+    private boolean allocateTo(final int end, final int headroom)
+    {
+        lock.lock();
+        try
+        {
+            if (end > allocatedLength && allocate(allocatedLength, end - allocatedLength, headroom))
+            {
+                allocatedLength = end;
+            }
+            return end <= allocatedLength;
+        }
+        finally
+        {
+            lock.unlock();
+        }
+    }
+
     /**
      * Allocates the blocks of a range by writing its contents back. A full file system then causes an error here,
      * instead of a SIGBUS when the mapping is written.
      */
-    @Override
-    public boolean reserve(final int offset, final int length)
+    private boolean allocate(final int offset, final int length, final int headroom)
     {
         if (writing.file == null)
         {
-            final int count = Math.max(0, offset + length - zeroedLength);
-            memory.setMemory(zeroedLength, count, (byte)0);
-            zeroedLength += count;
+            memory.setMemory(offset, length, (byte)0);
             return true;
         }
-
-        // Leave space for another client, such as the command-line tool with which an operator removes keys.
-        if (offset > 0 && writing.path.getUsableSpace() < Math.min(offset, CLIENT_HEADROOM) && writing.path.exists())
+        if (writing.disk.usableSpace(writing.path.toPath()) < headroom && writing.path.exists())
         {
             return false;
         }

@@ -105,7 +105,8 @@ public final class FakeEngine implements Agent
 
     ClientRegistry newRegistry(final ProtocolAgent served)
     {
-        return new ClientRegistry(resources, served, wakeups, new ClientAdmission(resources, () -> false));
+        return new ClientRegistry(
+            resources, served, wakeups, new ClientAdmission(resources, () -> false), agent.fileTasks());
     }
 
     private boolean attach(final ClientPort port)
