@@ -50,6 +50,10 @@ final class MembershipWiring
         {
             timer.armDeferrable(TableMaintenance.TICK_US * 1_000);
             final int work = tableMaintenance.onCycle();
+            if (tableMaintenance.isReviewing())
+            {
+                timer.wake();
+            }
             if (!rewrites.flush())
             {
                 timer.retry();

@@ -76,7 +76,8 @@ public final class NodeComponents
         table = new TableReplica(
             settings.getInt(EngineOption.TABLE_LENGTH),
             context.tableMemory() == null ? new PrivateTableMemory(nodeId) : context.tableMemory(),
-            tableClock);
+            tableClock,
+            env.budget());
         tableHealth = new TableHealth(table, counters, errorHandler);
         authorization = new Authorization(env, credentials);
 

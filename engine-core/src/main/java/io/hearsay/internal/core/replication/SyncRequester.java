@@ -6,6 +6,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.table.MergeResult;
 import io.hearsay.internal.core.table.Reconciliation;
 import io.hearsay.internal.core.table.TableHealth;
@@ -21,7 +22,6 @@ final class SyncRequester
     /** The time that each byte of progress earns, which demands at least 1 kB/s. */
     private static final long NS_PER_BYTE = CycleClock.MS_NS;
     private static final int MAX_BACKOFF = 8;
-    private static final int SLOTS_PER_CYCLE = 1_024;
     private static final int UNKNOWN = -1;
 
     enum State
@@ -30,6 +30,7 @@ final class SyncRequester
     }
 
     private final CycleClock clock;
+    private final WorkBudget budget;
     private final SyncChannel channel;
     private final Reconciliation reconciliation;
     private final TableHealth health;
@@ -57,6 +58,7 @@ final class SyncRequester
         final LongPredicate isLive)
     {
         clock = env.clock();
+        budget = env.budget();
         this.channel = channel;
         this.reconciliation = reconciliation;
         this.health = health;
@@ -173,7 +175,9 @@ final class SyncRequester
     {
         if (state == State.SWEEPING)
         {
-            state = reconciliation.sweep(SLOTS_PER_CYCLE) ? State.FINISHED : state;
+            // The sweep is a step of its own, so that the sessions that this node serves cannot starve it.
+            budget.beginStep();
+            state = reconciliation.sweep() ? State.FINISHED : state;
             return 1;
         }
         if (state != State.RECEIVING)

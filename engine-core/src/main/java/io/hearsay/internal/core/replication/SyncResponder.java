@@ -7,6 +7,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.publish.Outbox;
 import io.hearsay.internal.core.publish.Publisher;
@@ -22,13 +23,13 @@ final class SyncResponder
 {
     private static final int MAX_SESSIONS = 8;
     private static final int MAX_REFUSALS = 1_024;
-    private static final int SLOTS_PER_CYCLE = 1_024;
 
     /** The limit for the summaries of all sessions, which the two longest possible summaries just reach. */
     private static final int MAX_SUMMARIES_LENGTH = 2 * TableSummary.MAX_LENGTH;
     private static final int MAX_REUSED_LENGTH = 128 * 1024;
 
     private final CycleClock clock;
+    private final WorkBudget budget;
     private final Topology topology;
     private final TableReplica replica;
     private final Publisher publisher;
@@ -68,6 +69,7 @@ final class SyncResponder
         final LongPredicate hasReleased)
     {
         clock = env.clock();
+        budget = env.budget();
         this.topology = topology;
         this.replica = replica;
         this.publisher = publisher;
@@ -221,8 +223,7 @@ final class SyncResponder
         {
             return flushed;
         }
-        for (int i = 0;
-            i < SLOTS_PER_CYCLE && !scan.isDone() && outbox.usedLength() < SyncChannel.MAX_QUEUED_LENGTH; i++)
+        while (budget.hasRemaining() && !scan.isDone() && outbox.usedLength() < SyncChannel.MAX_QUEUED_LENGTH)
         {
             scan.advance(channel);
         }

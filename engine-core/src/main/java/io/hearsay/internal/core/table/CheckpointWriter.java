@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.table;
 
+import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.spi.TableArchive;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -28,7 +29,6 @@ public final class CheckpointWriter
     static final int SUMMARY_LENGTH_OFFSET = SYNCED_OFFSET + Long.BYTES;
     static final int HEADER_LENGTH = SUMMARY_LENGTH_OFFSET + Integer.BYTES;
 
-    private static final int SLOTS_PER_CYCLE = 256;
     private static final long MIN_PAUSE_US = 1_000_000;
 
     /** The pause after a checkpoint limits their average rate to 2 MB/s, unless the journal needs more. */
@@ -81,7 +81,7 @@ public final class CheckpointWriter
         {
             begin();
         }
-        return isCopying ? copy() : 0;
+        return isCopying ? Math.max(copy(), replica.budget().hasRemaining() ? 0 : 1) : 0;
     }
 
     private boolean isDue()
@@ -122,7 +122,7 @@ public final class CheckpointWriter
         }
 
         int count = 0;
-        for (; count < SLOTS_PER_CYCLE && cursor < TableIndex.END && copySlot(); count++)
+        for (; replica.budget().hasRemaining() && cursor < TableIndex.END && copySlot(); count++)
         {
             cursor = index.advance(cursor);
         }
@@ -156,8 +156,9 @@ public final class CheckpointWriter
         boolean isCopied = record == TableRecord.NONE || archive.isHalfEmpty();
         for (; isCopied && record != TableRecord.NONE; record = TableRecord.next(memory, record))
         {
-            isCopied =
-                archive.append(ENTRY, memory, TableRecord.entry(record), TableRecord.entryLength(memory, record));
+            final int length = TableRecord.entryLength(memory, record);
+            replica.budget().spend(WorkBudget.copyCost(length));
+            isCopied = archive.append(ENTRY, memory, TableRecord.entry(record), length);
         }
         return isCopied;
     }

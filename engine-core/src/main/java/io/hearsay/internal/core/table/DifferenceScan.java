@@ -14,7 +14,7 @@ public final class DifferenceScan
     private final SegmentLog log;
     private final TableSummary local = new TableSummary();
     private final TableSummary remote = new TableSummary();
-    private final StagedEntry staged = new StagedEntry();
+    private final StagedEntry staged;
     private long startPosition;
     private long cursor;
 
@@ -28,6 +28,7 @@ public final class DifferenceScan
     public DifferenceScan(final TableReplica replica)
     {
         this.replica = replica;
+        staged = new StagedEntry(replica.budget());
         memory = replica.memory();
         index = replica.store().index();
         log = replica.store().log();

@@ -137,6 +137,7 @@ public final class Reconciliation
             return false;
         }
 
+        replica.budget().spend(remote.length());
         receivedUs = clock.nowUs();
         isOutdated = replica.isOutdated(remote);
         hasDeniedWrites = false;
@@ -154,10 +155,10 @@ public final class Reconciliation
         return true;
     }
 
-    /** Sweeps up to the given number of index slots. Returns true once the reconciliation has finished. */
-    public boolean sweep(final int limit)
+    /** Sweeps index slots within the budget. Returns true once the reconciliation has finished. */
+    public boolean sweep()
     {
-        for (int i = 0; i < limit && cursor < TableIndex.END; i++)
+        while (cursor < TableIndex.END && replica.budget().hasRemaining())
         {
             int record = index.first(cursor);
             while (record != TableRecord.NONE && !isDenied(record) && !isObsolete(record))

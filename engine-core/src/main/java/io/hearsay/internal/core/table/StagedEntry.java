@@ -4,6 +4,7 @@ import java.security.DigestException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
+import io.hearsay.internal.core.env.WorkBudget;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -19,13 +20,17 @@ final class StagedEntry
     /** The offset of the entry in {@link #buffer()}. The digest precedes the entry, as it does in a record. */
     static final int ENTRY = Long.BYTES;
 
+    private static final int HASH_COST_PER_BYTE = 2;
+
+    private final WorkBudget budget;
     private final ExpandableArrayBuffer buffer = new ExpandableArrayBuffer(1_024);
     private final UnsafeBuffer hash = new UnsafeBuffer(new byte[32]);
     private final MessageDigest sha256;
     private int length;
 
-    StagedEntry()
+    StagedEntry(final WorkBudget budget)
     {
+        this.budget = budget;
         try
         {
             sha256 = MessageDigest.getInstance("SHA-256");
@@ -64,6 +69,7 @@ final class StagedEntry
     {
         length = TableRecord.entryLength(memory, record);
         buffer.putBytes(0, memory, record + TableRecord.DIGEST_OFFSET, ENTRY + length);
+        budget.spend(WorkBudget.copyCost(length));
     }
 
     /** Creates a tombstone with the key, the version and the dot of an entry. */
@@ -93,6 +99,7 @@ final class StagedEntry
 
     private void computeDigest()
     {
+        budget.spend(WorkBudget.TABLE_ENTRY + HASH_COST_PER_BYTE * length);
         final int valueOffset = EntryFlyweight.valueOffset(buffer, ENTRY);
         sha256.update(buffer.byteArray(), ENTRY, EntryFlyweight.keyEnd(buffer, ENTRY));
         sha256.update(buffer.byteArray(), ENTRY + valueOffset, length - valueOffset);

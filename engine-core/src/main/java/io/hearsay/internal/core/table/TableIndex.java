@@ -2,6 +2,7 @@ package io.hearsay.internal.core.table;
 
 import java.lang.invoke.VarHandle;
 
+import io.hearsay.internal.core.env.WorkBudget;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -21,14 +22,27 @@ final class TableIndex
     /** The cursor after the last slot. A scan starts at 0. */
     static final long END = 1L << Integer.SIZE;
 
+    /** The work of following one chain, which is short but rarely in the processor's cache. */
+    private static final int CHAIN_COST = 12 * WorkBudget.RECORD;
+
+    /** Splits make readers repeat their lookups, so the index catches up long before the next segment is added. */
+    private static final int SPLITS_PER_WRITE = 8;
+
+    private final WorkBudget budget;
     private final UnsafeBuffer memory;
     private final TableLayout layout;
     private final long seed;
     private int slotCount;
 
     /** Creates an empty index in the given number of segments, overwriting any index that they contain. */
-    TableIndex(final UnsafeBuffer memory, final TableLayout layout, final int segmentCount, final long seed)
+    TableIndex(
+        final UnsafeBuffer memory,
+        final TableLayout layout,
+        final int segmentCount,
+        final long seed,
+        final WorkBudget budget)
     {
+        this.budget = budget;
         this.memory = memory;
         this.layout = layout;
         this.seed = seed;
@@ -64,6 +78,7 @@ final class TableIndex
     /** Returns the first record of the slot at a cursor, or {@link TableRecord#NONE}. */
     int first(final long cursor)
     {
+        budget.spend(CHAIN_COST);
         return memory.getInt(layout.slotOffset(slotAt(cursor, slotCount)));
     }
 
@@ -75,6 +90,7 @@ final class TableIndex
     /** Returns the link to the record with an entry's table name and key, or the empty link that ends the chain. */
     int find(final DirectBuffer buffer, final int entry)
     {
+        budget.spend(CHAIN_COST);
         int link = layout.slotOffset(slot(EntryFlyweight.keyHash(buffer, entry, seed), slotCount));
         int record = memory.getInt(link);
         while (record != TableRecord.NONE &&
@@ -99,11 +115,12 @@ final class TableIndex
         memory.putIntRelease(link, TableRecord.next(memory, memory.getInt(link)));
     }
 
-    /** Starts using the slots of the next segment. */
-    void grow()
+    /** Starts using a few more slots, if the given number of segments has unused ones. */
+    void grow(final int segmentCount)
     {
-        for (int i = 0; i < layout.slotsPerSegment; i++)
+        for (int i = 0; i < SPLITS_PER_WRITE && slotCount < segmentCount * layout.slotsPerSegment; i++)
         {
+            budget.spend(CHAIN_COST);
             split();
         }
     }

@@ -3,6 +3,7 @@ package io.hearsay.internal.core.table;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 
+import io.hearsay.internal.core.env.WorkBudget;
 import org.agrona.DirectBuffer;
 import org.agrona.collections.LongHashSet;
 
@@ -22,12 +23,14 @@ public final class TableMaintenance
     private static final long MAX_ABSENCE_US = 3_600_000_000L;
     private static final long MAX_ABSENCE_WHEN_FULL_US = 30_000_000;
     private static final long IDLE = -1;
+    private static final int REVIEW_COST = 2 * WorkBudget.RECORD;
 
     private final TableReplica replica;
     private final DirectBuffer memory;
     private final TableLayout layout;
     private final TableClock clock;
     private final SegmentLog log;
+    private final WorkBudget budget;
     private final EntryLifetimes lifetimes;
     private final LongSupplier localId;
     private final EntryHandler rewrites;
@@ -41,6 +44,9 @@ public final class TableMaintenance
     /** The sequence number of the next segment to review, or {@link #IDLE}. */
     private long sequence = IDLE;
     private long lastSequence;
+
+    /** The position of the next record in the segment under review, or {@link #IDLE}. */
+    private long position = IDLE;
     private boolean isLivenessChanged;
 
     /**
@@ -60,6 +66,7 @@ public final class TableMaintenance
         memory = replica.memory();
         layout = replica.layout();
         clock = replica.clock();
+        budget = replica.budget();
         log = replica.store().log();
         lifetimes = replica.lifetimes();
         currentId = localId.getAsLong();
@@ -67,7 +74,7 @@ public final class TableMaintenance
         replica.publishClock();
     }
 
-    /** Reviews at most one segment, and returns 1 if it did. */
+    /** Continues the review within the budget. Returns 1 if it has reviewed a record or is not finished. */
     public int onCycle()
     {
         if (currentId != localId.getAsLong())
@@ -83,17 +90,30 @@ public final class TableMaintenance
             isLivenessChanged = false;
             onTick();
         }
-        while (sequence != IDLE)
+
+        boolean hasReviewed = false;
+        while (isReviewing() && budget.hasRemaining())
         {
-            final long next = Math.max(sequence, log.tail());
-            sequence = next >= Math.min(lastSequence, layout.sequence(log.head())) ? IDLE : next + 1;
-            if (lifetimes.takeIfDue(layout.segmentIndex(memory, next)))
+            budget.spend(WorkBudget.RECORD);
+            if (position == IDLE)
             {
-                reviewSegment(next);
-                return 1;
+                final long next = Math.max(sequence, log.tail());
+                sequence = next >= Math.min(lastSequence, layout.sequence(log.head())) ? IDLE : next + 1;
+                position = lifetimes.takeIfDue(layout.segmentIndex(memory, next)) ? layout.firstPosition(next) : IDLE;
+            }
+            else
+            {
+                reviewNext();
+                hasReviewed = true;
             }
         }
-        return 0;
+        return hasReviewed || isReviewing() ? 1 : 0;
+    }
+
+    /** Returns true if a review must be continued in the next cycle. */
+    public boolean isReviewing()
+    {
+        return sequence != IDLE || position != IDLE;
     }
 
     /** Records that a member has become live or has stopped being live, which may affect its ephemeral entries. */
@@ -105,7 +125,7 @@ public final class TableMaintenance
     /** Returns the nanoseconds from the current cycle to the next review. Pruning is housekeeping. */
     public long idleNs()
     {
-        if (sequence != IDLE)
+        if (isReviewing())
         {
             return 0;
         }
@@ -130,7 +150,7 @@ public final class TableMaintenance
         {
             replica.onUnjournaledChange();
         }
-        if (sequence == IDLE && lifetimes.beginReview())
+        if (!isReviewing() && lifetimes.beginReview())
         {
             sequence = log.tail();
             lastSequence = layout.sequence(log.head());
@@ -142,26 +162,23 @@ public final class TableMaintenance
         }
     }
 
-    /** Reviews a segment. Compaction can release it meanwhile, but then schedules the records that it relocates. */
-    private void reviewSegment(final long segment)
+    /** Compaction can release the segment under review, but then schedules the records that it relocates. */
+    private void reviewNext()
     {
-        long position = layout.firstPosition(segment);
-        while (segment >= log.tail() && log.recordAt(position) != TableRecord.NONE)
+        final int record = layout.sequence(position) < log.tail() ? TableRecord.NONE : log.recordAt(position);
+        position = record == TableRecord.NONE ? IDLE : log.next(position);
+        final int entry = TableRecord.entry(record);
+        if (record != TableRecord.NONE && TableRecord.isCurrent(memory, record) &&
+            (EntryFlyweight.hasLifetime(memory, entry) || EntryFlyweight.isWithdrawn(memory, entry)))
         {
-            final int record = log.recordAt(position);
-            position = log.next(position);
-            final int entry = TableRecord.entry(record);
-            if (TableRecord.isCurrent(memory, record) &&
-                (EntryFlyweight.hasLifetime(memory, entry) || EntryFlyweight.isWithdrawn(memory, entry)))
-            {
-                review(record);
-            }
+            review(record);
         }
     }
 
     private void review(final int record)
     {
         final int entry = TableRecord.entry(record);
+        budget.spend(REVIEW_COST);
         final boolean isExpired = lifetimes.isExpired(memory, entry);
         final WriterState writer = replica.vector().find(EntryFlyweight.writer(memory, entry));
         final boolean isEphemeral = EntryFlyweight.isEphemeral(memory, entry);

@@ -25,7 +25,7 @@ final class TableRecord
     /** Flag: a later record has a newer entry for the key. */
     static final int REPLACED = 1;
 
-    /** Flag: compaction has copied the record to a later position. */
+    /** Flag: compaction has copied the record to a later position, or has purged it. */
     static final int RELOCATED = 2;
 
     /** Flag: compaction has created this copy, which is therefore not a change. */

@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.table;
 
+import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.spi.TableMemory;
 import io.hearsay.internal.core.table.EntryOwners.Owner;
 import org.agrona.DirectBuffer;
@@ -26,7 +27,8 @@ public final class TableReplica
     private final VersionVector vector;
     private final BucketDigests digests = new BucketDigests();
     private final EntryLifetimes lifetimes;
-    private final StagedEntry staged = new StagedEntry();
+    private final StagedEntry staged;
+    private final WorkBudget budget;
     private final TableStore store;
     private final DisplacedEntries displaced;
     private final EntryOwners owners;
@@ -41,9 +43,12 @@ public final class TableReplica
     private boolean isComplete;
     private boolean isCatchingUp;
 
-    /** Creates an empty replica in zeroed memory. */
-    public TableReplica(final int tableLength, final TableMemory tableMemory, final TableClock clock)
+    /** Creates an empty replica in zeroed memory, which charges all its work to the given budget. */
+    public TableReplica(
+        final int tableLength, final TableMemory tableMemory, final TableClock clock, final WorkBudget budget)
     {
+        this.budget = budget;
+        staged = new StagedEntry(budget);
         this.clock = clock;
         memory = tableMemory.buffer();
         layout = new TableLayout(tableLength);
@@ -55,7 +60,7 @@ public final class TableReplica
         }
         displaced = new DisplacedEntries(layout.tableLength);
         owners = new EntryOwners(memory, layout);
-        store = new TableStore(tableMemory, layout, clock, new StoreListener());
+        store = new TableStore(tableMemory, layout, clock, budget, new StoreListener());
     }
 
     /** Stores a valid entry of a checkpoint, whose expiry field is already a deadline. */
@@ -456,6 +461,7 @@ public final class TableReplica
     void summarize(final TableSummary summary, final int bits, final long timeUs)
     {
         summary.encode(vector, digests, bits, timeUs);
+        budget.spend(summary.length());
     }
 
     /** Returns the length in bytes of this replica's summary with the most buckets. */
@@ -524,6 +530,11 @@ public final class TableReplica
     TableClock clock()
     {
         return clock;
+    }
+
+    WorkBudget budget()
+    {
+        return budget;
     }
 
     TableStore store()

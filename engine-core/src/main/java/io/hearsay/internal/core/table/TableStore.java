@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.table;
 
+import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.spi.TableMemory;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -11,11 +12,17 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Only values count toward the capacity. A value is admitted only if all values fit into the allocated segments with
  * enough segments to spare for compaction. Replacing a record with a shorter one or with a tombstone therefore always
  * succeeds, even if no more memory is available.
+ * <p>
+ * Each write does a share of index growth and compaction that is bounded by its own length, whatever the size of the
+ * table (Baker, 1978). The records that remain in the oldest segment always fit into the free space.
  */
 final class TableStore
 {
-    /** The number of segments compacted for each segment written, while the log contains too much garbage. */
+    /** The number of bytes compacted for each byte written, while the log contains too much garbage. */
     private static final int COMPACTION_FACTOR = 4;
+
+    /** The headroom is one segment plus this fraction of the memory, which is half of what admission keeps free. */
+    private static final int HEADROOM_DIVISOR = 128;
     private static final int SPARE_SEGMENTS = TableLayout.MIN_SEGMENTS - 1;
     private static final long GROWTH_RETRY_US = 1_000_000;
 
@@ -26,6 +33,13 @@ final class TableStore
     private final Listener listener;
     private final SegmentLog log;
     private final TableIndex index;
+    private final WorkBudget budget;
+
+    /** The number of bytes in a segment that are available to the log. */
+    private final int segmentCapacity;
+
+    /** The position of the next record to compact, which is in the oldest segment. */
+    private long compacted;
     private long valueLength;
     private long tombstoneLength;
     private int largestRecord;
@@ -46,15 +60,23 @@ final class TableStore
         boolean purge(int record, boolean isWanted, boolean isRequired);
     }
 
-    TableStore(final TableMemory tableMemory, final TableLayout layout, final TableClock clock, final Listener listener)
+    TableStore(
+        final TableMemory tableMemory,
+        final TableLayout layout,
+        final TableClock clock,
+        final WorkBudget budget,
+        final Listener listener)
     {
+        this.budget = budget;
         this.tableMemory = tableMemory;
         this.layout = layout;
         this.clock = clock;
         this.listener = listener;
         memory = tableMemory.buffer();
         log = new SegmentLog(memory, layout);
-        index = new TableIndex(memory, layout, log.segmentCount(), tableMemory.hashSeed());
+        index = new TableIndex(memory, layout, log.segmentCount(), tableMemory.hashSeed(), budget);
+        segmentCapacity = layout.segmentLength - layout.indexLength;
+        compacted = log.head();
     }
 
     SegmentLog log()
@@ -98,9 +120,7 @@ final class TableStore
 
         final long needed = valueLength + growth;
         boolean isAdmitted = needed <= layout.replicaLimit();
-        final long usable =
-            layout.segmentLength - layout.indexLength - Math.max(largestRecord, footprint) -
-            TableRecord.END_MARKER_LENGTH;
+        final long usable = usableLength(footprint);
         while (isAdmitted && needed + needed / 64 > (log.segmentCount() - SPARE_SEGMENTS) * usable)
         {
             isAdmitted = grow();
@@ -110,6 +130,12 @@ final class TableStore
             }
         }
         return isAdmitted;
+    }
+
+    /** Returns the number of bytes that records are certain to fill in a segment. */
+    private long usableLength(final int footprint)
+    {
+        return segmentCapacity - Math.max(largestRecord, footprint) - TableRecord.END_MARKER_LENGTH;
     }
 
     /** Returns true if the system has recently refused to provide more memory. */
@@ -133,7 +159,6 @@ final class TableStore
 
         memory.putLongRelease(TableLayout.REFUSED_OFFSET, 0);
         log.addSegment();
-        index.grow();
         return true;
     }
 
@@ -154,7 +179,10 @@ final class TableStore
     boolean put(final StagedEntry entry, final int flags, final short mark)
     {
         final int footprint = TableRecord.footprint(entry.length());
-        if (!log.fits(footprint) && !makeSpace(footprint))
+        index.grow(log.segmentCount());
+        limitGarbage(footprint);
+        keepHeadroom(footprint);
+        if (!makeSpace(footprint))
         {
             return false;
         }
@@ -180,6 +208,7 @@ final class TableStore
             account(old, false);
         }
         index.replace(link, record);
+        budget.spend(WorkBudget.copyCost(footprint(record)));
         largestRecord = Math.max(largestRecord, footprint(record));
         account(record, true);
     }
@@ -198,22 +227,57 @@ final class TableStore
         listener.onCurrent(record, isCurrent);
     }
 
-    /** Ensures that a record can be appended while one segment remains free for compaction. */
+    private void limitGarbage(final int footprint)
+    {
+        final long end = compacted + COMPACTION_FACTOR * footprint;
+        while (compacted < end && log.span() > targetSpan())
+        {
+            compactNext(false);
+        }
+    }
+
+    /**
+     * Grows the store shortly before it is full. A store that cannot grow may have to copy all its values to reach any
+     * garbage, so it compacts fast enough to pass the whole log before writes have used half of the headroom.
+     */
+    private void keepHeadroom(final int footprint)
+    {
+        final long capacity = log.segmentCount() * usableLength(footprint);
+        final long headroom = usableLength(footprint) + capacity / HEADROOM_DIVISOR;
+        if (writableLength() < headroom && !grow())
+        {
+            final long end = compacted + 2 * capacity * footprint / headroom;
+            while (compacted < end && writableLength() < headroom)
+            {
+                compactNext(valueLength + tombstoneLength + segmentCapacity + 2 * headroom > capacity);
+            }
+        }
+    }
+
+    /** Returns the free space in bytes, less what compaction may need to empty the oldest segment. */
+    private long writableLength()
+    {
+        return (long)log.freeCount() * segmentCapacity + layout.remaining(log.head()) - layout.remaining(compacted);
+    }
+
+    /** Compacts as much as a write needs if the headroom was not enough, because a delay is better than a refusal. */
     private boolean makeSpace(final int footprint)
     {
-        for (int i = 0; i < COMPACTION_FACTOR && log.span() > targetSpan() && log.freeCount() > 0; i++)
+        final long lastTail = log.tail() + 2L * log.span();
+        while (!hasSpace(footprint) && !grow())
         {
-            compactTail(false);
-        }
-        for (int i = 2 * log.span(); !log.fits(footprint) && log.freeCount() < 2 && !grow(); i--)
-        {
-            if (i == 0 || log.freeCount() == 0)
+            if (log.tail() > lastTail)
             {
                 return false;
             }
-            compactTail(true);
+            compactNext(true);
         }
         return true;
+    }
+
+    private boolean hasSpace(final int footprint)
+    {
+        return footprint + (log.fits(footprint) ? 0 : layout.remaining(log.head())) <= writableLength();
     }
 
     /** Returns the log length that limits the garbage to a third, so that a record is copied about twice. */
@@ -228,28 +292,32 @@ final class TableStore
         return Math.max(layout.segmentLength, valueLength / 8);
     }
 
-    private void compactTail(final boolean isOutOfSpace)
+    /** Compacts one record, or releases the oldest segment if it has no more. */
+    private void compactNext(final boolean isOutOfSpace)
     {
-        long position = layout.firstPosition(log.tail());
-        for (int record = log.recordAt(position); record != TableRecord.NONE; record = log.recordAt(position))
+        assert log.span() > 1 && writableLength() >= 0;
+        budget.spend(WorkBudget.RECORD);
+        final int record = log.recordAt(compacted);
+        compacted = log.next(compacted);
+        if (record == TableRecord.NONE)
         {
-            if (TableRecord.isCurrent(memory, record))
-            {
-                final int link = index.find(memory, TableRecord.entry(record));
-                if (isTombstone(record) && listener.purge(record, tombstoneLength > tombstoneBudget(), isOutOfSpace))
-                {
-                    index.remove(link);
-                    account(record, false);
-                }
-                else
-                {
-                    relocate(link, record);
-                }
-            }
-            position = log.next(position);
+            index.invalidateReaders();
+            log.releaseTail();
         }
-        index.invalidateReaders();
-        log.releaseTail();
+        else if (TableRecord.isCurrent(memory, record))
+        {
+            final int link = index.find(memory, TableRecord.entry(record));
+            if (isTombstone(record) && listener.purge(record, tombstoneLength > tombstoneBudget(), isOutOfSpace))
+            {
+                TableRecord.addFlag(memory, record, TableRecord.RELOCATED);
+                index.remove(link);
+                account(record, false);
+            }
+            else
+            {
+                relocate(link, record);
+            }
+        }
     }
 
     private void relocate(final int link, final int record)

@@ -8,7 +8,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Reads a snapshot of one table, and then follows the log of changes. The engine does not wait for watchers. If it
- * releases records that a watcher has not read, those may include removals, so the watcher starts a new snapshot. Not
+ * compacts records that a watcher has not read, those may include removals, so the watcher starts a new snapshot. Not
  * thread-safe.
  */
 public final class TableWatcher
@@ -145,7 +145,9 @@ public final class TableWatcher
                 copy.putBytes(0, memory, TableRecord.entry(record), length);
             }
             VarHandle.loadLoadFence();
-            if (memory.getLongVolatile(TableLayout.TAIL_OFFSET) > layout.sequence(position))
+            // A record that compaction has passed is not flagged when its key changes, so it may be outdated.
+            if (memory.getLongVolatile(TableLayout.TAIL_OFFSET) > layout.sequence(position) ||
+                isChange && (flags & TableRecord.RELOCATED) != 0)
             {
                 position = NO_POSITION;
             }

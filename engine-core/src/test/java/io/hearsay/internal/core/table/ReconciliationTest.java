@@ -356,7 +356,7 @@ class ReconciliationTest
         final UnsafeBuffer forged = new UnsafeBuffer(new byte[25]);
         assertTrue(session.remote().addPart(forged.capacity(), 0, forged, 0, forged.capacity()));
 
-        assertTrue(session.beginSweep() && session.sweep(Integer.MAX_VALUE));
+        assertTrue(session.beginSweep() && session.sweep());
         b.pull(a);
 
         assertEquals("value", a.get("key"));

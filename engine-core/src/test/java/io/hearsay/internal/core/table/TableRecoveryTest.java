@@ -49,7 +49,7 @@ class TableRecoveryTest
         for (final CheckpointWriter checkpoints = replica.beginCheckpoint(); checkpoints.isBusy();)
         {
             write(writesPerStep, random);
-            checkpoints.onCycle();
+            replica.cycle(checkpoints::onCycle);
         }
         write(writesPerStep, random);
 
@@ -71,7 +71,7 @@ class TableRecoveryTest
             {
                 peer.receive(replica.put("key-" + step + "-" + i, "v"));
             }
-            checkpoints.onCycle();
+            replica.cycle(checkpoints::onCycle);
         }
         final Map<String, String> expected = peer.values();
 

@@ -181,7 +181,7 @@ class TableStoreTest
             reconciliation.begin(peer.id);
             reconciliation.onKey(0, entry, 0, random.nextInt(entry.capacity()));
             reconciliation.remote().addPart(bytes.capacity(), 0, bytes, 0, bytes.capacity());
-            acceptedCount += i % 50 == 0 && reconciliation.beginSweep() && reconciliation.sweep(1 << 20) ? 1 : 0;
+            acceptedCount += i % 50 == 0 && reconciliation.beginSweep() && reconciliation.sweep() ? 1 : 0;
         }
 
         assertTrue(acceptedCount > 0);

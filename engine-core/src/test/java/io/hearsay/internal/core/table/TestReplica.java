@@ -8,8 +8,10 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.spi.TableMemory;
 import io.hearsay.internal.core.testing.TestCounters;
 import io.hearsay.internal.core.wire.BatchFlyweight;
@@ -36,6 +38,8 @@ final class TestReplica implements TableMemory
     final List<UnsafeBuffer> rewrites = new ArrayList<>();
     int tableLength;
     final MemoryArchive archive = new MemoryArchive();
+    private final WorkBudget budget = new WorkBudget();
+    long maxSpent;
     private UnsafeBuffer memory;
     long id;
     long clientId;
@@ -62,7 +66,7 @@ final class TestReplica implements TableMemory
         final CheckpointWriter checkpoints = beginCheckpoint();
         while (checkpoints.isBusy())
         {
-            checkpoints.onCycle();
+            cycle(checkpoints::onCycle);
         }
         restore(newId);
     }
@@ -72,7 +76,7 @@ final class TestReplica implements TableMemory
     {
         final CheckpointWriter checkpoints = new CheckpointWriter(table, archive);
         archive.isDue = true;
-        checkpoints.onCycle();
+        cycle(checkpoints::onCycle);
         return checkpoints;
     }
 
@@ -82,7 +86,7 @@ final class TestReplica implements TableMemory
         id = newId;
         memory = new UnsafeBuffer(new byte[new TableLayout(tableLength).memoryLength()]);
         clock = new TableClock(elapsedUs * 1_000, wallUs());
-        table = new TableReplica(tableLength, this, clock);
+        table = new TableReplica(tableLength, this, clock, budget);
         archive.restore(new CheckpointReader(table));
         health = new TableHealth(table, COUNTERS, errors::add);
         writer = new TableWriter(table, health);
@@ -92,6 +96,17 @@ final class TestReplica implements TableMemory
             copy.putBytes(0, buffer, offset, length);
             rewrites.add(copy);
         });
+    }
+
+    /** Runs a step with the least share of the budget. */
+    <T> T cycle(final Supplier<T> step)
+    {
+        budget.beginCycle();
+        budget.beginMinimalStep();
+        final T result = step.get();
+        budget.endCycle();
+        maxSpent = Math.max(maxSpent, budget.spent());
+        return result;
     }
 
     long wallUs()
@@ -110,7 +125,7 @@ final class TestReplica implements TableMemory
     void run(final long durationUs)
     {
         pass(durationUs);
-        while (maintenance.onCycle() > 0)
+        while (cycle(maintenance::onCycle) > 0)
         {
             pass(0);
         }
@@ -301,7 +316,7 @@ final class TestReplica implements TableMemory
                 isSweeping = reconciliation.beginSweep();
                 assertTrue(isSweeping);
             }
-            if (isSweeping && reconciliation.sweep(limit))
+            if (isSweeping && requester.cycle(reconciliation::sweep))
             {
                 requester.table.onSynced();
                 return true;

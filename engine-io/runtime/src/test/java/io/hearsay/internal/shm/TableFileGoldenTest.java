@@ -5,6 +5,7 @@ import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.TableClock;
 import io.hearsay.internal.core.table.TableReplica;
@@ -69,6 +70,6 @@ class TableFileGoldenTest
 
     private static TableReplica replicaOf(final TableFile file)
     {
-        return new TableReplica(file.tableLength(), file, new TableClock(0, NOW_US));
+        return new TableReplica(file.tableLength(), file, new TableClock(0, NOW_US), new WorkBudget());
     }
 }
