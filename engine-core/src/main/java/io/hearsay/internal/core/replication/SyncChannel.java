@@ -109,6 +109,11 @@ final class SyncChannel implements DifferenceScan.Output
         TableSyncFlyweight.count(queue, add(TableSyncFlyweight.END, TableSyncFlyweight.END_LENGTH), itemCount);
     }
 
+    void addCompare(final int bits)
+    {
+        TableSyncFlyweight.bits(queue, add(TableSyncFlyweight.COMPARE, TableSyncFlyweight.COMPARE_LENGTH), bits);
+    }
+
     void addRefusal()
     {
         add(TableSyncFlyweight.REFUSED, TableSyncFlyweight.BODY_OFFSET);

@@ -21,6 +21,7 @@ import org.agrona.collections.LongArrayList;
 /** Serves the sync sessions that peers request, one session per duty cycle in round-robin order. */
 final class SyncResponder
 {
+    private static final int NO_COMPARISON = -1;
     private static final int MAX_SESSIONS = 8;
     private static final int MAX_REFUSALS = 1_024;
 
@@ -57,6 +58,9 @@ final class SyncResponder
         private State state;
         private long activeNs;
 
+        /** The bucket bits if the peer has requested only a summary, and otherwise {@link #NO_COMPARISON}. */
+        private int comparisonBits;
+
         /** The most memory that the two summaries have needed since this object was created. */
         private int reservedLength;
     }
@@ -78,15 +82,16 @@ final class SyncResponder
         this.hasReleased = hasReleased;
     }
 
-    /** Handles one part of a request. A request replaces an earlier session with the same peer. */
+    /** Handles a COMPARE or one part of a REQUEST. Either replaces an earlier session with the same peer. */
     void onRequest(final long peerId, final DirectBuffer buffer, final int offset, final int length)
     {
         final int number = TableSyncFlyweight.session(buffer, offset);
+        final boolean isComparison = TableSyncFlyweight.type(buffer, offset) == TableSyncFlyweight.COMPARE;
         final Session session = findOrOpen(peerId, number);
         if (session == null)
         {
             // Nothing can be appended to the log while a packet is being read, so the refusal is sent later.
-            if (TableSyncFlyweight.partOffset(buffer, offset) == 0)
+            if (isComparison || TableSyncFlyweight.partOffset(buffer, offset) == 0)
             {
                 counters.increment(CounterDescriptor.REQUESTS_REJECTED);
                 if (refused.size() < 2 * MAX_REFUSALS)
@@ -99,11 +104,24 @@ final class SyncResponder
         else if (session.channel.session() == number && session.state == State.RECEIVING)
         {
             session.activeNs = clock.nowNs();
-            if (!reserve(session, TableSyncFlyweight.summaryLength(buffer, offset)) ||
+            if (isComparison)
+            {
+                onCompare(session, TableSyncFlyweight.bits(buffer, offset));
+            }
+            else if (!reserve(session, TableSyncFlyweight.summaryLength(buffer, offset)) ||
                 !session.scan.remote().addPart(buffer, offset, length))
             {
                 refuse(session);
             }
+        }
+    }
+
+    private void onCompare(final Session session, final int bits)
+    {
+        session.comparisonBits = bits;
+        if (!reserve(session, 0))
+        {
+            refuse(session);
         }
     }
 
@@ -142,6 +160,7 @@ final class SyncResponder
             activeCount = Math.max(activeCount, index + 1);
             session.channel.open(peerId, number);
             session.scan.remote().clear();
+            session.comparisonBits = NO_COMPARISON;
             session.state = State.RECEIVING;
         }
         return session;
@@ -204,12 +223,13 @@ final class SyncResponder
     {
         final DifferenceScan scan = session.scan;
         final SyncChannel channel = session.channel;
-        if (session.state == State.RECEIVING && scan.remote().isReceived())
+        final boolean isComparison = session.comparisonBits != NO_COMPARISON;
+        if (session.state == State.RECEIVING && (isComparison || scan.remote().isReceived()))
         {
-            if (scan.begin())
+            if (isComparison ? scan.summarize(session.comparisonBits) : scan.begin())
             {
                 channel.addSummary(TableSyncFlyweight.SUMMARY, scan.local());
-                session.state = State.SCANNING;
+                session.state = isComparison ? State.FLUSHING : State.SCANNING;
             }
             else
             {

@@ -24,6 +24,7 @@ import io.hearsay.internal.core.spi.AuthorizationRules;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.Reconciliation;
+import io.hearsay.internal.core.table.ReplicaComparison;
 import io.hearsay.internal.core.table.TableHealth;
 import io.hearsay.internal.core.table.TableReplica;
 import io.hearsay.internal.core.wire.TableSyncFlyweight;
@@ -33,7 +34,8 @@ import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * Schedules anti-entropy for the replicated tables, and decides when the replica is complete. Periodic syncs
- * carry the digest of the sender's replica. A node whose digest differs pulls from the sender in a sync session.
+ * carry the digest of the sender's replica. Writes in flight also make digests differ, so a node first runs a
+ * {@link ReplicaComparison}, and pulls from the sender in a sync session only if the replicas have diverged.
  * <p>
  * A node runs one session at a time, so that a new node downloads the tables only once. It pauses after each session in
  * proportion to the session's overhead, and does not repeat a session that changed nothing until either replica
@@ -50,8 +52,8 @@ public final class TableSync
     private static final long PAUSE_NS_PER_VALUE = 4_000;
     private static final long PAUSE_WHEN_FULL_NS = 3_000 * CycleClock.MS_NS;
 
-    /** While writes are arriving, digests usually differ only by writes in flight, so sessions are this far apart. */
-    private static final long BUSY_INTERVAL_NS = 2_000 * CycleClock.MS_NS;
+    /** While writes are arriving, most digests differ, so this interval limits the traffic of comparisons. */
+    private static final long BUSY_INTERVAL_NS = 1_500 * CycleClock.MS_NS;
 
     /** A new peer is still downloading, but it can have entries to offer if that takes longer than this. */
     private static final long NEW_PEER_GRACE_NS = 3_000 * CycleClock.MS_NS;
@@ -72,6 +74,7 @@ public final class TableSync
     private final LongPredicate isLive;
     private final List<Peer> livePeers;
     private final Reconciliation reconciliation;
+    private final ComparisonRequester comparison;
     private final SyncRequester requester;
     private final SyncResponder responder;
     private final BatchReader reader;
@@ -136,7 +139,9 @@ public final class TableSync
         isLive = publisher.streams()::isLive;
         livePeers = publisher.streams().broadcast().members();
         reconciliation = new Reconciliation(table, sources::isDenied);
-        requester = new SyncRequester(env, new SyncChannel(publisher), reconciliation, health, isLive);
+        final SyncChannel channel = new SyncChannel(publisher);
+        comparison = new ComparisonRequester(clock, timer, channel, new ReplicaComparison(table));
+        requester = new SyncRequester(env, channel, reconciliation, health, isLive);
         responder = new SyncResponder(env, topology, table, publisher, this::hasReleased);
         reader = new BatchReader(
             TableSyncFlyweight.BODY_OFFSET + EntryFlyweight.MAX_LENGTH,
@@ -174,6 +179,11 @@ public final class TableSync
         if (!table.isComplete() && !isClosing && hasPeersButNoSource() && !mayHaveSyncedPeer())
         {
             completeWithoutWriter();
+        }
+
+        if (!comparison.isIdle())
+        {
+            advanceComparison();
         }
 
         final int work = responder.onCycle() + requester.onCycle();
@@ -238,12 +248,56 @@ public final class TableSync
         }
         else if (isSessionDue(peer))
         {
-            digestAtStart = table.digest();
-            isPeerNew = peer.isNew();
-            sessionPeer = peer;
-            sessionStartNs = clock.nowNs();
-            requester.start(peer.id());
+            // A node that is known to be missing entries, or whose source is about to leave, pulls at once.
+            if (!table.isComplete() || health.isMissingWrite() || peer.handover().isClosing())
+            {
+                startSession(peer);
+            }
+            else if (comparison.isIdle())
+            {
+                select(peer);
+                comparison.start(peer);
+            }
             timer.wake();
+        }
+    }
+
+    private void select(final Peer peer)
+    {
+        isPeerNew = peer.isNew();
+        sessionPeer = peer;
+        sessionStartNs = clock.nowNs();
+    }
+
+    private void startSession(final Peer peer)
+    {
+        comparison.reset();
+        select(peer);
+        digestAtStart = table.digest();
+        requester.start(peer.id());
+    }
+
+    private void advanceComparison()
+    {
+        if (isClosing || !peers.isLive(sessionPeer) || !sources.contains(sessionPeer.id()) ||
+            sessionPeer.handover().isClosing() && !dependsOn(sessionPeer))
+        {
+            comparison.reset();
+            return;
+        }
+
+        final ReplicaComparison.Verdict verdict = comparison.advance();
+        if (verdict == ReplicaComparison.Verdict.DIVERGED)
+        {
+            startSession(sessionPeer);
+        }
+        else if (verdict == ReplicaComparison.Verdict.AGREED)
+        {
+            comparison.reset();
+            finishedNs = clock.nowNs();
+            nextSessionNs = clock.nowNs() + MIN_PAUSE_NS;
+            sessionPeer.handover().onReconciled(sessionStartNs);
+            onCompared(isPeerNew, true);
         }
     }
 
@@ -533,12 +587,14 @@ public final class TableSync
         {
             health.onMalformed();
         }
-        else if (TableSyncFlyweight.type(buffer, offset) == TableSyncFlyweight.REQUEST)
+        else if (TableSyncFlyweight.type(buffer, offset) == TableSyncFlyweight.REQUEST ||
+            TableSyncFlyweight.type(buffer, offset) == TableSyncFlyweight.COMPARE)
         {
             responder.onRequest(sourceId, buffer, offset, length);
         }
         else
         {
+            comparison.onResponse(sourceId, buffer, offset, length);
             requester.onResponse(sourceId, sourceUs, buffer, offset, length);
         }
     }

@@ -46,6 +46,18 @@ public final class DifferenceScan
         return remote;
     }
 
+    /** Only creates the local summary, for a {@link ReplicaComparison}. Returns false if there are too many bits. */
+    public boolean summarize(final int bits)
+    {
+        if (bits > BucketDigests.MAX_BITS)
+        {
+            return false;
+        }
+
+        replica.summarize(local, bits);
+        return true;
+    }
+
     /** Starts the scan. Returns false if the request is malformed, or this replica may have keys removed long ago. */
     public boolean begin()
     {

@@ -464,6 +464,11 @@ public final class TableReplica
         budget.spend(summary.length());
     }
 
+    int preferredBits()
+    {
+        return digests.preferredBits();
+    }
+
     /** Returns the length in bytes of this replica's summary with the most buckets. */
     public int maxSummaryLength()
     {

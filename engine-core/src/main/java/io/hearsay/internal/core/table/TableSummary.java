@@ -187,6 +187,22 @@ public final class TableSummary
         return buffer.getLong(offset) != other.buffer.getLong(offset);
     }
 
+    long bucketDigest(final int bucket)
+    {
+        return buffer.getLong(BUCKETS_OFFSET + bucket * Long.BYTES, BIG_ENDIAN);
+    }
+
+    /** Returns true if this summary covers every dot of another. */
+    boolean covers(final TableSummary other)
+    {
+        boolean isCovered = true;
+        for (int i = 0; isCovered && i < other.rangeCount(); i++)
+        {
+            isCovered = covers(other.writer(i), other.first(i), other.last(i));
+        }
+        return isCovered;
+    }
+
     boolean covers(final long writer, final long counter)
     {
         return covers(writer, counter, counter);

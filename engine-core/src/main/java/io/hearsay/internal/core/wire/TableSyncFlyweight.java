@@ -18,11 +18,12 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
  *  KEY               digest (8), name length (1), key length (2), table name, key
  *  END               number of ENTRY and KEY messages (4)
  *  REFUSED           empty
+ *  COMPARE           bucket bits (1)
  * </pre>
  */
 public final class TableSyncFlyweight
 {
-    /** A part of the requester's summary. All other types are responses. */
+    /** A part of the requester's summary. */
     public static final byte REQUEST = 1;
     public static final byte SUMMARY = 2;
     public static final byte ENTRY = 3;
@@ -30,12 +31,16 @@ public final class TableSyncFlyweight
     public static final byte END = 5;
     public static final byte REFUSED = 6;
 
+    /** Requests only the responder's summary. */
+    public static final byte COMPARE = 7;
+
     public static final int TYPE_OFFSET = 0;
     public static final int SESSION_OFFSET = TYPE_OFFSET + Byte.BYTES;
     public static final int BODY_OFFSET = SESSION_OFFSET + Integer.BYTES;
     public static final int PART_OFFSET = BODY_OFFSET + 2 * Integer.BYTES;
     public static final int KEY_OFFSET = BODY_OFFSET + Long.BYTES;
     public static final int END_LENGTH = BODY_OFFSET + Integer.BYTES;
+    public static final int COMPARE_LENGTH = BODY_OFFSET + Byte.BYTES;
 
     private TableSyncFlyweight()
     {
@@ -49,6 +54,7 @@ public final class TableSyncFlyweight
             case REQUEST, SUMMARY -> length > PART_OFFSET;
             case KEY -> length > KEY_OFFSET;
             case END -> length >= END_LENGTH;
+            case COMPARE -> length >= COMPARE_LENGTH;
             case ENTRY, REFUSED -> true;
             default -> false;
         };
@@ -95,6 +101,16 @@ public final class TableSyncFlyweight
     public static void digest(final MutableDirectBuffer buffer, final int offset, final long digest)
     {
         buffer.putLong(offset + BODY_OFFSET, digest, BIG_ENDIAN);
+    }
+
+    public static int bits(final DirectBuffer buffer, final int offset)
+    {
+        return buffer.getByte(offset + BODY_OFFSET) & 0xFF;
+    }
+
+    public static void bits(final MutableDirectBuffer buffer, final int offset, final int bits)
+    {
+        buffer.putByte(offset + BODY_OFFSET, (byte)bits);
     }
 
     public static int count(final DirectBuffer buffer, final int offset)

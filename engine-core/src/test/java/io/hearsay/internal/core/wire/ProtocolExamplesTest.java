@@ -146,7 +146,12 @@ class ProtocolExamplesTest
         TableSyncFlyweight.count(packet, 0, 3);
         assertEquals(3, TableSyncFlyweight.count(packet, 0));
 
-        final String expected = request + key + hex(0, TableSyncFlyweight.END_LENGTH);
+        final String end = hex(0, TableSyncFlyweight.END_LENGTH);
+        TableSyncFlyweight.putHeader(packet, 0, TableSyncFlyweight.COMPARE, 8);
+        TableSyncFlyweight.bits(packet, 0, 11);
+        assertEquals(11, TableSyncFlyweight.bits(packet, 0));
+
+        final String expected = request + key + end + hex(0, TableSyncFlyweight.COMPARE_LENGTH);
         assertTrue(examples.contains(expected), expected);
     }
 

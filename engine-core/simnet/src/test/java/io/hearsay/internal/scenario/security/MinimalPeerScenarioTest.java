@@ -131,6 +131,18 @@ class MinimalPeerScenarioTest
     }
 
     @Test
+    void shouldRefuseComparisonWithTooManyBuckets()
+    {
+        final List<Byte> responses = new ArrayList<>();
+        peer.join(node).onSync((sender, message) -> responses.add(TableSyncFlyweight.type(message, 0)));
+        cluster.run(10 * MS_NS);
+        send(peer, node, new byte[]{TableSyncFlyweight.COMPARE, 0, 0, 0, 1, 13});
+        cluster.run(100 * MS_NS);
+
+        assertEquals(List.of(TableSyncFlyweight.REFUSED), responses);
+    }
+
+    @Test
     void shouldLimitMemoryOfAllSummariesTogether()
     {
         final List<Byte> responses = new ArrayList<>();
@@ -152,6 +164,12 @@ class MinimalPeerScenarioTest
         peer.describe("m", true).join(node).onSync((sender, message) ->
         {
             final int session = TableSyncFlyweight.session(message, 0);
+            if (TableSyncFlyweight.type(message, 0) == TableSyncFlyweight.COMPARE)
+            {
+                // An unanswered comparison also leads to a session.
+                return;
+            }
+
             final byte[] request = new byte[message.capacity() - TableSyncFlyweight.PART_OFFSET];
             message.getBytes(TableSyncFlyweight.PART_OFFSET, request);
             final byte[] summary = forge.apply(request);

@@ -51,21 +51,31 @@ public final class TableClient implements PublishingClient
     /** Writes a table value. Returns false if the publication ring is full. */
     public boolean put(final String key, final String value)
     {
-        return write(key, value, 0);
+        return write(key, value, 0, 0);
+    }
+
+    /** Writes a table value that expires. Returns false if the publication ring is full. */
+    public boolean put(final String key, final String value, final long ttlUs)
+    {
+        return write(key, value, EntryFlyweight.HAS_EXPIRY, ttlUs);
     }
 
     /** Removes a table key. Returns false if the publication ring is full. */
     public boolean remove(final String key)
     {
-        return write(key, "", EntryFlyweight.REMOVED);
+        return write(key, "", EntryFlyweight.REMOVED, 0);
     }
 
-    private boolean write(final String key, final String value, final int flags)
+    private boolean write(final String key, final String value, final int flags, final long ttlUs)
     {
         final UnsafeBuffer keyBuffer = new UnsafeBuffer(key.getBytes(StandardCharsets.UTF_8));
         final int payload = PublicationDescriptor.PAYLOAD_OFFSET;
         final UnsafeBuffer buffer = new UnsafeBuffer(new byte[payload + 100 + key.length() + value.length()]);
         final int valueAt = EntryFlyweight.put(buffer, payload, flags, NAME, keyBuffer, 0, keyBuffer.capacity());
+        if (flags == EntryFlyweight.HAS_EXPIRY)
+        {
+            EntryFlyweight.expiry(buffer, payload, node.agent().state().env.clock().nowUs() + ttlUs);
+        }
         final int length = valueAt - payload + buffer.putStringWithoutLengthAscii(valueAt, value);
         buffer.putInt(PublicationDescriptor.TOPIC_OFFSET, BatchFlyweight.TABLE_TOPIC);
         final boolean isWritten = length > BatchFlyweight.MAX_PAYLOAD_LENGTH ?
