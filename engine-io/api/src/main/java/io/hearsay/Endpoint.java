@@ -59,6 +59,7 @@ public interface Endpoint<Q, R>
      * @return the subscription, which is {@linkplain Subscription#ready() ready} once every live member knows of it.
      * @throws IllegalStateException if this node already serves the endpoint, or 256 others.
      * @throws NodeClosedException if the node is closed.
+     * @see Hearsay#directExecutor()
      */
     Subscription serve(
         Function<? super Message<Q>, ? extends CompletionStage<? extends R>> handler, Executor executor);

@@ -4,9 +4,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 import io.hearsay.internal.node.NodeBuilder;
+import io.hearsay.internal.node.callback.DirectCallbacks;
 
 /**
  * A cluster node. Build it, register its listeners, and then start it:
@@ -24,7 +26,8 @@ import io.hearsay.internal.node.NodeBuilder;
  * executor. Different listeners run concurrently, so state that they share must be thread-safe. A slow or blocked
  * callback delays no other callback, and may wait for a future. If it blocks for more than a second, the node becomes
  * {@linkplain State#DEGRADED degraded}. Anything that it throws goes to the
- * {@linkplain HearsayBuilder#onError error handler}.
+ * {@linkplain HearsayBuilder#onError error handler}. A callback can trade this isolation for lower latency with
+ * {@link #directExecutor()}.
  */
 public interface Hearsay extends AutoCloseable
 {
@@ -63,13 +66,39 @@ public interface Hearsay extends AutoCloseable
     }
 
     /**
+     * Returns the executor that makes a topic listener, table listener or request handler <em>direct</em>: the callback
+     * and its codec run on the engine thread, which saves the handoffs to another thread and back.
+     * <pre>{@code
+     * pings.subscribe(ping -> pongs.publish(ping.value()), Hearsay.directExecutor());
+     * }</pre>
+     * <b>A direct callback must be short and must not block</b>, because the node neither sends nor receives while it
+     * runs. A call that takes 100 ms or more is reported to the error handler. Hearsay does not wait in such a call:
+     * <ul>
+     * <li>Back pressure rejects an operation immediately, as if {@link HearsayBuilder#maxBlockTime} were zero.</li>
+     * <li>{@link #close()} begins the shutdown and returns.</li>
+     * <li>Any other method that would wait throws an {@link IllegalStateException}. This includes {@link #start()}, and
+     * <code>join</code> and <code>get</code> on Hearsay's incomplete futures and their dependent stages.</li>
+     * </ul>
+     * Ordering, gaps, exceptions and unsubscribing work as for any other callback, and futures still complete on their
+     * own threads. The node's pool makes the calls, under the same rules, for messages that are read from the journal,
+     * and if the node is attached to another engine or its engine has stopped.
+     *
+     * @return a thread-safe executor that nodes recognize by its identity, so it must not be wrapped. Its
+     *     <code>execute</code> method runs a task on the calling thread.
+     */
+    static Executor directExecutor()
+    {
+        return DirectCallbacks.EXECUTOR;
+    }
+
+    /**
      * Joins the cluster without waiting for other members. Listeners that were added earlier receive every message that
      * this node receives, including the messages that a node with a journal fetches after a restart.
      *
      * @return this node.
      * @throws IllegalArgumentException if a key or certificate file is invalid.
      * @throws IllegalStateException if the node was started before, its directory is in use, or there is no engine to
-     *     attach to.
+     *     attach to, or if the caller is a {@linkplain #directExecutor() direct callback}.
      * @throws java.io.UncheckedIOException if a socket or file cannot be opened, such as a port that is in use.
      * @throws NodeClosedException if the node is closed.
      */
@@ -272,7 +301,8 @@ public interface Hearsay extends AutoCloseable
      * or to catch up. When this method returns, all futures from this node are complete. Repeated calls have no effect.
      * <p>
      * The node waits about one second for queued callbacks. It then discards the callbacks that have not started, and
-     * interrupts the callbacks that are running on its threads.
+     * interrupts the callbacks that are running on its threads. In a {@linkplain #directExecutor() direct callback},
+     * this method only begins the shutdown.
      */
     @Override
     void close();

@@ -50,6 +50,7 @@ public final class SubscriptionOptions
      *
      * @param newExecutor the executor, which the node does not shut down.
      * @return the modified options.
+     * @see Hearsay#directExecutor()
      */
     public SubscriptionOptions executor(final Executor newExecutor)
     {

@@ -145,6 +145,7 @@ public interface Table<V>
      * @param executor runs the codec and the listener. The node does not shut it down.
      * @return the subscription, which is {@linkplain Subscription#ready() ready} after the existing entries.
      * @throws NodeClosedException if the node is closed.
+     * @see Hearsay#directExecutor()
      */
     Subscription watch(Consumer<? super Change<V>> listener, Executor executor);
 }

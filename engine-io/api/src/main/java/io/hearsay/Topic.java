@@ -127,6 +127,7 @@ public interface Topic<T>
      * @param executor runs the codec and the listener. The node does not shut it down.
      * @return the subscription.
      * @throws NodeClosedException if the node is closed.
+     * @see Hearsay#directExecutor()
      */
     Subscription subscribe(Consumer<? super Message<T>> listener, Executor executor);
 }

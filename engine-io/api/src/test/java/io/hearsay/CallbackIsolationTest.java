@@ -4,21 +4,50 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
+import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.testing.Seeded;
+import io.hearsay.internal.launch.EmbeddedEngine;
 import org.agrona.LangUtil;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 /**
  * Verifies that failing or blocked application callbacks cannot stop timeouts, futures or later deliveries.
  */
 class CallbackIsolationTest extends HearsayFixture
 {
+    @Test
+    void shouldProtectEngineThreadFromWaitsAndInterruptsOfDirectListener() throws InterruptedException
+    {
+        final Hearsay a = join("a");
+        final EmbeddedEngine engine = (EmbeddedEngine)GossipEngine.of(a);
+        a.topic("orders").subscribe(message ->
+        {
+            final CompletableFuture<?> receipt = a.topic("other").publish("");
+            for (final CompletableFuture<?> future : List.of(receipt, receipt.thenRun(() -> {}).copy()))
+            {
+                assertThrows(IllegalStateException.class, future::join);
+                assertThrows(IllegalStateException.class, future::get);
+                assertThrows(IllegalStateException.class, () -> future.get(1, TimeUnit.DAYS));
+            }
+            Thread.currentThread().interrupt();
+            events.add("engine thread: " + engine.isEngineThread());
+        }, Hearsay.directExecutor());
+
+        for (int i = 0; i < 2; i++)
+        {
+            a.topic("orders").publish("");
+            assertEquals("engine thread: true", events.take());
+        }
+    }
+
     @Test
     void shouldContinueAfterCheckedExceptionErrorAndInterrupt() throws InterruptedException
     {

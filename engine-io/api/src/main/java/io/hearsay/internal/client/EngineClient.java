@@ -17,6 +17,7 @@ import io.hearsay.engine.SharedTable;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.Permissions;
 import io.hearsay.internal.core.table.TableLimits;
+import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Wait;
@@ -56,6 +57,7 @@ public final class EngineClient implements GossipClient
     public static EngineClient connect(
         final Path directory, final LocalEngine engine, final ClientContext context, final Host host)
     {
+        DirectCall.forbid("attach a client");
         JvmFlags.require();
         AttachOptions.validate(context);
         final Attachment attachment =

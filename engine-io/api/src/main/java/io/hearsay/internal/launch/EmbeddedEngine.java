@@ -17,6 +17,8 @@ import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.engine.CounterReader;
 import io.hearsay.internal.engine.EngineAgent;
 import io.hearsay.internal.engine.EngineResources;
+import io.hearsay.internal.engine.EngineTasks;
+import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.member.MemberSnapshot;
@@ -170,6 +172,21 @@ public final class EmbeddedEngine implements GossipEngine
         return thread != null && thread.isCurrent();
     }
 
+    /** Adds tasks to every further duty cycle. The caller must {@link #wake()} the engine for each new task. */
+    public void tasks(final EngineTasks tasks)
+    {
+        agent.tasks(tasks);
+    }
+
+    /** Ends the engine's sleep. */
+    public void wake()
+    {
+        if (!isEngineThread())
+        {
+            agent.wakeups().wakeEngine();
+        }
+    }
+
     /** Returns true once the engine has been asked to close. */
     public boolean isCloseRequested()
     {
@@ -186,9 +203,13 @@ public final class EmbeddedEngine implements GossipEngine
     public void close()
     {
         requestClose();
-        if (isEngineThread())
+        if (DirectCall.isActive() && host != Host.REAL)
         {
-            final Thread closer = new Thread(thread::close, "hearsay-closer");
+            return; // A simulated thread ends together with its engine.
+        }
+        if (isEngineThread() || DirectCall.isActive())
+        {
+            final Thread closer = new Thread(thread == null ? agent::onClose : thread::close, "hearsay-closer");
             closer.setDaemon(true);
             closer.start();
             return;

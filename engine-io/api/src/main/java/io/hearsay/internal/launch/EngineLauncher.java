@@ -33,6 +33,7 @@ import io.hearsay.internal.engine.EngineResources;
 import io.hearsay.internal.engine.LogMemory;
 import io.hearsay.internal.engine.Wakeups;
 import io.hearsay.internal.host.ChannelSelector;
+import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.journal.Journal;
@@ -86,6 +87,7 @@ public final class EngineLauncher
 
     public EmbeddedEngine launch()
     {
+        DirectCall.forbid("launch an engine");
         inputs.use();
         final boolean isInterrupted = Thread.interrupted(); // An interrupt would close the channels of the files.
         try

@@ -4,6 +4,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 import io.hearsay.internal.client.NodeClient;
+import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.host.HeapExhaustion;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
@@ -103,7 +104,15 @@ final class Conductor implements ConductorLoop.Work
     /** Runs the last phase on the calling thread, for a node whose duty cycle has never started. */
     void terminate()
     {
-        await(() -> doWork() == Host.TERMINATED);
+        final String directCall = DirectCall.swap(null); // This brief wait does not depend on a running engine.
+        try
+        {
+            await(() -> doWork() == Host.TERMINATED);
+        }
+        finally
+        {
+            DirectCall.swap(directCall);
+        }
     }
 
     /** A callback cannot wait for all threads to end, so it waits only until the node's futures are complete. */

@@ -32,6 +32,7 @@ import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.table.TableLimits;
+import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.member.MemberSnapshot;
 import io.hearsay.internal.node.callback.CallbackPool;
@@ -108,7 +109,7 @@ public final class Node implements Hearsay
         final Registrations registrations = callbacks.registrations;
         final CallbackPool completions = callbacks.completions;
         final Reporter errors = callbacks.errors;
-        engine = new NodeEngine(options, lifecycle, client, errors);
+        engine = new NodeEngine(options, lifecycle, client, callbacks);
         members = new MemberListeners(registrations, memberMap);
         gaps = new GapListeners(registrations, this::onMessageGap, members::isPresent, errors, host.nanoTime());
         states = new StateListeners(registrations);
@@ -194,9 +195,10 @@ public final class Node implements Hearsay
     @Override
     public Hearsay start()
     {
+        DirectCall.forbid("start a node");
         if (!lifecycle.advanceFrom(Phase.CREATED))
         {
-            throw lifecycle.closer() != null ? new NodeClosedException("Cannot start the node, because it is closed.") :
+            throw lifecycle.isCloseCalled() ? new NodeClosedException("Cannot start the node, because it is closed.") :
                 new IllegalStateException("The node has already been started. A node can start only once.");
         }
 
@@ -339,14 +341,21 @@ public final class Node implements Hearsay
     @Override
     public void close()
     {
-        responders.onCloseCalled();
+        final boolean waits = !DirectCall.isActive();
+        if (waits)
+        {
+            responders.onCloseCalled();
+        }
         if (lifecycle.close() == Phase.CREATED)
         {
             abandon();
             return;
         }
         client.wakePoller();
-        conductor.awaitTermination();
+        if (waits)
+        {
+            conductor.awaitTermination();
+        }
     }
 
     /** Releases a node whose duty cycle has never run. */

@@ -12,6 +12,8 @@ import io.hearsay.internal.host.Host;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.launch.EmbeddedEngine;
 import io.hearsay.internal.launch.EngineLauncher;
+import io.hearsay.internal.node.callback.Callbacks;
+import io.hearsay.internal.node.callback.DirectCallbacks;
 import io.hearsay.internal.node.callback.Reporter;
 import io.hearsay.internal.node.lifecycle.Component;
 import io.hearsay.internal.node.lifecycle.Lifecycle;
@@ -26,16 +28,18 @@ final class NodeEngine implements Component
     private final Lifecycle lifecycle;
     private final NodeClient client;
     private final Reporter errors;
+    private final DirectCallbacks direct;
     private volatile EmbeddedEngine owned;
     /** The latest time within the leaving phase at which the engine was still running. */
     private long runningNs;
 
-    NodeEngine(final NodeOptions options, final Lifecycle lifecycle, final NodeClient client, final Reporter errors)
+    NodeEngine(final NodeOptions options, final Lifecycle lifecycle, final NodeClient client, final Callbacks callbacks)
     {
         this.options = options;
         this.lifecycle = lifecycle;
         this.client = client;
-        this.errors = errors;
+        errors = callbacks.errors;
+        direct = callbacks.direct;
     }
 
     /** Returns the engine that the node owns, or null if the node has not started or is attached. Thread-safe. */
@@ -76,6 +80,8 @@ final class NodeEngine implements Component
             CloseHelper.quietClose(attachment[0]);
             throw ex;
         }
+        owned.tasks(direct);
+        direct.onEngineStarted(owned::wake);
         client.start(attachment[0], launched[0].table().generation());
         errors.onEvent("Started node " + Amounts.nodeId(owned.nodeId()) + " at " + owned.localAddress() +
             " with directory " + owned.directory() + ".");
@@ -145,6 +151,10 @@ final class NodeEngine implements Component
     public int doWork(final long nowNs)
     {
         checkStopped();
+        if (owned != null && owned.isClosed())
+        {
+            direct.onEngineStopped();
+        }
         return 0;
     }
 

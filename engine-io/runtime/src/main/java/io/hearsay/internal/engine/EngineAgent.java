@@ -70,6 +70,7 @@ public final class EngineAgent implements Agent
     private volatile boolean hasOwnThread;
     private volatile boolean isCloseRequested;
     private volatile long nodeId;
+    private volatile EngineTasks tasks;
 
     private enum State
     {
@@ -213,6 +214,7 @@ public final class EngineAgent implements Agent
             file.nodeId(nodeId);
         }
         wakeups.onCycle();
+        work += tasks == null ? 0 : tasks.runTasks();
         return work;
     }
 
@@ -269,7 +271,7 @@ public final class EngineAgent implements Agent
     /** Returns the nanoseconds until the next cycle must run unless input arrives, or 0 if input has arrived. */
     public long idleNs()
     {
-        if (isReleased())
+        if (isReleased() || tasks != null && tasks.hasTasks())
         {
             return 0;
         }
@@ -292,6 +294,12 @@ public final class EngineAgent implements Agent
     public FileTasks fileTasks()
     {
         return fileTasks;
+    }
+
+    /** Adds tasks to every further duty cycle. Thread-safe. */
+    public void tasks(final EngineTasks newTasks)
+    {
+        tasks = newTasks;
     }
 
     public Wakeups wakeups()

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
  * A future that the first thread to wait for it can complete itself. Completing a future runs its dependent stages,
  * which the node's threads must not do, so a waiting thread would otherwise be woken through a third one. Thread-safe.
  */
-public final class HandoverFuture<T> extends CompletableFuture<T>
+public final class HandoverFuture<T> extends GuardedFuture<T>
 {
     private static final Runnable NOTHING = () -> {};
 
@@ -42,6 +42,7 @@ public final class HandoverFuture<T> extends CompletableFuture<T>
     @Override
     public T join()
     {
+        checkWait(Long.MAX_VALUE);
         if (beginWait())
         {
             handover.join().run();
@@ -52,6 +53,7 @@ public final class HandoverFuture<T> extends CompletableFuture<T>
     @Override
     public T get() throws InterruptedException, ExecutionException
     {
+        checkWait(Long.MAX_VALUE);
         if (beginWait())
         {
             try
@@ -71,6 +73,7 @@ public final class HandoverFuture<T> extends CompletableFuture<T>
     public T get(final long timeout, final TimeUnit unit)
         throws InterruptedException, ExecutionException, TimeoutException
     {
+        checkWait(timeout);
         Objects.requireNonNull(unit, "unit");
         if (!beginWait())
         {

@@ -80,6 +80,7 @@ public record Wait(Host host, AgentInvoker engineInvoker, EventSource source)
      *
      * @param token {@link #FIRST}, or the result of the previous call.
      * @return the token for the next call, or {@link #EXPIRED}.
+     * @throws IllegalStateException if the caller is a {@link DirectCall}.
      */
     public long pause(final long token, final long startNs, final long timeoutNs)
     {
@@ -89,6 +90,7 @@ public record Wait(Host host, AgentInvoker engineInvoker, EventSource source)
             return EXPIRED;
         }
 
+        DirectCall.forbid("wait for the engine");
         if (source != null && engineInvoker == null && host == Host.REAL && elapsedNs >= SPIN_NS)
         {
             if (token != FIRST)

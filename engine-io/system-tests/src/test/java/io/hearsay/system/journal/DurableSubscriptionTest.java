@@ -104,6 +104,51 @@ class DurableSubscriptionTest extends SimulatedFixture
     }
 
     @Test
+    void shouldResumeDirectListenerThatHasClosedItsNode()
+    {
+        final Hearsay publisher = startPublisher();
+        start(created ->
+        {
+            created.topic(TOPIC).subscribe(message ->
+            {
+                created.close();
+                process(message);
+            }, Hearsay.directExecutor());
+            created.topic(TOPIC).subscribe(message -> {}, Hearsay.directExecutor());
+        });
+        await(() -> node.state() == Hearsay.State.RUNNING, "the node to be ready");
+        listenerTime = Duration.ofMillis(50);
+        IntStream.range(0, 5).forEach(i -> publisher.topic(TOPIC).publish("" + i));
+        await(() -> process.threadCount() == 0, "the node to close");
+
+        listenerTime = Duration.ZERO;
+        start(created -> created.topic(TOPIC).subscribe(this::process, Hearsay.directExecutor()));
+        await(() -> node.state() == Hearsay.State.RUNNING, "the node to be ready");
+        publish(publisher, 5, 30);
+
+        await(() -> processed.size() >= 30, "all messages");
+        assertEquals(range(0, 30), numbers());
+        assertTrue(processed.stream().noneMatch(Message::isRedelivered));
+    }
+
+    @Test
+    void shouldReplayToDirectListenerWithoutOccupyingTheEngine()
+    {
+        final Hearsay publisher = startPublisher();
+        startListening();
+        publish(publisher, 1, 2);
+
+        node.topic(TOPIC).subscribe(
+            message -> events.add(block() + " " + message.value()),
+            SubscriptionOptions.defaults().executor(Hearsay.directExecutor()).replaySince(Instant.EPOCH));
+        awaitBlocked();
+        get(node.topic(TOPIC).publish("2"));
+        release();
+
+        assertEquals(List.of("released 1", "released 2"), List.of(take(events), take(events)));
+    }
+
+    @Test
     void shouldWaitForFormerPeersBeforeANodeWithoutSeedsIsReady()
     {
         final Hearsay publisher = startPublisher();

@@ -9,10 +9,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
+import io.hearsay.internal.host.GuardedFuture;
+
 /**
  * A future that advances virtual time while a caller waits for it or for one of its dependent stages.
  */
-final class SimulatedFuture<T> extends CompletableFuture<T>
+final class SimulatedFuture<T> extends GuardedFuture<T>
 {
     private final Executor executor;
     private final Consumer<BooleanSupplier> wait;
@@ -50,6 +52,7 @@ final class SimulatedFuture<T> extends CompletableFuture<T>
     @Override
     public T join()
     {
+        checkWait(Long.MAX_VALUE);
         wait.accept(this::isDone);
         return super.join();
     }
@@ -57,6 +60,7 @@ final class SimulatedFuture<T> extends CompletableFuture<T>
     @Override
     public T get() throws InterruptedException, ExecutionException
     {
+        checkWait(Long.MAX_VALUE);
         wait.accept(this::isDone);
         return super.get();
     }
@@ -65,6 +69,7 @@ final class SimulatedFuture<T> extends CompletableFuture<T>
     public T get(final long timeout, final TimeUnit unit)
         throws InterruptedException, ExecutionException, TimeoutException
     {
+        checkWait(timeout);
         timedWait.accept(this::isDone, unit.toNanos(timeout));
         return super.get(0, unit);
     }

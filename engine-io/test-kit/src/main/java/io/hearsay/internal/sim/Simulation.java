@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 import io.hearsay.internal.core.options.EngineProperty;
+import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.shm.MappedFiles;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.SimulatedNetwork;
@@ -198,7 +199,15 @@ public final class Simulation implements AutoCloseable
 
     void sleep(final long durationNs)
     {
-        scheduler.sleep(durationNs);
+        final String directCall = DirectCall.swap(null); // Other simulated threads may run on this thread meanwhile.
+        try
+        {
+            scheduler.sleep(durationNs);
+        }
+        finally
+        {
+            DirectCall.swap(directCall);
+        }
     }
 
     Runnable interrupter()

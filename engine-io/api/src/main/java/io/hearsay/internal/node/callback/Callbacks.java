@@ -19,6 +19,7 @@ public final class Callbacks implements Component
     public final CallbackPool completions;
     public final Reporter errors;
     public final Mailboxes mailboxes;
+    public final DirectCallbacks direct;
     public final Registrations registrations;
     private final Host host;
     private final Lifecycle lifecycle;
@@ -45,7 +46,8 @@ public final class Callbacks implements Component
         completions = new CallbackPool("hearsay-futures", 1, host, isEngineThread, wakeConductor);
         errors = new Reporter(handler, host, listeners);
         mailboxes = new Mailboxes(listeners, budget, errors::onCallbackError);
-        registrations = new Registrations(host, mailboxes, completions, wakeConductor);
+        direct = new DirectCallbacks(host, listeners, errors);
+        registrations = new Registrations(host, mailboxes, direct, completions, wakeConductor);
     }
 
     public boolean isCurrentThread()

@@ -7,12 +7,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
+import io.hearsay.internal.host.DirectCall;
 import org.agrona.CloseHelper;
 
 /**
- * Runs the calls to one listener in order and one at a time, on the shared pool or on the listener's executor. The
- * queue has no limit of its own, so its user must observe {@link #load()}. Thread-safe. The lock is never held during a
- * call.
+ * Runs the calls to one listener in order and one at a time, on the shared pool, the listener's executor or the engine
+ * thread. The queue has no limit of its own, so its user must observe {@link #load()}. Thread-safe. The lock is never
+ * held during a call.
  */
 public final class Mailbox
 {
@@ -28,6 +29,9 @@ public final class Mailbox
     private final Mailboxes owner;
     private final String description;
     private final Executor executor;
+
+    /** Is null unless the calls run on the engine thread, in which case there is no executor. */
+    private final DirectCallbacks direct;
 
     /** The time at which a call of any mailbox last returned on the executor, or null for the shared pool. */
     private final AtomicLong executorNs;
@@ -52,8 +56,19 @@ public final class Mailbox
     {
     }
 
-    Mailbox(final Mailboxes owner, final String description, final Executor executor, final AtomicLong executorNs)
+    /** A call that may wait for a disk, and therefore never runs on the engine thread. */
+    public interface BlockingCall extends Runnable
     {
+    }
+
+    Mailbox(
+        final Mailboxes owner,
+        final String description,
+        final Executor executor,
+        final AtomicLong executorNs,
+        final DirectCallbacks direct)
+    {
+        this.direct = direct;
         this.owner = owner;
         this.description = description;
         this.executor = executor;
@@ -254,12 +269,37 @@ public final class Mailbox
 
     private void schedule()
     {
-        owner.pool.submit(() -> beginTurn(true));
+        submitTurn();
         isScheduled = true;
         progressNs = owner.clockNs();
         sampleNs = progressNs;
         sampleLength = processedLength;
         sampledRate = 0;
+    }
+
+    private void submitTurn()
+    {
+        if (direct == null)
+        {
+            owner.pool.submit(() -> beginTurn(true));
+        }
+        else
+        {
+            direct.submit(this, calls.element().callback instanceof BlockingCall);
+        }
+    }
+
+    /** Runs one call. It may not wait even on the pool, so that a callback has the same rules on every thread. */
+    void runDirectTurn()
+    {
+        final Call call = next(true);
+        if (call != null)
+        {
+            final String previous = DirectCall.swap(description);
+            invoke(call.callback);
+            DirectCall.swap(previous);
+            next(false);
+        }
     }
 
     /** Runs on the pool, because an executor is application code. */
@@ -352,7 +392,7 @@ public final class Mailbox
         }
         else
         {
-            owner.pool.submit(() -> beginTurn(true));
+            submitTurn();
         }
         return running;
     }

@@ -69,7 +69,7 @@ public final class Mailboxes
     Mailbox create(final String description, final Executor executor)
     {
         return new Mailbox(this, description, executor,
-            executor == null ? null : progressByExecutor.computeIfAbsent(executor, ignore -> new AtomicLong()));
+            executor == null ? null : progressByExecutor.computeIfAbsent(executor, ignore -> new AtomicLong()), null);
     }
 
     public long budget()

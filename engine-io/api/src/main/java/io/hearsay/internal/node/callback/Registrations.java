@@ -17,6 +17,7 @@ public final class Registrations
 {
     private final Host host;
     private final Mailboxes mailboxes;
+    private final DirectCallbacks direct;
     private final CallbackPool completions;
     private final Runnable wakePoller;
     private final Set<CompletableFuture<Void>> unready = new LinkedHashSet<>();
@@ -121,11 +122,16 @@ public final class Registrations
     }
 
     public Registrations(
-        final Host host, final Mailboxes mailboxes, final CallbackPool completions, final Runnable wakePoller)
+        final Host host,
+        final Mailboxes mailboxes,
+        final DirectCallbacks direct,
+        final CallbackPool completions,
+        final Runnable wakePoller)
     {
         this.wakePoller = wakePoller;
         this.host = host;
         this.mailboxes = mailboxes;
+        this.direct = direct;
         this.completions = completions;
     }
 
@@ -138,7 +144,8 @@ public final class Registrations
     public Registration create(final String description, final Executor executor)
     {
         requireOpen();
-        return new Registration(mailboxes.create(description, executor));
+        return new Registration(executor == DirectCallbacks.EXECUTOR ?
+            new Mailbox(mailboxes, description, null, null, direct) : mailboxes.create(description, executor));
     }
 
     /** Rejects further subscriptions, and uses the function to fail those that are not ready. */

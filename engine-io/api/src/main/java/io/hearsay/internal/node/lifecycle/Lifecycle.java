@@ -2,6 +2,7 @@ package io.hearsay.internal.node.lifecycle;
 
 import java.util.concurrent.TimeUnit;
 
+import io.hearsay.internal.host.DirectCall;
 import org.agrona.concurrent.NanoClock;
 
 /**
@@ -50,6 +51,7 @@ public final class Lifecycle
     private volatile Phase phase = Phase.CREATED;
     private volatile Throwable failure;
     private volatile Thread closer;
+    private volatile boolean isCloseCalled;
     private long tickNs;
     /** The time since the shutdown began, and the values of that time at which the phase began and must end. */
     private long closingNs;
@@ -73,7 +75,12 @@ public final class Lifecycle
         return failure;
     }
 
-    /** Returns the thread that has last called {@link #close()}, which may be a listener's, or null. */
+    public boolean isCloseCalled()
+    {
+        return isCloseCalled;
+    }
+
+    /** Returns the thread that has last called {@link #close()} and waits, which may be a listener's, or null. */
     public Thread closer()
     {
         return closer;
@@ -89,7 +96,8 @@ public final class Lifecycle
     public synchronized Phase close()
     {
         final Phase previous = phase;
-        closer = Thread.currentThread();
+        isCloseCalled = true;
+        closer = DirectCall.isActive() ? closer : Thread.currentThread();
         transition(previous == Phase.CREATED ? Phase.CLOSED : Phase.DRAINING);
         return previous;
     }

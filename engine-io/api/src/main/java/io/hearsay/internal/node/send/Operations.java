@@ -25,6 +25,7 @@ import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.RingClient;
 import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.node.callback.CallbackPool;
@@ -320,7 +321,7 @@ public final class Operations implements Component
         final TopicPacer pacer = result == PACED ? rates.pacer(name, nodeId) : null;
         if (pacer != null)
         {
-            throw new BackPressureException(NOT_ACCEPTED + diagnosis.explainPacing(pacer));
+            throw backPressure(diagnosis.explainPacing(pacer));
         }
         if (result < 0)
         {
@@ -451,7 +452,13 @@ public final class Operations implements Component
 
         return result == GossipClient.TABLE_FULL ?
             new TableFullException(NOT_ACCEPTED + OfferResult.TABLE_FULL.explanation() + ".") :
-            new BackPressureException(NOT_ACCEPTED + explainBackPressure(result, flow));
+            backPressure(explainBackPressure(result, flow));
+    }
+
+    private static BackPressureException backPressure(final String cause)
+    {
+        return new BackPressureException(
+            NOT_ACCEPTED + cause + (DirectCall.isActive() ? " " + DirectCall.explain("wait for capacity") : ""));
     }
 
     private String explainBackPressure(final long result, final Object flow)
@@ -499,7 +506,7 @@ public final class Operations implements Component
             {
                 final Wait wait = result == PACED || result == TOO_MANY_FUTURES || result == DETACHED ?
                     client.spaceWait().polling() : client.spaceWait();
-                token = wait.pause(token, startNs, Math.min(timeoutNs, maxBlockNs));
+                token = wait.pause(token, startNs, DirectCall.isActive() ? 0 : Math.min(timeoutNs, maxBlockNs));
             }
             if (!isBackPressure(result) || token == Wait.EXPIRED)
             {

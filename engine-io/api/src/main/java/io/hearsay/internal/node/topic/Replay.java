@@ -24,6 +24,7 @@ import io.hearsay.internal.client.JournalReplay;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
+import io.hearsay.internal.node.callback.Mailbox;
 import io.hearsay.internal.node.callback.MessageGap;
 import io.hearsay.internal.node.message.ReceivedMessage;
 import org.agrona.CloseHelper;
@@ -38,7 +39,7 @@ import org.agrona.ErrorHandler;
  * A durable subscription whose mailbox overflows <em>spills</em>: it queues a replay in place of its further messages,
  * until that replay is next in line.
  */
-final class Replay implements Runnable, AutoCloseable
+final class Replay implements Mailbox.BlockingCall, AutoCloseable
 {
     /** The time for which a replay waits for the journal to store the messages that preceded the subscription. */
     private static final long WRITE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);

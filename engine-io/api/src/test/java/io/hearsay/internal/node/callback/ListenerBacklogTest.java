@@ -40,7 +40,7 @@ class ListenerBacklogTest
 
     /** Each mailbox is full as soon as it holds one call. */
     private final Registrations registrations =
-        new Registrations(host, new Mailboxes(pool, 1, errors::add), pool, () -> {});
+        new Registrations(host, new Mailboxes(pool, 1, errors::add), null, pool, () -> {});
 
     @Test
     void shouldNotMistakeProcessPauseForBlockedListener()
