@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 import io.hearsay.perf.defaults.DefaultsRig;
+import io.hearsay.perf.defaults.EchoRig;
 import io.hearsay.perf.defaults.RegressionRig;
 import io.hearsay.perf.link.FaultyMemberRig;
 import io.hearsay.perf.link.ShapedClusterRig;
@@ -42,7 +43,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 public final class Benchmarks
 {
     private static final List<Rig> RIGS = List.of(
-        new DefaultsRig(), new FaultyMemberRig(),
+        new DefaultsRig(), new EchoRig(), new FaultyMemberRig(),
         new ExchangeRig(), new HeadToHeadRig(), new MemoryRig(), new RegressionRig(), new RoundTripRig(),
         new ScaleRig(), new ShapedClusterRig(),
         new ShapedLinkRig(), new TableSyncRig());

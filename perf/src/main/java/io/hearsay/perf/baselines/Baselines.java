@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 
 import io.hearsay.Hearsay;
+import io.hearsay.SubscriptionOptions;
 import io.hearsay.engine.GossipEngine;
 
 /**
@@ -55,11 +56,14 @@ public final class Baselines
     public static Product start(final String system, final NodeSpec spec, final DeliveryHandler handler)
         throws Exception
     {
+        final SubscriptionOptions options = SubscriptionOptions.defaults();
         return switch (system)
         {
-            case HEARSAY -> new TypedHearsayProduct(spec, Hearsay.builder(), handler);
+            case HEARSAY -> new TypedHearsayProduct(spec, Hearsay.builder(), options, handler);
+            case "hearsay-direct" ->
+                new TypedHearsayProduct(spec, Hearsay.builder(), options.executor(Hearsay.directExecutor()), handler);
             case "hearsay-no-warm-up" ->
-                new TypedHearsayProduct(spec, Hearsay.builder().option("hearsay.warmUp", "false"), handler);
+                new TypedHearsayProduct(spec, Hearsay.builder().option("hearsay.warmUp", "false"), options, handler);
             case "hearsay-polling" -> new HearsayProduct(spec, new GossipEngine.Context(), handler);
             case "hearsay-max-lag" ->
                 new HearsayProduct(spec, new GossipEngine.Context().option("hearsay.maxLag", "500ms"), handler);
@@ -72,7 +76,7 @@ public final class Baselines
             case NIO -> new BlockingNioProduct(spec, handler);
             default -> throw new IllegalArgumentException(
                 "Unknown system " + system +
-                ". Use hearsay, hearsay-no-warm-up, hazelcast, jgroups, nats or nio.");
+                ". Use hearsay, hearsay-direct, hearsay-no-warm-up, hazelcast, jgroups, nats or nio.");
         };
     }
 

@@ -10,6 +10,7 @@ import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
 import io.hearsay.Member;
 import io.hearsay.Message;
+import io.hearsay.SubscriptionOptions;
 import io.hearsay.Table;
 import io.hearsay.Topic;
 import io.hearsay.engine.GossipEngine;
@@ -27,7 +28,11 @@ final class TypedHearsayProduct implements Product
     private final Endpoint<byte[], byte[]> echo;
     private Member server;
 
-    TypedHearsayProduct(final NodeSpec spec, final HearsayBuilder builder, final DeliveryHandler handler)
+    TypedHearsayProduct(
+        final NodeSpec spec,
+        final HearsayBuilder builder,
+        final SubscriptionOptions options,
+        final DeliveryHandler handler)
         throws IOException
     {
         final Path keyFile = spec.directory().resolve("cluster.key");
@@ -44,13 +49,13 @@ final class TypedHearsayProduct implements Product
         echo = node.endpoint("echo", Codec.bytes(), Codec.bytes());
         if (spec.isReceiver())
         {
-            topic.subscribe(message -> handler.onMessage(spec.index(), message.value()));
+            topic.subscribe(message -> handler.onMessage(spec.index(), message.value()), options);
             table.watch(change -> handler.onMessage(spec.index(), change.newValue()));
             echo.serveSync(Message::value);
         }
         else
         {
-            echoes.subscribe(message -> handler.onMessage(spec.index(), message.value()));
+            echoes.subscribe(message -> handler.onMessage(spec.index(), message.value()), options);
         }
         if (!node.start().awaitMembers(spec.index() + 1, TIMEOUT))
         {
