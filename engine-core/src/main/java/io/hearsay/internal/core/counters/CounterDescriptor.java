@@ -167,6 +167,8 @@ public enum CounterDescriptor
     DUTY_CYCLES(106, "duty-cycles", "cycles", "Duty cycles (event loop iterations) of the engine."),
     DUTY_CYCLE_MAX(GAUGE, 108, "duty-cycle-max", "ns",
         "Longest duty cycle, not counting intended sleep."),
+    DUTY_CYCLES_SLOW(178, "duty-cycles-slow", "cycles",
+        "Duty cycles that took longer than dutyCycleThreshold, not counting intended sleep."),
 
     TRANSPORT_LOSS_INJECTED(112, "transport-loss-injected", "datagrams",
         "Datagrams dropped deliberately because hearsay.injectedLossPercent is set."),

@@ -55,6 +55,9 @@ public enum EngineOption
     MAX_GSO_SEGMENTS("maxGsoSegments", COUNT, 16, 1, 64,
         "Maximum number of datagrams per system call when UDP segmentation offload is available. Use 1 to disable " +
         "GSO and GRO."),
+    DUTY_CYCLE_THRESHOLD("dutyCycleThreshold", TIME, 10_000_000L, 1_000L, 3_600_000_000_000L,
+        "Time between the starts of two duty cycles above which duty-cycles-slow is incremented. It includes JVM " +
+        "pauses and other work on the engine's thread."),
     INJECTED_LOSS_PERCENT("injectedLossPercent", COUNT, 0, 0, 100,
         "Percentage of received datagrams that are dropped deliberately, for testing."),
     SOCKET_BUFFER_LENGTH("socketBufferLength", BYTES, 2 * 1024 * 1024, 16 * 1024, 1 << 30,

@@ -195,7 +195,9 @@ public final class EngineLauncher
         {
             certificates.agentWaker(wakeups::wakeEngine);
         }
-        final EngineAgent agent = new EngineAgent(resources, gossip, keys, wakeups, "hearsay-" + inputs.nodeName);
+        final EngineAgent agent = new EngineAgent(
+            resources, gossip, keys, wakeups, "hearsay-" + inputs.nodeName,
+            inputs.settings.get(EngineOption.DUTY_CYCLE_THRESHOLD));
         undo.clear();
         undo.push(agent::onClose);
         agent.closeFirst(serveMetrics(resources));

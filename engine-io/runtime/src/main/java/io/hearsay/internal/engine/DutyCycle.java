@@ -9,13 +9,15 @@ import io.hearsay.internal.core.counters.EngineCounters;
 final class DutyCycle
 {
     private final EngineCounters counters;
+    private final long thresholdNs;
     private long lastNs;
     private long maxNs;
     private boolean isStarted;
 
-    DutyCycle(final EngineCounters counters)
+    DutyCycle(final EngineCounters counters, final long thresholdNs)
     {
         this.counters = counters;
+        this.thresholdNs = thresholdNs;
     }
 
     void onCycle(final long nowNs)
@@ -41,6 +43,10 @@ final class DutyCycle
             return;
         }
 
+        if (cycleNs > thresholdNs)
+        {
+            counters.increment(CounterDescriptor.DUTY_CYCLES_SLOW);
+        }
         if (cycleNs > maxNs)
         {
             maxNs = cycleNs;

@@ -90,9 +90,10 @@ public final class EngineAgent implements Agent
         final GossipAgent agent,
         final KeyRotation keys,
         final Wakeups wakeups,
-        final String roleName)
+        final String roleName,
+        final long cycleThresholdNs)
     {
-        this(resources, ProtocolAgent.of(agent), keys, wakeups, roleName);
+        this(resources, ProtocolAgent.of(agent), keys, wakeups, roleName, cycleThresholdNs);
     }
 
     EngineAgent(
@@ -100,7 +101,8 @@ public final class EngineAgent implements Agent
         final ProtocolAgent protocol,
         final KeyRotation keys,
         final Wakeups wakeups,
-        final String roleName)
+        final String roleName,
+        final long cycleThresholdNs)
     {
         this.resources = resources;
         file = resources.file();
@@ -120,7 +122,7 @@ public final class EngineAgent implements Agent
         clients = new ClientRegistry(resources, protocol, wakeups, admission, fileTasks);
         onCommand = clients::onMessage;
         commands = new CommandRing(file.commands(), errors);
-        dutyCycle = new DutyCycle(counters);
+        dutyCycle = new DutyCycle(counters, cycleThresholdNs);
         final EngineFiles files = new EngineFiles(resources.directory(), file, resources.table(), null);
         local = new LocalEngine(wakeups.host(), files, wakeups.doorbell(), admission);
     }

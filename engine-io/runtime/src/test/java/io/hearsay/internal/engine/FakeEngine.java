@@ -100,7 +100,7 @@ public final class FakeEngine implements Agent
             this, () -> this.nodeId, this::attach, this::detach, this::abandon, () -> {}, () -> hasLeft,
             () -> Long.MAX_VALUE);
         wakeups = new Wakeups(resources, null, () -> 0, new Host() {}); // The clients are in another process.
-        agent = new EngineAgent(resources, protocol, keys, wakeups, "fake");
+        agent = new EngineAgent(resources, protocol, keys, wakeups, "fake", Long.MAX_VALUE);
     }
 
     ClientRegistry newRegistry(final ProtocolAgent served)

@@ -86,7 +86,7 @@ final class FuzzedEngine
             final EngineResources resources =
                 new EngineResources(claimed, file, counters, counterReader, log, clock, null, null, null, 0, 1);
             agent = new EngineAgent(
-                resources, gossip, keys, new Wakeups(resources, null, () -> 0, Host.REAL), "fuzzed");
+                resources, gossip, keys, new Wakeups(resources, null, () -> 0, Host.REAL), "fuzzed", Long.MAX_VALUE);
             honest = ClientFile.create(directory, clientInfo(HONEST_ID, ClientFileDescriptor.FLAG_LOCAL, null));
         }
         catch (final IOException ex)
