@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
+import io.hearsay.perf.cycles.CycleTimesRig;
 import io.hearsay.perf.defaults.DefaultsRig;
 import io.hearsay.perf.defaults.EchoRig;
 import io.hearsay.perf.defaults.RegressionRig;
@@ -43,7 +44,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 public final class Benchmarks
 {
     private static final List<Rig> RIGS = List.of(
-        new DefaultsRig(), new EchoRig(), new FaultyMemberRig(),
+        new CycleTimesRig(), new DefaultsRig(), new EchoRig(), new FaultyMemberRig(),
         new ExchangeRig(), new HeadToHeadRig(), new MemoryRig(), new RegressionRig(), new RoundTripRig(),
         new ScaleRig(), new ShapedClusterRig(),
         new ShapedLinkRig(), new TableSyncRig());
