@@ -19,6 +19,7 @@ import io.hearsay.perf.link.ShapedLinkRig;
 import io.hearsay.perf.rig.ExchangeRig;
 import io.hearsay.perf.rig.HeadToHeadRig;
 import io.hearsay.perf.rig.JmhRun;
+import io.hearsay.perf.rig.OneWayRig;
 import io.hearsay.perf.rig.Results;
 import io.hearsay.perf.rig.Rig;
 import io.hearsay.perf.rig.RigOptions;
@@ -46,7 +47,7 @@ public final class Benchmarks
     private static final List<Rig> RIGS = List.of(
         new CycleTimesRig(), new DefaultsRig(), new EchoRig(), new FaultyMemberRig(),
         new ExchangeRig(), new HeadToHeadRig(), new MemoryRig(), new RegressionRig(), new RoundTripRig(),
-        new ScaleRig(), new ShapedClusterRig(),
+        new OneWayRig(), new ScaleRig(), new ShapedClusterRig(),
         new ShapedLinkRig(), new TableSyncRig());
     private static final String SHORT = "short";
     private static final Map<String, String[]> SHORT_PARAMETERS = Map.of(

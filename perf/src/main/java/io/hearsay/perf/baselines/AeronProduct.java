@@ -1,7 +1,9 @@
 package io.hearsay.perf.baselines;
 
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -21,6 +23,7 @@ import io.aeron.logbuffer.FragmentHandler;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.SleepingIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -100,7 +103,8 @@ final class AeronProduct implements Product
                 final int first = firstWithSameDriver(spec, node);
                 if (first == node && layout.isLocal(node))
                 {
-                    engines[node] = driverOf[node] = new Driver(mtu);
+                    engines[node] = driverOf[node] = spec.placement() == Placement.ATTACHED ?
+                        new Driver(Path.of(layout.directory(), "" + node)) : new Driver(mtu);
                 }
                 driverOf[node] = driverOf[first];
                 handlers[node] = handler(node, spec.size() > mtu - HEADER_LENGTH, deliveryHandler);
@@ -147,6 +151,27 @@ final class AeronProduct implements Product
         }
     }
 
+    static List<AgentInvoker> startDrivers(final LoadSpec spec, final Path directory)
+    {
+        final int mtu = Integer.parseInt(spec.variant().split(" ")[1]);
+        return IntStream.range(0, spec.nodes())
+            .mapToObj((node) -> launch(directory.resolve("" + node), mtu).sharedAgentInvoker()).toList();
+    }
+
+    private static MediaDriver launch(final Path directory, final int mtu)
+    {
+        return MediaDriver.launch(new MediaDriver.Context()
+            .aeronDirectoryName(directory.toString())
+            .dirDeleteOnShutdown(true)
+            .threadingMode(ThreadingMode.INVOKER)
+            .termBufferSparseFile(false)
+            .mtuLength(mtu)
+            .socketSndbufLength(Loopback.SOCKET_BUFFER_LENGTH)
+            .socketRcvbufLength(Loopback.SOCKET_BUFFER_LENGTH)
+            .initialWindowLength(Loopback.SOCKET_BUFFER_LENGTH)
+            .errorHandler(Throwable::printStackTrace));
+    }
+
     private static int firstWithSameDriver(final LoadSpec spec, final int node)
     {
         if (spec.variant().endsWith(" each"))
@@ -158,7 +183,7 @@ final class AeronProduct implements Product
         {
             case APP_ENGINES, ALL -> 0;
             case PUBLISHER_OTHERS -> node < spec.publishers() ? 0 : spec.publishers();
-            case EACH, PROCESS_EACH -> node;
+            case EACH, ATTACHED, PROCESS_EACH -> node;
         };
     }
 
@@ -226,6 +251,7 @@ final class AeronProduct implements Product
     private final class Driver implements Agent, AutoCloseable
     {
         private final MemoryDirectory directory = MemoryDirectory.create();
+        /** Null if the media driver runs in another process. */
         private final MediaDriver driver;
         private final Aeron aeron;
 
@@ -247,18 +273,17 @@ final class AeronProduct implements Product
             drivers.add(this);
         }
 
+        Driver(final Path attached)
+        {
+            driver = null;
+            aeron = Aeron.connect(
+                new Aeron.Context().aeronDirectoryName(attached.toString()).useConductorAgentInvoker(true));
+            drivers.add(this);
+        }
+
         Driver(final int mtu)
         {
-            driver = MediaDriver.launch(new MediaDriver.Context()
-                .aeronDirectoryName(directory.path().resolve("driver").toString())
-                .dirDeleteOnShutdown(true)
-                .threadingMode(ThreadingMode.INVOKER)
-                .termBufferSparseFile(false)
-                .mtuLength(mtu)
-                .socketSndbufLength(Loopback.SOCKET_BUFFER_LENGTH)
-                .socketRcvbufLength(Loopback.SOCKET_BUFFER_LENGTH)
-                .initialWindowLength(Loopback.SOCKET_BUFFER_LENGTH)
-                .errorHandler(Throwable::printStackTrace));
+            driver = launch(directory.path().resolve("driver"), mtu);
             aeron = Aeron.connect(new Aeron.Context()
                 .aeronDirectoryName(driver.aeronDirectoryName())
                 .useConductorAgentInvoker(true)
@@ -270,7 +295,7 @@ final class AeronProduct implements Product
         @Override
         public int doWork()
         {
-            return driver.sharedAgentInvoker().invoke() + aeron.conductorAgentInvoker().invoke();
+            return (driver == null ? 0 : driver.sharedAgentInvoker().invoke()) + aeron.conductorAgentInvoker().invoke();
         }
 
         @Override
@@ -281,14 +306,14 @@ final class AeronProduct implements Product
 
         private long count(final SystemCounterDescriptor descriptor)
         {
-            return driver.context().systemCounters().get(descriptor).get();
+            return aeron.countersReader().getCounterValue(descriptor.id());
         }
 
         @Override
         public void close()
         {
             // A single node's client stays open, because closing it would unmap buffers that other threads are using.
-            CloseHelper.closeAll(single == null ? List.of(aeron, driver, directory) : List.of(directory));
+            CloseHelper.closeAll(single == null ? Arrays.asList(aeron, driver, directory) : List.of(directory));
         }
     }
 

@@ -1,11 +1,13 @@
 package io.hearsay.perf.baselines;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
 import io.hearsay.Hearsay;
 import io.hearsay.SubscriptionOptions;
 import io.hearsay.engine.GossipEngine;
+import org.agrona.concurrent.AgentInvoker;
 
 /**
  * Creates the messaging systems that the benchmarks compare.
@@ -43,12 +45,26 @@ public final class Baselines
     {
         return switch (spec.system())
         {
-            case HEARSAY -> new HearsayProduct(spec, layout, deliveryHandler);
+            case HEARSAY -> spec.placement() == Placement.ATTACHED ?
+                new AttachedHearsayProduct(spec, layout, deliveryHandler) :
+                new HearsayProduct(spec, layout, deliveryHandler);
             case "aeron-mdc" -> new AeronProduct(spec, layout, deliveryHandler);
             case "jgroups" -> new JGroupsProduct(spec, layout, deliveryHandler);
             case NIO -> new NioProduct(spec, layout, deliveryHandler);
             default -> throw new IllegalArgumentException(
                 "Unknown system " + spec.system() + ". Use one of " + VARIANTS.keySet() + ".");
+        };
+    }
+
+    /** Starts the engines for {@link Placement#ATTACHED}, each in a subdirectory that is named after its index. */
+    public static List<AgentInvoker> startEngines(final LoadSpec spec, final Path directory)
+    {
+        return switch (spec.system())
+        {
+            case HEARSAY -> AttachedHearsayProduct.startEngines(spec, directory);
+            case "aeron-mdc" -> AeronProduct.startDrivers(spec, directory);
+            default -> throw new IllegalArgumentException(
+                "Cannot attach to " + spec.system() + ". Use hearsay or aeron-mdc.");
         };
     }
 

@@ -41,12 +41,12 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class HearsayProduct implements Product
 {
     private static final long JOURNAL_LENGTH = 512L * 1024 * 1024;
-    private static final int POLL_LIMIT = 256;
+    static final int POLL_LIMIT = 256;
     private static final int KEEP_ALIVE_MASK = 63;
     private static final int JOIN_TIMEOUT_S = 60;
     private static final long RETRY_NS = TimeUnit.MICROSECONDS.toNanos(500);
     private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final String PASSPHRASE = "shared passphrase for loopback benchmarks";
+    static final String PASSPHRASE = "shared passphrase for loopback benchmarks";
 
     private final List<Node> localNodes = new ArrayList<>();
     private final Node[] nodes;
@@ -111,7 +111,7 @@ final class HearsayProduct implements Product
         }
     }
 
-    private static MessageHandler handler(final int number, final DeliveryHandler deliveryHandler)
+    static MessageHandler handler(final int number, final DeliveryHandler deliveryHandler)
     {
         return (payload, offset, length, header) -> deliveryHandler.onMessage(number, payload, offset, length);
     }
@@ -261,7 +261,7 @@ final class HearsayProduct implements Product
         };
     }
 
-    private static boolean offer(final GossipClient client, final DirectBuffer buffer, final int length)
+    static boolean offer(final GossipClient client, final DirectBuffer buffer, final int length)
     {
         final long result = client.offer(buffer, 0, length);
         if (result == GossipClient.CLOSED || result == GossipClient.TOO_LONG)

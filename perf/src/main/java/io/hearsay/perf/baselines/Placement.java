@@ -8,7 +8,7 @@ import java.util.Arrays;
  * <ul>
  * <li>For Hearsay, it is the node's agent.</li>
  * <li>For Aeron, it is a media driver and its client conductor. {@link #PUBLISHER_OTHERS} uses two drivers,
- * {@link #EACH} and {@link #PROCESS_EACH} use one per node, and otherwise all nodes share one driver.</li>
+ * {@link #ALL} and {@link #APP_ENGINES} use one, and otherwise each node has its own driver.</li>
  * <li>For NIO, it is the socket reader. The application writes to the sockets directly.</li>
  * <li>JGroups uses internal threads, so the placement affects only its applications.</li>
  * </ul>
@@ -26,6 +26,9 @@ public enum Placement
 
     /** All applications share one thread, and each engine has a dedicated thread. */
     EACH("each"),
+
+    /** All applications share one thread, and attach to engines that share a thread in another process. */
+    ATTACHED("attached"),
 
     /** Each node runs in a separate process, in which its application and its engine share one thread. */
     PROCESS_EACH("process each");

@@ -23,6 +23,7 @@ final class Cluster implements AutoCloseable
     private static final long HEAD_START_NS = TimeUnit.MILLISECONDS.toNanos(3);
 
     private final List<ChildJvm> children = new ArrayList<>();
+    private final List<ChildJvm> engineHosts = new ArrayList<>();
     private final MemoryDirectory directory = MemoryDirectory.create();
     private final LoadSpec spec;
     private final long drainTimeoutNs;
@@ -37,6 +38,11 @@ final class Cluster implements AutoCloseable
         allFlags.addAll(directory.flags());
         try
         {
+            if (spec.placement() == Placement.ATTACHED)
+            {
+                engineHosts.add(
+                    ChildJvm.start(allFlags, EngineChild.class, TextCodec.encode(spec), directory.path().toString()));
+            }
             for (final ProcessLayout layout : layouts())
             {
                 children.add(
@@ -52,6 +58,10 @@ final class Cluster implements AutoCloseable
 
     private List<ProcessLayout> layouts()
     {
+        if (spec.placement() == Placement.ATTACHED)
+        {
+            return List.of(new ProcessLayout(ProcessLayout.ALL_NODES, new int[0], directory.path().toString()));
+        }
         if (spec.placement() != Placement.PROCESS_EACH)
         {
             return List.of(ProcessLayout.ONE_PROCESS);
@@ -61,6 +71,14 @@ final class Cluster implements AutoCloseable
         return IntStream.range(0, spec.nodes())
             .mapToObj((node) -> new ProcessLayout(node, ports, directory.path().toString()))
             .toList();
+    }
+
+    /** See {@link DutyThreads#rest}. */
+    void rest(final boolean shouldRest) throws IOException
+    {
+        final String request = shouldRest ? "rest 1" : "rest 0";
+        sendToAll(engineHosts, request);
+        sendToAll(children, request);
     }
 
     void start() throws IOException
@@ -116,6 +134,7 @@ final class Cluster implements AutoCloseable
     public void close()
     {
         children.forEach(ChildJvm::close);
+        engineHosts.forEach(ChildJvm::close);
         directory.close();
     }
 }

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 
 import io.hearsay.perf.baselines.IdleMode;
 import io.hearsay.perf.baselines.Placement;
@@ -18,10 +20,12 @@ import org.agrona.concurrent.IdleStrategy;
 final class DutyThreads implements AutoCloseable
 {
     private static final long JOIN_TIMEOUT_MS = 10_000;
+    private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(400);
 
     private final AtomicReference<Throwable> error = new AtomicReference<>();
     private final List<Thread> threads = new ArrayList<>();
     private volatile boolean isRunning = true;
+    private volatile boolean isResting;
 
     /** Starts one thread per group of agents, skipping empty groups and null agents. */
     DutyThreads(final List<List<Agent>> groups, final IdleMode idleMode)
@@ -47,7 +51,7 @@ final class DutyThreads implements AutoCloseable
         return switch (placement)
         {
             case APP_ENGINES -> List.of(applications, engines);
-            case ALL, PROCESS_EACH -> List.of(concat(applications, engines));
+            case ALL, ATTACHED, PROCESS_EACH -> List.of(concat(applications, engines));
             case PUBLISHER_OTHERS -> List.of(
                 concat(applications.subList(0, publishers), engines.subList(0, publishers)),
                 concat(applications.subList(publishers, nodes), engines.subList(publishers, nodes)));
@@ -79,12 +83,23 @@ final class DutyThreads implements AutoCloseable
                     work += agent.doWork();
                 }
                 idleStrategy.idle(work);
+                if (isResting)
+                {
+                    LockSupport.parkNanos(REST_NS);
+                }
             }
         }
         catch (final Throwable ex)
         {
             error.compareAndSet(null, ex);
         }
+    }
+
+    /** While they rest, the threads leave the processors to another cluster, and only prevent timeouts. */
+    void rest(final boolean shouldRest)
+    {
+        isResting = shouldRest;
+        threads.forEach(LockSupport::unpark);
     }
 
     /** Throws an exception if any benchmark thread has failed. */
@@ -101,6 +116,7 @@ final class DutyThreads implements AutoCloseable
     public void close()
     {
         isRunning = false;
+        rest(false);
         try
         {
             for (final Thread thread : threads)

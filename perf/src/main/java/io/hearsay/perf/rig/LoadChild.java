@@ -13,6 +13,7 @@ import io.hearsay.perf.baselines.ProcessLayout;
  * The main class of a child process that runs a {@link LoadDriver}. It accepts these commands:
  * <ul>
  * <li><code>start</code> starts the nodes and waits for their peers, so all processes must run it concurrently;</li>
+ * <li><code>rest 1</code> and <code>rest 0</code> call {@link DutyThreads#rest};</li>
  * <li><code>prepare MEASUREMENT RATE</code> resets the counters;</li>
  * <li><code>publish START_NS DURATION_NS</code> returns the message count of each local publisher;</li>
  * <li><code>drain TIMEOUT_NS OFFERED...</code> waits for the given message count from each publisher;</li>
@@ -50,6 +51,7 @@ final class LoadChild implements AutoCloseable
         switch (words[0])
         {
             case "start" -> driver = new LoadDriver(spec, layout);
+            case "rest" -> driver.rest(numbers[0] == 1);
             case "prepare" -> driver.prepare((int)numbers[0], (int)numbers[1]);
             case "publish" ->
             {

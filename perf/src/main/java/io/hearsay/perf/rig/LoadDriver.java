@@ -7,8 +7,8 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.hearsay.perf.baselines.Baselines;
 import io.hearsay.perf.baselines.LoadSpec;
-import io.hearsay.perf.baselines.Product;
 import io.hearsay.perf.baselines.ProcessLayout;
+import io.hearsay.perf.baselines.Product;
 import org.agrona.concurrent.Agent;
 
 /**
@@ -84,6 +84,10 @@ final class LoadDriver implements AutoCloseable
             jobs.add(job);
             publisher.publish(job);
         }
+        if (pacing.isPaced())
+        {
+            LockSupport.parkNanos(pacing.endNs() - System.nanoTime()); // Polling would preempt the measured threads.
+        }
         while (jobs.stream().anyMatch((job) -> job.offered() < 0))
         {
             threads.rethrowFailure();
@@ -119,6 +123,11 @@ final class LoadDriver implements AutoCloseable
             }
         }
         after = ResourceUsage.now(system);
+    }
+
+    void rest(final boolean shouldRest)
+    {
+        threads.rest(shouldRest);
     }
 
     LoadResult result(final long[] offered)

@@ -80,6 +80,7 @@ record LoadResult(
             .metric(MEDIAN, latencies.getValueAtPercentile(50) / MICROSECOND_NS)
             .metric("p90 µs", latencies.getValueAtPercentile(90) / MICROSECOND_NS)
             .metric("p99 µs", latencies.getValueAtPercentile(99) / MICROSECOND_NS)
+            .metric("p99.9 µs", latencies.getValueAtPercentile(99.9) / MICROSECOND_NS)
             .metric(PROCESSORS, cpuNs / (double)wallNs)
             .metric(PROCESSOR_TIME, cpuNs / count)
             .metric(ALLOCATED, allocated / count)

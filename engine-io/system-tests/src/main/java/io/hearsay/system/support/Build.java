@@ -43,7 +43,7 @@ public record Build(String label, List<String> flags)
 
     /**
      * Returns the working tree's build, followed by that of a baseline unless it is empty. The baseline is a commit, or
-     * the absolute path of a jar or class directory that has been built already.
+     * the absolute path of a jar or class directory that contains only the library.
      */
     public static List<Build> withBaseline(final String baseline, final Path directory) throws IOException
     {
