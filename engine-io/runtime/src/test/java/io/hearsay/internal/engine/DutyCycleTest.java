@@ -17,9 +17,9 @@ class DutyCycleTest
     @Test
     void shouldCountEveryCycleAboveThreshold()
     {
-        LongStream.of(1_000, 1_100, 1_600, 1_701, 1_702).forEach(dutyCycle::onCycle);
+        LongStream.of(1_000, 1_100, 1_600, 1_701, 1_702, 1_900).forEach(dutyCycle::onCycle);
 
-        assertEquals(2, counters.get(CounterDescriptor.DUTY_CYCLES_SLOW));
+        assertEquals(3, counters.get(CounterDescriptor.DUTY_CYCLES_SLOW));
         assertEquals(500, counters.get(CounterDescriptor.DUTY_CYCLE_MAX));
     }
 
