@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 import io.hearsay.perf.cycles.CycleTimesRig;
 import io.hearsay.perf.defaults.DefaultsRig;
 import io.hearsay.perf.defaults.EchoRig;
+import io.hearsay.perf.defaults.FirstSecondsRig;
 import io.hearsay.perf.defaults.RegressionRig;
 import io.hearsay.perf.link.FaultyMemberRig;
 import io.hearsay.perf.link.ShapedClusterRig;
@@ -46,6 +47,7 @@ public final class Benchmarks
 {
     private static final List<Rig> RIGS = List.of(
         new CycleTimesRig(), new DefaultsRig(), new EchoRig(), new FaultyMemberRig(),
+        new FirstSecondsRig(),
         new ExchangeRig(), new HeadToHeadRig(), new MemoryRig(), new RegressionRig(), new RoundTripRig(),
         new OneWayRig(), new ScaleRig(), new ShapedClusterRig(),
         new ShapedLinkRig(), new TableSyncRig());
