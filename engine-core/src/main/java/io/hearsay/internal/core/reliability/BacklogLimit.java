@@ -9,7 +9,7 @@ import io.hearsay.internal.core.peer.PeerProgress;
 /**
  * Limits the broadcasts that the log admits beside a slow member. Every receipt waits for that member's backlog, so it
  * is limited to one window plus what the member acknowledges in a short time. While the backlog is longer, publishing
- * continues at half of the member's rate, or at an eighth if receipts are waiting for twice that backlog.
+ * continues at half of the member's rate, or at an eighth if receipts would take over a second.
  * <p>
  * A member that makes no progress may be paused, so the limit then keeps growing at the member's previous rate. If the
  * member had been keeping up, that rate says nothing about its capacity, so a longer silence lifts the limit.
@@ -17,6 +17,7 @@ import io.hearsay.internal.core.peer.PeerProgress;
 final class BacklogLimit
 {
     private static final long BACKLOG_NS = 150 * CycleClock.MS_NS;
+    private static final long URGENT_NS = 1_000 * CycleClock.MS_NS;
     private static final long BURST_NS = 10 * CycleClock.MS_NS;
     private static final long MAX_TRAILING_WINDOW = 64 * 1024;
     private static final long SLOW_TIMEOUT_NS = 20 * CycleClock.MS_NS;
@@ -39,6 +40,7 @@ final class BacklogLimit
     private long previousIntervalNs = BACKLOG_NS;
     private double previousRate;
     private long slowNs;
+    private long trailedNs;
     private long updatedNs;
     private double limit = Double.POSITIVE_INFINITY;
 
@@ -62,6 +64,7 @@ final class BacklogLimit
         if (slowest != null && isSlow(slowest))
         {
             slowNs = nowNs;
+            trailedNs = slowest.broadcastProgress().isTrailing() ? nowNs : trailedNs;
         }
 
         if (slowest == null || nowNs - slowNs >= LINGER_NS || slowest.isBelowMinimumMtu() ||
@@ -73,7 +76,7 @@ final class BacklogLimit
         {
             final double rate = rateOf(slowest.path());
             final double target = target(slowest, rate, nowNs);
-            final boolean isUrgent = slowest.broadcastProgress().isInSync() && retained > 2 * target;
+            final boolean isUrgent = slowest.broadcastProgress().isInSync() && retained > rate * URGENT_NS;
             final double draining = limit - released + rate / (isUrgent ? 8 : 2) * (nowNs - updatedNs);
             limit = Math.max(target, Math.min(draining, retained + rate * BURST_NS));
         }
@@ -98,15 +101,15 @@ final class BacklogLimit
         return Math.max(MIN_RATE, Math.min(windowRate, Math.max(previousRate, currentRate)));
     }
 
-    private static double target(final Peer member, final double rate, final long nowNs)
+    private double target(final Peer member, final double rate, final long nowNs)
     {
         final PeerProgress progress = member.broadcastProgress();
         final long waitingNs = nowNs - progress.stalledSinceNs();
         final boolean isPaused = progress.isTrailing() && !progress.wasTrailingAtAck() &&
             Math.min(waitingNs, nowNs - member.lastSeenNs()) >= PAUSE_NS + 2 * member.path().rtt().timeoutNs();
-        // The window of a member that has just fallen behind can be far more than it now manages.
-        final long window =
-            Math.min(member.path().congestionWindow(), progress.isTrailing() ? MAX_TRAILING_WINDOW : Long.MAX_VALUE);
+        // The window may be outdated, or belong to a fast member while the slow one has briefly caught up.
+        final long window = Math.min(
+            member.path().congestionWindow(), nowNs - trailedNs < LINGER_NS ? MAX_TRAILING_WINDOW : Long.MAX_VALUE);
         // A starved member is silent most of the time, and takes one window whenever it runs, so these do not add up.
         return isPaused ? Double.POSITIVE_INFINITY : member.acks().isPeerOverloaded() ?
             Math.max(window, rate * Math.max(BACKLOG_NS + 2 * member.rttNs(), waitingNs)) :

@@ -144,6 +144,23 @@ class OutboundStreamsTest
     }
 
     @Test
+    void shouldRetainForStalledMemberUntilItHasBeenSilentForOneSecond()
+    {
+        final Peer lossy = fixture.addPeer(3);
+        final Peer member = fixture.addPeer(4);
+        publish(5);
+        ack(member, 5, 0);
+        run(700 * MS_NS);
+        lossy.broadcastProgress().onReceived(2, fixture.nowNs());
+        lossy.path().onOutage(fixture.nowNs());
+
+        run(990 * MS_NS);
+        assertEquals(0, window.released());
+        run(10 * MS_NS);
+        assertEquals(5, window.released());
+    }
+
+    @Test
     void shouldSettleEvictedMessagesThatSilentMemberNeverReceived()
     {
         final Peer silent = fixture.addPeer(3);
