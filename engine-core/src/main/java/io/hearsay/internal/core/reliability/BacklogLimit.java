@@ -105,13 +105,14 @@ final class BacklogLimit
     {
         final PeerProgress progress = member.broadcastProgress();
         final long waitingNs = nowNs - progress.stalledSinceNs();
-        final boolean isPaused = progress.isTrailing() && !progress.wasTrailingAtAck() &&
+        final boolean isStarved = member.acks().isPeerOverloaded() && nowNs - member.path().ackedNs() < LINGER_NS;
+        final boolean isPaused = !isStarved && progress.isTrailing() && !progress.wasTrailingAtAck() &&
             Math.min(waitingNs, nowNs - member.lastSeenNs()) >= PAUSE_NS + 2 * member.path().rtt().timeoutNs();
         // The window may be outdated, or belong to a fast member while the slow one has briefly caught up.
         final long window = Math.min(
             member.path().congestionWindow(), nowNs - trailedNs < LINGER_NS ? MAX_TRAILING_WINDOW : Long.MAX_VALUE);
         // A starved member is silent most of the time, and takes one window whenever it runs, so these do not add up.
-        return isPaused ? Double.POSITIVE_INFINITY : member.acks().isPeerOverloaded() ?
+        return isPaused ? Double.POSITIVE_INFINITY : isStarved ?
             Math.max(window, rate * Math.max(BACKLOG_NS + 2 * member.rttNs(), waitingNs)) :
             window + rate * (BACKLOG_NS + 2 * member.rttNs() + waitingNs);
     }

@@ -49,8 +49,6 @@ final class UdpChannels
     private int failureCount;
     private int readyCount;
     private int readyIndex;
-    /** Rotates the channel that a poll reads first, because the poll may end before it has read them all. */
-    private int turn;
     private int selectCount;
 
     /**
@@ -240,7 +238,7 @@ final class UdpChannels
         }
 
         Arrays.fill(ready, 0, readyCount, null);
-        readyIndex = ++turn & Integer.MAX_VALUE;
+        readyIndex = 0;
         final long nowNs = clock.nanoTime();
         if (directPollChannel != null && nowNs - selectedNs < SELECT_INTERVAL_NS)
         {
@@ -257,7 +255,7 @@ final class UdpChannels
     void await(final long timeoutMs) throws IOException
     {
         Arrays.fill(ready, 0, readyCount, null);
-        readyIndex = ++turn & Integer.MAX_VALUE;
+        readyIndex = 0;
         select(timeoutMs);
         selectedNs = clock.nanoTime();
         isSelected = true;
@@ -297,7 +295,7 @@ final class UdpChannels
             return null;
         }
 
-        readyIndex = readyIndex < readyCount ? readyIndex : readyIndex % readyCount;
+        readyIndex = readyIndex < readyCount ? readyIndex : 0;
         return ready[readyIndex++];
     }
 
