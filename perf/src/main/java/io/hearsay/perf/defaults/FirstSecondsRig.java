@@ -37,7 +37,7 @@ public final class FirstSecondsRig implements Rig
         final Path directory = Files.createTempDirectory("hearsay-baseline-");
         try
         {
-            final Build baseline = commit.isEmpty() ? null : Build.ofCommit(commit, directory);
+            final Build baseline = commit.isEmpty() ? null : Build.withBaseline(commit, directory).get(1);
             for (int round = 0; round < options.number("rounds", 3); round++)
             {
                 for (final String system : systems)
@@ -46,7 +46,7 @@ public final class FirstSecondsRig implements Rig
                 }
                 if (baseline != null)
                 {
-                    results.add(measure("hearsay", baseline.flags(), seconds, new Row().of("system", commit)));
+                    results.add(measure("hearsay", baseline.flags(), seconds, new Row().of("system", baseline.label())));
                 }
             }
         }
