@@ -36,8 +36,9 @@ import org.agrona.IoUtil;
  */
 final class WarmUp implements AutoCloseable
 {
-    /** Each round sends four messages, and HotSpot compiles a method after 200 calls. More rounds gain little. */
+    /** Each round sends several messages, and HotSpot compiles a method after 200 calls. More rounds gain little. */
     private static final int ROUNDS = 100;
+    private static final int MAX_BURST = 32;
     private static final int KEY_LENGTH = 32;
     private static final int MESSAGE_LENGTH = 64;
     private static final int TABLE_KEYS = 16;
@@ -185,6 +186,11 @@ final class WarmUp implements AutoCloseable
         boolean isRunning = await(host, startNs, () -> sender.members().size() == 2 && receiver.members().size() == 2);
         while (isRunning && round < ROUNDS)
         {
+            // Bursts take the paths for batches and queues, which single messages never reach.
+            for (int i = 0; i < round % MAX_BURST; i++)
+            {
+                topic.publish(message);
+            }
             isRunning = await(host, startNs, topic.publish(message)::isDone) &&
                 await(host, startNs, table.put("key-" + round % TABLE_KEYS, message)::isDone) &&
                 await(host, startNs, endpoint.request(server, message, TIMEOUT)::isDone);
