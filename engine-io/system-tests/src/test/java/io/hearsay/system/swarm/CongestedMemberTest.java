@@ -8,6 +8,7 @@ import io.hearsay.system.check.Responder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -47,6 +48,14 @@ class CongestedMemberTest
                 cluster.run(ofMillis(500));
             }
         }).assertNoViolations();
+    }
+
+    /** With these seeds, the member briefly catches up, and its next silence looks like the pause of a fast member. */
+    @ParameterizedTest
+    @ValueSource(longs = {4, 6})
+    void shouldKeepTheBacklogOfAStarvedMemberShort(final long seed)
+    {
+        Outcome.of("starved member", seed, OperationsScripts::memberAtCpuLimit).assertNoViolations();
     }
 
     @Test
