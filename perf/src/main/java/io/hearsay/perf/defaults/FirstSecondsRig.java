@@ -46,7 +46,8 @@ public final class FirstSecondsRig implements Rig
                 }
                 if (baseline != null)
                 {
-                    results.add(measure("hearsay", baseline.flags(), seconds, new Row().of("system", baseline.label())));
+                    results.add(
+                        measure("hearsay", baseline.flags(), seconds, new Row().of("system", baseline.label())));
                 }
             }
         }

@@ -12,6 +12,7 @@ public final class ReplicaComparison
     /** A small table needs enough buckets that the writes in flight leave most of them equal. */
     private static final int MIN_BITS = 8;
 
+    /** The result of the rounds so far. */
     public enum Verdict
     {
         UNDECIDED, AGREED, DIVERGED
