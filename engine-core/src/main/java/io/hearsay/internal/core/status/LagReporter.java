@@ -39,9 +39,6 @@ public final class LagReporter
     private long selfReportedNs = NOT_REPORTED;
     private long dueNs;
 
-    /** The latest time at which no datagram from a pause was waiting. */
-    private long drainedMs;
-
     /**
      * Creates a reporter.
      *
@@ -72,11 +69,13 @@ public final class LagReporter
     void onCycle()
     {
         reportSelf(); // Only the publisher may have the option.
-        drainedMs = clock.receiveDelayNs() == 0 ? clock.nowMs() : drainedMs;
+        if (maxLagNs > 0 && clock.receiveDelayNs() == 0)
+        {
+            counters.set(EngineField.CURRENT_AT, clock.nowMs());
+        }
         if (clock.nowNs() >= dueNs)
         {
             dueNs = clock.nowNs() + Math.min(MAX_INTERVAL_NS, maxLagNs / EngineField.UPDATES_PER_LAG);
-            counters.set(EngineField.CURRENT_AT, drainedMs);
             reportLagging();
             reportReturned();
         }

@@ -25,6 +25,9 @@ final class CacheLease
     private final Host host;
     private final NodeClient client;
     private long dueNs;
+    private long readMs;
+    private long readNs;
+    private long writtenAfterNs;
     private boolean isPrepared;
     private long preparedEndNs;
     private boolean hasBeenValid;
@@ -39,6 +42,8 @@ final class CacheLease
         dueNs = host.nanoTime();
         startNs = dueNs;
         endNs = dueNs;
+        readNs = dueNs - TimeUnit.DAYS.toNanos(1);
+        writtenAfterNs = readNs;
     }
 
     boolean isValid()
@@ -68,9 +73,13 @@ final class CacheLease
         maxLagNs = Math.max(0, client.field(EngineField.MAX_LAG));
         dueNs = nowNs + (maxLagNs == 0 ? RECHECK_NS : Math.min(RECHECK_NS, maxLagNs / EngineField.UPDATES_PER_LAG));
 
-        // Processes share only the wall clock. A step in either direction shortens the lease.
-        final long ageMs = Math.abs(client.field(EngineField.CURRENT_AT) - host.time());
-        final long remainingNs = Math.max(0, durationNs() - TimeUnit.MILLISECONDS.toNanos(ageMs));
+        // Processes share only the wall clock, which can step. A new value is also younger than the previous reading.
+        final long currentMs = client.field(EngineField.CURRENT_AT);
+        final long wallAgeNs = TimeUnit.MILLISECONDS.toNanos(Math.abs(currentMs - host.time()));
+        writtenAfterNs = currentMs == readMs ? writtenAfterNs : readNs;
+        readMs = currentMs;
+        readNs = nowNs;
+        final long remainingNs = Math.max(0, durationNs() - Math.min(wallAgeNs, nowNs - writtenAfterNs));
         preparedEndNs = nowNs + (client.field(EngineField.CATCHING_UP) == 0 ? remainingNs : 0);
         isPrepared = true;
     }
