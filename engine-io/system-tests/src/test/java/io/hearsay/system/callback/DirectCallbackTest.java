@@ -108,6 +108,56 @@ class DirectCallbackTest extends SimulatedFixture
     }
 
     @Test
+    void shouldLoseNoReplyWhenTwoNodesEchoBursts()
+    {
+        final String reply = "x".repeat(50_000);
+        for (final Hearsay node : List.of(a, join("c")))
+        {
+            node.topic("pongs").subscribe(message -> events.add(""));
+            node.topic("pings").subscribe(message -> node.topic("pongs").publish(reply), directExecutor());
+        }
+
+        IntStream.range(0, 200).forEach(i -> b.topic("pings").publish(""));
+
+        await(() -> events.size() == 800, "both nodes to receive all replies");
+    }
+
+    @Test
+    void shouldLoseNoTableWriteInBurst()
+    {
+        final String value = "x".repeat(800);
+        a.topic("keys").subscribe(message -> a.table("limits").put(message.value(), value), directExecutor());
+
+        IntStream.range(0, 3_000).forEach(i -> b.topic("keys").publish("key" + i));
+        simulation.run(Duration.ofSeconds(5));
+
+        assertEquals(3_000, b.table("limits").asMap().size());
+    }
+
+    @Test
+    void shouldNameCallbackThatIsAlwaysSomewhatSlow()
+    {
+        b.topic("slow").subscribe(message -> host("b").pause(TimeUnit.MILLISECONDS.toNanos(50)), directExecutor());
+        IntStream.range(0, 50).forEach(i -> a.topic("slow").publish(""));
+
+        awaitError("ms in a listener for topic \"slow\"");
+    }
+
+    @Test
+    void shouldNameCallbackThatBlocksClose()
+    {
+        b.topic("exit").subscribe(message ->
+        {
+            b.close();
+            block();
+        }, directExecutor());
+        a.topic("exit").publish("");
+
+        awaitError("topic \"exit\" is blocking the engine thread");
+        release();
+    }
+
+    @Test
     void shouldRespondFromHandlerThatClosesItsNode()
     {
         get(b.endpoint("stop").serve(request ->

@@ -46,7 +46,7 @@ public final class Callbacks implements Component
         completions = new CallbackPool("hearsay-futures", 1, host, isEngineThread, wakeConductor);
         errors = new Reporter(handler, host, listeners);
         mailboxes = new Mailboxes(listeners, budget, errors::onCallbackError);
-        direct = new DirectCallbacks(host, listeners, errors);
+        direct = new DirectCallbacks(host, listeners, errors, wakeConductor);
         registrations = new Registrations(host, mailboxes, direct, completions, wakeConductor);
     }
 
@@ -78,6 +78,7 @@ public final class Callbacks implements Component
     @Override
     public int doWork(final long nowNs)
     {
+        direct.resume(nowNs);
         listeners.doWork(nowNs);
         completions.doWork(nowNs);
         return 0;
@@ -97,7 +98,7 @@ public final class Callbacks implements Component
     @Override
     public long idleNs(final long nowNs)
     {
-        return hasWaitingTasks() ? CallbackPool.CHECK_INTERVAL_NS : Long.MAX_VALUE;
+        return hasWaitingTasks() ? Math.min(CallbackPool.CHECK_INTERVAL_NS, direct.idleNs()) : direct.idleNs();
     }
 
     @Override
@@ -117,6 +118,7 @@ public final class Callbacks implements Component
     @Override
     public boolean drain(final Phase phase)
     {
+        direct.reportBlockedClose();
         if (phase != Phase.COMPLETING)
         {
             return true;

@@ -10,12 +10,15 @@ import java.util.concurrent.TimeUnit;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.engine.EngineTasks;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.node.lifecycle.Lifecycle;
 import org.agrona.ErrorHandler;
 
 /**
  * Runs the calls of direct mailboxes on the engine thread, where the mailboxes take turns. The pool runs the calls if
  * the node has no running engine of its own. The conductor never runs them, so it can still report a blocked callback
  * and enforce timeouts. Thread-safe.
+ * <p>
+ * A call cannot wait for capacity, so a mailbox's turn is held while the output of its previous call is backed up.
  */
 public final class DirectCallbacks implements EngineTasks
 {
@@ -27,21 +30,38 @@ public final class DirectCallbacks implements EngineTasks
     private static final long CYCLE_NS = TimeUnit.MICROSECONDS.toNanos(200);
     /** Is longer than class loading and most garbage collections, for which a callback is not to blame. */
     private static final long SLOW_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    /** Calls of this duration are slow if they take up half of a window. */
+    private static final long LONG_CALL_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long WINDOW_NS = TimeUnit.SECONDS.toNanos(2);
+    private static final long HOLD_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long REPORT_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final Queue<Mailbox> turns = new ConcurrentLinkedQueue<>();
     /** The time of each slow mailbox's latest report. Only the engine thread uses this map. */
     private final Map<Mailbox, Long> reportedNs = new WeakHashMap<>();
+    /** The time of each mailbox's long calls in the current window. Only the engine thread uses this map. */
+    private final Map<Mailbox, Long> spentNs = new WeakHashMap<>();
+    private final Queue<HeldTurn> held = new ConcurrentLinkedQueue<>();
+    private final Runnable wakeConductor;
     private final Host host;
     private final CallbackPool pool;
     private final ErrorHandler errors;
     private volatile Runnable wakeEngine;
+    private volatile Mailbox running;
+    private long windowStartNs;
+    private boolean hasReportedClose;
 
-    DirectCallbacks(final Host host, final CallbackPool pool, final ErrorHandler errors)
+    private record HeldTurn(Mailbox mailbox, long startNs)
+    {
+    }
+
+    DirectCallbacks(final Host host, final CallbackPool pool, final ErrorHandler errors, final Runnable wakeConductor)
     {
         this.host = host;
         this.pool = pool;
         this.errors = errors;
+        this.wakeConductor = wakeConductor;
+        windowStartNs = host.nanoTime();
     }
 
     /** Leaves all further turns to an engine that calls {@link #runTasks()}. */
@@ -74,6 +94,40 @@ public final class DirectCallbacks implements EngineTasks
         }
     }
 
+    void hold(final Mailbox mailbox)
+    {
+        held.add(new HeldTurn(mailbox, host.nanoTime()));
+        wakeConductor.run();
+    }
+
+    /** Submits the held turns that need not wait any longer. Only the conductor may call this method. */
+    void resume(final long nowNs)
+    {
+        if (!held.isEmpty())
+        {
+            held.removeIf(turn -> turn.mailbox.tryResume(nowNs - turn.startNs));
+        }
+    }
+
+    /** Returns the time until {@link #resume} must be called. */
+    long idleNs()
+    {
+        return held.isEmpty() ? Long.MAX_VALUE : HOLD_POLL_NS;
+    }
+
+    /** Names a callback that blocks the shutdown. An interrupt could close the engine's channels, so it gets none. */
+    void reportBlockedClose()
+    {
+        final Mailbox mailbox = running;
+        if (!hasReportedClose && mailbox != null && mailbox.stalledNs() > Lifecycle.GRACE_NS)
+        {
+            hasReportedClose = true;
+            errors.onError(new Warning(Warning.Code.SLOW_LISTENER,
+                "The node cannot leave the cluster, because " + mailbox + " is blocking the engine thread. " +
+                "Move blocking calls, including System.exit(), out of the direct callback."));
+        }
+    }
+
     @Override
     public boolean hasTasks()
     {
@@ -94,18 +148,35 @@ public final class DirectCallbacks implements EngineTasks
         {
             final Mailbox mailbox = turns.remove();
             final long callNs = nowNs;
+            running = mailbox;
             mailbox.runDirectTurn();
             nowNs = host.nanoTime();
-            if (nowNs - callNs >= SLOW_NS)
+            if (nowNs - callNs >= LONG_CALL_NS)
             {
-                reportSlow(mailbox, nowNs - callNs, nowNs);
+                onLongCall(mailbox, nowNs - callNs, nowNs);
             }
         }
+        running = null;
         if (pool.waitingCount() > 0)
         {
             pool.flush();
         }
         return count;
+    }
+
+    private void onLongCall(final Mailbox mailbox, final long durationNs, final long nowNs)
+    {
+        if (nowNs - windowStartNs >= WINDOW_NS)
+        {
+            windowStartNs = nowNs - durationNs;
+            spentNs.clear();
+        }
+
+        final long totalNs = spentNs.merge(mailbox, durationNs, Long::sum);
+        if (durationNs >= SLOW_NS || totalNs >= WINDOW_NS / 2)
+        {
+            reportSlow(mailbox, totalNs, nowNs);
+        }
     }
 
     private void reportSlow(final Mailbox mailbox, final long durationNs, final long nowNs)

@@ -1,10 +1,13 @@
 package io.hearsay.internal.node.callback;
 
 import java.util.ArrayDeque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 import io.hearsay.internal.host.DirectCall;
@@ -33,6 +36,9 @@ public final class Mailbox
     /** Is null unless the calls run on the engine thread, in which case there is no executor. */
     private final DirectCallbacks direct;
 
+    /** The flows to which the latest direct call has written. Only the thread that has the turn uses this map. */
+    private final Map<Object, LongPredicate> outputs;
+
     /** The time at which a call of any mailbox last returned on the executor, or null for the shared pool. */
     private final AtomicLong executorNs;
     private ArrayDeque<Call> calls = new ArrayDeque<>(0);
@@ -44,6 +50,7 @@ public final class Mailbox
     private boolean isActive;
     private boolean isRejected;
     private boolean isEnded;
+    private volatile boolean isHeld;
     private long processedLength;
     private long progressNs;
     private long sampleNs;
@@ -69,6 +76,7 @@ public final class Mailbox
         final DirectCallbacks direct)
     {
         this.direct = direct;
+        outputs = direct == null ? Map.of() : new HashMap<>();
         this.owner = owner;
         this.description = description;
         this.executor = executor;
@@ -154,7 +162,7 @@ public final class Mailbox
      */
     public synchronized long stalledNs()
     {
-        if (!isScheduled || running == null && executor == null && !owner.isPoolSaturated())
+        if (!isScheduled || running == null && executor == null && !isHeld && !owner.isPoolSaturated())
         {
             return 0;
         }
@@ -285,21 +293,59 @@ public final class Mailbox
         }
         else
         {
-            direct.submit(this, calls.element().callback instanceof BlockingCall);
+            direct.submit(this, !calls.isEmpty() && calls.element().callback instanceof BlockingCall);
         }
     }
 
     /** Runs one call. It may not wait even on the pool, so that a callback has the same rules on every thread. */
     void runDirectTurn()
     {
+        if (mustWait(0))
+        {
+            isHeld = true;
+            direct.hold(this);
+            return;
+        }
+
+        outputs.clear();
         final Call call = next(true);
         if (call != null)
         {
-            final String previous = DirectCall.swap(description);
-            invoke(call.callback);
-            DirectCall.swap(previous);
+            DirectCall.run(description, outputs, () -> invoke(call.callback));
             next(false);
         }
+    }
+
+    /** Submits a turn that has been held for the given time. Returns false if it must wait longer. */
+    boolean tryResume(final long heldNs)
+    {
+        if (mustWait(heldNs))
+        {
+            return false;
+        }
+
+        if (mustWait(0))
+        {
+            outputs.clear(); // The wait has expired, and must not begin again.
+        }
+        synchronized (this)
+        {
+            isHeld = false;
+            submitTurn();
+        }
+        return true;
+    }
+
+    private boolean mustWait(final long heldNs)
+    {
+        for (final LongPredicate output : outputs.values())
+        {
+            if (output.test(heldNs))
+            {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Runs on the pool, because an executor is application code. */

@@ -174,6 +174,12 @@ public final class FairQueue
         }
     }
 
+    /** Returns true if a flow has used up half of its share. */
+    synchronized boolean isHalfFull(final Object key)
+    {
+        return hasBacklog() && isFull(flows.get(key), 0.5);
+    }
+
     boolean hasBacklog()
     {
         return queuedLength > 0;
@@ -222,7 +228,7 @@ public final class FairQueue
         return count;
     }
 
-    private boolean isFull(final Flow flow, final int shares)
+    private boolean isFull(final Flow flow, final double shares)
     {
         return 3 * (flow == null ? 0 : flow.length) >= shares * (ring.budget() - queuedLength);
     }

@@ -6,6 +6,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -68,6 +69,9 @@ public final class Operations implements Component
     private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     private static final String TABLE_FLOW = "the table writes and cache invalidations";
 
+    /** The unread bytes of table writes that hold a direct callback. They leave most of the client's buffer free. */
+    private static final int TABLE_BACKLOG_LENGTH = 32 * 1024;
+
     public final FutureLimit futureLimit;
     private final Host host;
     private final RingClient client;
@@ -85,6 +89,7 @@ public final class Operations implements Component
     private final AtomicLong unreportedCount = new AtomicLong();
     private final AtomicLong droppedCount = new AtomicLong();
     private volatile Throwable lastUnreported;
+    private volatile long tablePosition;
     private long reportDeadlineNs;
     private volatile boolean isAccepting = true;
 
@@ -214,10 +219,16 @@ public final class Operations implements Component
             final long position = action.getAsLong();
             if (position > 0)
             {
+                tablePosition = position;
                 tableReceipts.create(future, receiptDeadlineNs(startNs), permit).onWritten(position);
             }
             return position;
         }), timeoutNs);
+        if (timeoutNs > 0 && DirectCall.isActive())
+        {
+            holdWhile(TABLE_FLOW, () ->
+                tablePosition - client.publishedPosition(MAIN_RING) > TABLE_BACKLOG_LENGTH || lacksPermit(TABLE_FLOW));
+        }
         if (result < 0)
         {
             throw rejection(result, TABLE_FLOW, tooLong);
@@ -248,11 +259,33 @@ public final class Operations implements Component
             message.receipt = topicReceipts.create(future, receiptDeadlineNs(startNs), permit);
             return tryOffer(message, message.receipt.deadlineNs);
         }), Long.MAX_VALUE);
+        if (DirectCall.isActive())
+        {
+            holdWhile(name, () -> topics.isHalfFull(name) || isPaced(name, TopicRates.ALL_NODES) || lacksPermit(name));
+        }
         if (result < 0)
         {
             throw rejection(result, name, () -> explainTooLong(name, payload, 0));
         }
         return future;
+    }
+
+    /** Makes the current direct callback wait before its next call, for as long as another caller would block. */
+    private void holdWhile(final Object flow, final BooleanSupplier isBackedUp)
+    {
+        DirectCall.onOutput(
+            flow, heldNs -> heldNs < maxBlockNs && isAccepting && (!client.isConnected() || isBackedUp.getAsBoolean()));
+    }
+
+    private boolean isPaced(final TopicName name, final long nodeId)
+    {
+        final TopicPacer pacer = rates.pacer(name, nodeId);
+        return pacer != null && !pacer.isOpen(host.nanoTime());
+    }
+
+    private boolean lacksPermit(final Object flow)
+    {
+        return withPermit(flow, 1, permit -> GossipClient.BACK_PRESSURED) == TOO_MANY_FUTURES;
     }
 
     /** Publishes a message without a receipt. Returns false during back pressure. */
@@ -318,6 +351,10 @@ public final class Operations implements Component
         final long result = length > client.maxMessageLength() ? GossipClient.TOO_LONG : offer(
             () -> paced(name, nodeId, length, () -> offerTo(nodeId, length, noDeadlineNs(), false, message)),
             Long.MAX_VALUE);
+        if (DirectCall.isActive())
+        {
+            holdWhile(nodeId, () -> destinations.isHalfFull(nodeId) || isPaced(name, nodeId));
+        }
         final TopicPacer pacer = result == PACED ? rates.pacer(name, nodeId) : null;
         if (pacer != null)
         {
