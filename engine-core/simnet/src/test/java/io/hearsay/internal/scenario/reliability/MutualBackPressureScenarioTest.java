@@ -5,6 +5,7 @@ import java.util.stream.LongStream;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -234,8 +235,9 @@ class MutualBackPressureScenarioTest
         }
 
         cluster.runUntil(traffic::isComplete, 10 * SECOND_NS);
-        // Messages that only the stopped node had are declared lost during this interval.
-        cluster.run(15 * SECOND_NS);
+        // Messages that only the stopped node had are declared lost during this interval. Those that become known
+        // while the first timeout is running are covered by the second.
+        cluster.run(2 * ProtocolParameters.GAP_TIMEOUT_NS + SECOND_NS);
 
         final SimulatedClient a = cluster.node(0).client();
         final SimulatedClient b = cluster.node(1).client();

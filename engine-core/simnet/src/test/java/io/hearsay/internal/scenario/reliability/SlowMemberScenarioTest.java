@@ -99,7 +99,7 @@ class SlowMemberScenarioTest
         load.limitFaulty(SteadyLoad.THIN_LINK);
         load.run(RATE, 700);
 
-        final SteadyLoad.Result result = load.run(RATE, 1_000);
+        final SteadyLoad.Result result = load.run(RATE, 2_000);
         // Pulling from changing neighbors uses the link less efficiently.
         assertTrue(result.receiptMs() <= (layout.zoneCount() > 0 ? 300 : 250) && result.rate() > 1_800_000,
             result.toString());
