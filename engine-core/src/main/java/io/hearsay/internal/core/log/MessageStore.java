@@ -371,11 +371,14 @@ public final class MessageStore implements EvictionHandler
         isShort = false;
     }
 
-    /** Returns true if messages are being refused and the given reader is the slowest reader of the log. */
+    /**
+     * Returns true if messages are being refused and the given reader is the slowest reader of the log, or so close to
+     * it that it would block the log next. Such readers stall together instead of one after the other.
+     */
     public boolean isBlockedBy(final LogCursor cursor)
     {
         return isShort && cursor.position() < log.head() && cursor.preventsEviction() &&
-            cursor.position() == log.slowestPosition();
+            cursor.position() - log.slowestPosition() < log.capacity() / 8;
     }
 
     /** Retains held-back messages, and local messages that a member still needs. */
