@@ -217,13 +217,19 @@ public final class Publisher
         // The queue is refilled once per duty cycle, which takes long on a busy node.
         final long queueNs = Math.max(MAX_QUEUE_NS, clock.elapsedNs());
         long limit = (long)MAX_QUEUED_DATAGRAMS * sender.batchCapacity();
+        long fastest = -1;
         for (int i = 0; i < stream.members().size() && unsent < limit; i++)
         {
             final Peer member = stream.members().get(i);
-            final boolean isAwaited = member.path().isResponsive() && !stream.progressOf(member).isTrailing();
-            limit = isAwaited ? Math.min(limit, member.path().lengthPer(queueNs)) : limit;
+            if (member.path().isResponsive())
+            {
+                final long length = member.path().lengthPer(queueNs);
+                fastest = Math.max(fastest, length);
+                limit = stream.progressOf(member).isTrailing() ? limit : Math.min(limit, length);
+            }
         }
-        return unsent >= limit;
+        // If this node's own link is slow, all members may trail, and the fastest one then limits the queue.
+        return unsent >= limit || fastest >= 0 && unsent >= fastest;
     }
 
     private static boolean hasClosedWindow(final OutboundStream stream)

@@ -72,6 +72,7 @@ class SwarmTest
         "873053, a restarted node accepted the lag notice for its predecessor",
         "873147, unresponsive sources with outdated RTTs used up the gap timeout",
         "881072, a small clock step ended the lease of the caches",
+        "881341, the send queue grew while all members were behind",
         "882120, two paused clients stalled one after the other",
         "604823, advertisements flooded a starved member",
         "500474, a restart repeated messages for the faster of two listeners",
