@@ -26,7 +26,8 @@ import org.agrona.collections.Int2ObjectHashMap;
  * that is every stream that the journal does not mention.</li>
  * <li>The publisher assigns the position, which precedes its oldest unconfirmed message.</li>
  * <li>If peers advertise new messages but the publisher makes no contact for {@code peerTimeout}, the stream starts
- * after the messages that were first advertised by a peer in contact with the publisher, or else by any peer.</li>
+ * after the messages that were first advertised by a peer in contact with the publisher, or else by any peer. A
+ * joining node that has a position of the first kind stops waiting when the publisher has left.</li>
  * </ol>
  * A stream that ended before this node joined matches no rule, and none of its messages are received. If a start skips
  * messages that may have been published while this node was a member, clients are notified of a gap. A stream that
@@ -137,10 +138,12 @@ public final class StartPositions implements OriginHandler
             }
             pending.newerSinceNs = highest <= pending.predating ?
                 Long.MAX_VALUE : Math.min(pending.newerSinceNs, nowNs);
-            if (nowNs - peerTimeoutNs >= pending.newerSinceNs)
+            // The publisher would have assigned at least this position if it had made contact before it left.
+            final boolean isAssigned = pending.isFromJoining && hasLeft.test(origin.publisher());
+            // Such a publisher makes no contact, and the peers that have its messages may close during a wait.
+            final long waitNs = isAssigned && pending.isCurrent ? 0 : peerTimeoutNs;
+            if (nowNs - waitNs >= pending.newerSinceNs)
             {
-                // The publisher would have assigned at least this position if it had made contact before it left.
-                final boolean isAssigned = pending.isFromJoining && hasLeft.test(origin.publisher());
                 start(origin, pending.position, isAssigned ? pending.position : pending.predating);
             }
         }

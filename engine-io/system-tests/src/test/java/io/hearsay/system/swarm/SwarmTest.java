@@ -73,6 +73,7 @@ class SwarmTest
         "873147, unresponsive sources with outdated RTTs used up the gap timeout",
         "881072, a small clock step ended the lease of the caches",
         "881341, the send queue grew while all members were behind",
+        "881473, a joining node waited for a publisher that had left and released its only source",
         "882120, two paused clients stalled one after the other",
         "604823, advertisements flooded a starved member",
         "500474, a restart repeated messages for the faster of two listeners",
