@@ -36,7 +36,7 @@ public final class PeerProgress
     /** The position after which the member has started, if that is no later than the assigned one. */
     private long actualStart;
     private long lastOmitted;
-    private boolean wasTrailingAtAck;
+    private boolean wasKeepingUp;
     private long received;
     private long receivedNs;
     private Sync sync = Sync.IN_SYNC;
@@ -221,10 +221,10 @@ public final class PeerProgress
         return isLate || isBehind();
     }
 
-    /** Returns true if the member was already trailing when its position last advanced. */
-    public boolean wasTrailingAtAck()
+    /** Returns true if the member's position has advanced, and the member was not trailing when it last did. */
+    public boolean wasKeepingUp()
     {
-        return wasTrailingAtAck;
+        return wasKeepingUp;
     }
 
     /** Records a cumulative ACK, and returns true if it advances the member's position. */
@@ -240,7 +240,7 @@ public final class PeerProgress
         setbackNs = skipped > acked ? nowNs : setbackNs;
         highestSkipped = skipped > acked && skipped != actualStart ? Math.min(skipped, contiguous) : highestSkipped;
         acked = contiguous;
-        wasTrailingAtAck = isTrailing();
+        wasKeepingUp = !isTrailing();
         waitingSinceNs = nowNs;
         return true;
     }

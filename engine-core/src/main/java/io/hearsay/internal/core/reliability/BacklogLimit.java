@@ -44,6 +44,22 @@ final class BacklogLimit
     private long updatedNs;
     private double limit = Double.POSITIVE_INFINITY;
 
+    /** What is known about the slowest member. */
+    private enum Pace
+    {
+        /** The member keeps up, is paused, or receives nothing at all, so publishing less would not help it. */
+        UNLIMITED,
+
+        /** The member's link has a queue, so its rate is the link's capacity, and even light traffic must slow down. */
+        CONGESTED,
+
+        /** The member is short of CPU time. It is mostly silent, and receives one window whenever it runs. */
+        STARVED,
+
+        /** The member trails for another reason, or has not reported the reason yet. */
+        TRAILING
+    }
+
     /**
      * Returns the number of bytes that the log may retain.
      *
@@ -67,21 +83,41 @@ final class BacklogLimit
             trailedNs = slowest.broadcastProgress().isTrailing() ? nowNs : trailedNs;
         }
 
-        if (slowest == null || nowNs - slowNs >= LINGER_NS || slowest.isBelowMinimumMtu() ||
-            nowNs - slowest.broadcastProgress().stalledSinceNs() >= MAX_STALL_NS)
+        final Pace pace = paceOf(slowest, nowNs);
+        if (pace == Pace.UNLIMITED)
         {
             limit = Double.POSITIVE_INFINITY;
         }
         else
         {
             final double rate = rateOf(slowest.path());
-            final double target = target(slowest, rate, nowNs);
-            final boolean isUrgent = slowest.broadcastProgress().isInSync() && retained > rate * URGENT_NS;
-            final double draining = limit - released + rate / (isUrgent ? 8 : 2) * (nowNs - updatedNs);
-            limit = Math.max(target, Math.min(draining, retained + rate * BURST_NS));
+            final double draining = limit - released + drainRate(slowest, pace, rate, retained) * (nowNs - updatedNs);
+            limit = Math.max(target(slowest, pace, rate, nowNs), Math.min(draining, retained + rate * BURST_NS));
         }
         updatedNs = nowNs;
         return (long)limit;
+    }
+
+    private Pace paceOf(final Peer member, final long nowNs)
+    {
+        if (member == null || nowNs - slowNs >= LINGER_NS || member.isBelowMinimumMtu() ||
+            nowNs - member.broadcastProgress().stalledSinceNs() >= MAX_STALL_NS)
+        {
+            return Pace.UNLIMITED;
+        }
+        if (member.acks().isPeerOverloaded() && nowNs - member.path().ackedNs() < LINGER_NS)
+        {
+            return Pace.STARVED;
+        }
+        return isPaused(member, nowNs) ? Pace.UNLIMITED : member.path().isCongested() ? Pace.CONGESTED : Pace.TRAILING;
+    }
+
+    private static boolean isPaused(final Peer member, final long nowNs)
+    {
+        final PeerProgress progress = member.broadcastProgress();
+        final long silenceNs = Math.min(nowNs - progress.stalledSinceNs(), nowNs - member.lastSeenNs());
+        return progress.isTrailing() && progress.wasKeepingUp() &&
+            silenceNs >= PAUSE_NS + 2 * member.path().rtt().timeoutNs();
     }
 
     private static boolean isSlow(final Peer member)
@@ -101,19 +137,21 @@ final class BacklogLimit
         return Math.max(MIN_RATE, Math.min(windowRate, Math.max(previousRate, currentRate)));
     }
 
-    private double target(final Peer member, final double rate, final long nowNs)
+    /** Returns the rate at which publishing continues while the backlog is above its target. */
+    private static double drainRate(final Peer member, final Pace pace, final double rate, final long retained)
     {
-        final PeerProgress progress = member.broadcastProgress();
-        final long waitingNs = nowNs - progress.stalledSinceNs();
-        final boolean isStarved = member.acks().isPeerOverloaded() && nowNs - member.path().ackedNs() < LINGER_NS;
-        final boolean isPaused = !isStarved && progress.isTrailing() && !progress.wasTrailingAtAck() &&
-            Math.min(waitingNs, nowNs - member.lastSeenNs()) >= PAUSE_NS + 2 * member.path().rtt().timeoutNs();
+        final boolean isUrgent = member.broadcastProgress().isInSync() && retained > rate * URGENT_NS;
+        return Math.max(pace == Pace.CONGESTED ? 0 : MIN_RATE / 2, rate / (isUrgent ? 8 : 2));
+    }
+
+    private double target(final Peer member, final Pace pace, final double rate, final long nowNs)
+    {
+        final long waitingNs = nowNs - member.broadcastProgress().stalledSinceNs();
+        final long backlogNs = BACKLOG_NS + 2 * member.rttNs();
         // The window may be outdated, or belong to a fast member while the slow one has briefly caught up.
         final long window = Math.min(
             member.path().congestionWindow(), nowNs - trailedNs < LINGER_NS ? MAX_TRAILING_WINDOW : Long.MAX_VALUE);
-        // A starved member is silent most of the time, and takes one window whenever it runs, so these do not add up.
-        return isPaused ? Double.POSITIVE_INFINITY : isStarved ?
-            Math.max(window, rate * Math.max(BACKLOG_NS + 2 * member.rttNs(), waitingNs)) :
-            window + rate * (BACKLOG_NS + 2 * member.rttNs() + waitingNs);
+        return pace == Pace.STARVED ?
+            Math.max(window, rate * Math.max(backlogNs, waitingNs)) : window + rate * (backlogNs + waitingNs);
     }
 }
