@@ -25,6 +25,7 @@ final class TableStore
     private static final int HEADROOM_DIVISOR = 128;
     private static final int SPARE_SEGMENTS = TableLayout.MIN_SEGMENTS - 1;
     private static final long GROWTH_RETRY_US = 1_000_000;
+    private static final int THRESHOLD_COUNT = 8;
 
     private final TableMemory tableMemory;
     private final UnsafeBuffer memory;
@@ -37,6 +38,9 @@ final class TableStore
 
     /** The number of bytes in a segment that are available to the log. */
     private final int segmentCapacity;
+
+    /** The total number of bytes by which the records of the current values exceed each {@link #threshold}. */
+    private final long[] excessLengths = new long[THRESHOLD_COUNT];
 
     /** The position of the next record to compact, which is in the oldest segment. */
     private long compacted;
@@ -120,8 +124,7 @@ final class TableStore
 
         final long needed = valueLength + growth;
         boolean isAdmitted = needed <= layout.replicaLimit();
-        final long usable = usableLength(footprint);
-        while (isAdmitted && needed + needed / 64 > (log.segmentCount() - SPARE_SEGMENTS) * usable)
+        while (isAdmitted && !fits(needed + needed / 64, footprint))
         {
             isAdmitted = grow();
             if (!isAdmitted && isOutOfMemory())
@@ -130,6 +133,32 @@ final class TableStore
             }
         }
         return isAdmitted;
+    }
+
+    /**
+     * Returns true if values of a total length, which include a new record, fit into the segments in any order. The
+     * unused end of a segment is shorter than the next record. For any threshold, the unused space is therefore at most
+     * the threshold per segment plus the excess length of the records. A new record adds at most its own length to this
+     * bound, so the store grows gradually.
+     */
+    private boolean fits(final long length, final int footprint)
+    {
+        final long segments = log.segmentCount() - SPARE_SEGMENTS;
+        for (int i = 0; i < THRESHOLD_COUNT; i++)
+        {
+            if (length + excessLengths[i] + Math.max(0, footprint - threshold(i)) <=
+                segments * (segmentCapacity - threshold(i) - TableRecord.END_MARKER_LENGTH))
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns a record length. The thresholds double from one level to the next, up to the longest record. */
+    private int threshold(final int level)
+    {
+        return layout.maxRecordLength >> THRESHOLD_COUNT - 1 - level;
     }
 
     /** Returns the number of bytes that records are certain to fill in a segment. */
@@ -215,14 +244,19 @@ final class TableStore
 
     private void account(final int record, final boolean isCurrent)
     {
-        final int change = isCurrent ? footprint(record) : -footprint(record);
+        final int footprint = footprint(record);
+        final int sign = isCurrent ? 1 : -1;
         if (isTombstone(record))
         {
-            tombstoneLength += change;
+            tombstoneLength += sign * footprint;
         }
         else
         {
-            valueLength += change;
+            valueLength += sign * footprint;
+            for (int i = 0; i < THRESHOLD_COUNT && footprint > threshold(i); i++)
+            {
+                excessLengths[i] += sign * (footprint - threshold(i));
+            }
         }
         listener.onCurrent(record, isCurrent);
     }

@@ -2,7 +2,9 @@ package io.hearsay.internal.core.table;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.env.WorkBudget;
@@ -77,6 +79,41 @@ class TableBudgetTest
         assertEquals(count, replica.rewrites.size());
         replica.restart(2);
         assertSpentAtMost(STEP_LIMIT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 3_000, 33_000})
+    void shouldNotGrowInProportionToTheTableForALargerValue(final int length)
+    {
+        final String value = "v".repeat(length);
+        for (int i = 0; replica.table.usedLength() < 6 * 1024 * 1024; i++)
+        {
+            assertNotNull(replica.put("key-" + i, value));
+        }
+
+        final SegmentLog log = replica.table.store().log();
+        for (int i = 0; i < 20; i++)
+        {
+            final int before = log.segmentCount();
+            assertNotNull(replica.put("large-" + i, "v".repeat(EntryFlyweight.MAX_VALUE_LENGTH)));
+            assertTrue(log.segmentCount() <= before + 1, before + " segments grew to " + log.segmentCount());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 20, 500})
+    void shouldReplaceValuesOfMixedLengthsIfTheStoreCannotGrow(final int period)
+    {
+        final IntFunction<String> values = i -> "v".repeat(i % period == 0 ? EntryFlyweight.MAX_VALUE_LENGTH : 900);
+        replica.memoryLimit = 6 * 1024 * 1024;
+        int count = 0;
+        while (replica.put("key-" + count, values.apply(count)) != null)
+        {
+            count++;
+        }
+
+        new Random(period).ints(2L * count, 0, count)
+            .forEach(i -> assertNotNull(replica.put("key-" + i, values.apply(i))));
     }
 
     @Test
