@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 
 import io.hearsay.Hearsay;
-import io.hearsay.SubscriptionOptions;
 import io.hearsay.engine.GossipEngine;
 import org.agrona.concurrent.AgentInvoker;
 
@@ -72,14 +71,13 @@ public final class Baselines
     public static Product start(final String system, final NodeSpec spec, final DeliveryHandler handler)
         throws Exception
     {
-        final SubscriptionOptions options = SubscriptionOptions.defaults();
         return switch (system)
         {
-            case HEARSAY -> new TypedHearsayProduct(spec, Hearsay.builder(), options, handler);
+            case HEARSAY -> new TypedHearsayProduct(spec, Hearsay.builder(), null, handler);
             case "hearsay-direct" ->
-                new TypedHearsayProduct(spec, Hearsay.builder(), options.executor(Hearsay.directExecutor()), handler);
+                new TypedHearsayProduct(spec, Hearsay.builder(), Hearsay.directExecutor(), handler);
             case "hearsay-no-warm-up" ->
-                new TypedHearsayProduct(spec, Hearsay.builder().option("hearsay.warmUp", "false"), options, handler);
+                new TypedHearsayProduct(spec, Hearsay.builder().option("hearsay.warmUp", "false"), null, handler);
             case "hearsay-polling" -> new HearsayProduct(spec, new GossipEngine.Context(), handler);
             case "hearsay-max-lag" ->
                 new HearsayProduct(spec, new GossipEngine.Context().option("hearsay.maxLag", "500ms"), handler);

@@ -3,6 +3,8 @@ package io.hearsay.perf.baselines;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 import io.hearsay.Codec;
 import io.hearsay.Endpoint;
@@ -10,7 +12,6 @@ import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
 import io.hearsay.Member;
 import io.hearsay.Message;
-import io.hearsay.SubscriptionOptions;
 import io.hearsay.Table;
 import io.hearsay.Topic;
 import io.hearsay.engine.GossipEngine;
@@ -28,10 +29,11 @@ final class TypedHearsayProduct implements Product
     private final Endpoint<byte[], byte[]> echo;
     private Member server;
 
+    /** Starts a node. If the executor is null, the listeners run on the default threads. */
     TypedHearsayProduct(
         final NodeSpec spec,
         final HearsayBuilder builder,
-        final SubscriptionOptions options,
+        final Executor executor,
         final DeliveryHandler handler)
         throws IOException
     {
@@ -49,17 +51,31 @@ final class TypedHearsayProduct implements Product
         echo = node.endpoint("echo", Codec.bytes(), Codec.bytes());
         if (spec.isReceiver())
         {
-            topic.subscribe(message -> handler.onMessage(spec.index(), message.value()), options);
+            subscribe(topic, message -> handler.onMessage(spec.index(), message.value()), executor);
             table.watch(change -> handler.onMessage(spec.index(), change.newValue()));
             echo.serveSync(Message::value);
         }
         else
         {
-            echoes.subscribe(message -> handler.onMessage(spec.index(), message.value()), options);
+            subscribe(echoes, message -> handler.onMessage(spec.index(), message.value()), executor);
         }
         if (!node.start().awaitMembers(spec.index() + 1, TIMEOUT))
         {
             throw new IllegalStateException("The node has not found the other nodes.");
+        }
+    }
+
+    /** Uses only methods that earlier releases have too, so that those releases can serve as baselines. */
+    private static void subscribe(
+        final Topic<byte[]> topic, final Consumer<Message<byte[]>> listener, final Executor executor)
+    {
+        if (executor == null)
+        {
+            topic.subscribe(listener);
+        }
+        else
+        {
+            topic.subscribe(listener, executor);
         }
     }
 
