@@ -20,6 +20,7 @@ import io.hearsay.internal.launch.EngineInputs;
 import io.hearsay.internal.launch.EngineLauncher;
 import io.hearsay.internal.node.Node;
 import io.hearsay.internal.node.NodeBuilder;
+import io.hearsay.internal.node.WarmUp;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
@@ -47,6 +48,7 @@ public interface GossipEngine extends AutoCloseable
      */
     static GossipEngine launch(final Context context)
     {
+        WarmUp.preload(context.inputs);
         return new EngineLauncher(context.inputs, null, (resources, engine) -> {}).launch();
     }
 

@@ -26,7 +26,9 @@ import io.hearsay.Table;
 import io.hearsay.Topic;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.launch.EngineInputs;
 import org.agrona.IoUtil;
 
 /**
@@ -34,7 +36,7 @@ import org.agrona.IoUtil;
  * background thread runs two nodes with small buffers, which share a random key, use the loopback interface and keep
  * their files in a temporary directory. They have no contact with the application's cluster. Thread-safe.
  */
-final class WarmUp implements AutoCloseable
+public final class WarmUp implements AutoCloseable
 {
     /** Each round sends several messages, and HotSpot compiles a method after 200 calls. More rounds gain little. */
     private static final int ROUNDS = 100;
@@ -48,22 +50,50 @@ final class WarmUp implements AutoCloseable
     private static final Duration ABANDONED_AGE = Duration.ofMinutes(1);
     private static final String DIRECTORY_PREFIX = "hearsay-warm-up-";
     private static final AtomicBoolean HAS_STARTED = new AtomicBoolean();
+    private static final AtomicBoolean HAS_PRELOADED = new AtomicBoolean();
 
     private final Supplier<HearsayBuilder> builders;
     private final Algorithm algorithm;
+    private final int rounds;
     private Thread thread;
     private volatile boolean isClosed;
 
     WarmUp(final Supplier<HearsayBuilder> builders, final Algorithm algorithm)
     {
+        this(builders, algorithm, ROUNDS);
+    }
+
+    private WarmUp(final Supplier<HearsayBuilder> builders, final Algorithm algorithm, final int rounds)
+    {
+        this.rounds = rounds;
         this.builders = builders;
         this.algorithm = algorithm;
     }
 
-    /** Starts the warm-up, unless another node has done so or the heap is small. A failure is only logged. */
-    synchronized void startOnce(final Consumer<String> log)
+    /**
+     * Runs a single round before the JVM's first engine with an external agent, and waits for it. The first duty cycles
+     * would otherwise stall the application's thread while they load classes and initialize the cipher.
+     */
+    public static void preload(final EngineInputs inputs)
     {
-        if (!isClosed && Runtime.getRuntime().maxMemory() >= MIN_HEAP_LENGTH && HAS_STARTED.compareAndSet(false, true))
+        inputs.conclude();
+        if (inputs.isExternalAgent() && inputs.hasWarmUp() && Host.CURRENT.get() == Host.REAL && !DirectCall.isActive())
+        {
+            final WarmUp warmUp = new WarmUp(NodeBuilder::new, inputs.algorithm(), 1);
+            warmUp.startOnce(HAS_PRELOADED, text -> System.getLogger("io.hearsay").log(System.Logger.Level.INFO, text));
+            warmUp.join();
+        }
+    }
+
+    /** Starts the warm-up, unless another node has done so or the heap is small. A failure is only logged. */
+    void startOnce(final Consumer<String> log)
+    {
+        startOnce(HAS_STARTED, log);
+    }
+
+    private synchronized void startOnce(final AtomicBoolean hasStarted, final Consumer<String> log)
+    {
+        if (!isClosed && Runtime.getRuntime().maxMemory() >= MIN_HEAP_LENGTH && hasStarted.compareAndSet(false, true))
         {
             try
             {
@@ -184,7 +214,7 @@ final class WarmUp implements AutoCloseable
 
         int round = 0;
         boolean isRunning = await(host, startNs, () -> sender.members().size() == 2 && receiver.members().size() == 2);
-        while (isRunning && round < ROUNDS)
+        while (isRunning && round < rounds)
         {
             // Bursts take the paths for batches and queues, which single messages never reach.
             for (int i = 0; i < round % MAX_BURST; i++)
@@ -219,10 +249,15 @@ final class WarmUp implements AutoCloseable
     @Override
     public void close()
     {
+        isClosed = true;
+        join();
+    }
+
+    private void join()
+    {
         final Thread running;
         synchronized (this)
         {
-            isClosed = true;
             running = thread;
         }
         if (running != null)
