@@ -55,10 +55,9 @@ public final class Readiness
     /** The streams to which catching up is limited once the node is ready. */
     private final BitSet interrupted = new BitSet();
     private long roundStartNs;
-    /** The time until which a publisher may be confirming messages without this node. */
-    private long lagEndNs;
+    /** The earliest end of catching up. An early notice or a pause extends it even while this node is in sync. */
+    private long minCatchUpEndNs;
     private long outrunningPublisher;
-    private long outrunNs;
     private long statusDeadlineNs = CycleClock.NEVER;
     private boolean isCatchingUp;
     private boolean hadPeers;
@@ -120,16 +119,16 @@ public final class Readiness
         {
             origin.sync.onLagging(clock.nowNs() + LAG_NOTICE_NS);
             outrunningPublisher = publisher.id();
-            outrunNs = clock.nowNs();
         }
-        lagEndNs = isReady() ? clock.nowNs() + LAG_NOTICE_NS : lagEndNs;
+        minCatchUpEndNs = isReady() ? clock.nowNs() + LAG_NOTICE_NS : minCatchUpEndNs;
         onContact(publisher.id());
     }
 
     /** Returns the ID of a publisher that has recently reported this node as out of sync, or 0. */
     public long outrunningPublisher()
     {
-        return clock.nowNs() - outrunNs < LAG_NOTICE_NS ? outrunningPublisher : 0;
+        final Origin origin = origins.find(outrunningPublisher);
+        return origin != null && origin.sync.isLagging(clock.nowNs()) ? outrunningPublisher : 0;
     }
 
     /** Returns true once the initial sync has ended. */
@@ -168,7 +167,7 @@ public final class Readiness
         }
 
         final boolean isJoining = !isReady() && awaitsStatus();
-        isCatchingUp = isCatchingUp && (isJoining || clock.nowNs() < lagEndNs || !hasCaughtUp());
+        isCatchingUp = isCatchingUp && (isJoining || clock.nowNs() < minCatchUpEndNs || !hasCaughtUp());
         if (!isCatchingUp)
         {
             interrupted.clear();
