@@ -88,6 +88,27 @@ class CheckersTest
     }
 
     @Test
+    void shouldAcceptRequestTimeoutBehindFullLogOnlyUntilTheClientStalls()
+    {
+        blockPollingClient();
+        history.begin(a, Operation.Type.PUBLISH, Subscriber.EVENTS, (int)b.sizes().logLength(), nowNs);
+        request().fail(nowNs + 3 * SECOND_NS, "timed out");
+        assertFalse(brokenRules().contains(Rule.NEEDLESS_FAILURE));
+
+        b.errors.add(new NodeHistory.ErrorReport(2 * SECOND_NS, new Warning(Warning.Code.CLIENT_STALLED, "stalled")));
+        assertTrue(brokenRules().contains(Rule.NEEDLESS_FAILURE));
+    }
+
+    @Test
+    void shouldRejectRequestTimeoutBesideBlockedClientIfLogHasSpace()
+    {
+        blockPollingClient();
+        request().fail(nowNs + 3 * SECOND_NS, "timed out");
+
+        assertEquals(Set.of(Rule.NEEDLESS_FAILURE), brokenRules());
+    }
+
+    @Test
     void shouldRejectReceiptThatFailsBeforeItsTimeout()
     {
         fault(Fault.Kind.PARTITION, b, 20);
@@ -592,6 +613,14 @@ class CheckersTest
         final Operation operation = history.begin(a, type, key, 20, nowNs);
         operation.succeed(nowNs, null);
         return operation;
+    }
+
+    private void blockPollingClient()
+    {
+        final Interval period = new Interval(nowNs, nowNs + 20 * SECOND_NS);
+        final Subscriber client = b.subscribe("client", Subscriber.Mode.POLLING, nowNs);
+        b.listener().events(Subscriber.MemberChange.class).forEach(client::add);
+        history.faults.add(new Fault(Fault.Kind.BLOCKED_READER, Set.of(b), period, 0, client.readerName()));
     }
 
     private Operation request()

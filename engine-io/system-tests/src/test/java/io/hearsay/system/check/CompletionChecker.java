@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 import io.hearsay.GapCause;
+import io.hearsay.internal.core.spi.Warning;
 
 /**
  * Checks that every future completes within its timeout, and at the latest when its node closes. A future may fail only
@@ -136,7 +137,24 @@ record CompletionChecker(History history, Consumer<Violation> report)
                 history.faults.isStarved(node, period) || history.faults.isStarved(server, period))
             .add(Excuse.REQUEST_PATH_SLOW,
                 hasTimedOut && history.faults.delayNs(isOnPath, period) >= Timeouts.SECOND_NS)
+            .addFallback(Excuse.REQUEST_BEFORE_READER_STALLS, () ->
+                hasTimedOut && (awaitsStall(node, period) || awaitsStall(server, period)))
             .accept();
+    }
+
+    /** Returns true if one polling client can have kept a node's log full throughout a period, without stalling yet. */
+    private boolean awaitsStall(final NodeHistory node, final Interval period)
+    {
+        final long fromNs = period.startNs() + Timeouts.TOLERANCE_NS;
+        final long toNs = period.endNs() - Timeouts.TOLERANCE_NS;
+        return history.faults.at(node, EnumSet.of(Fault.Kind.BLOCKED_READER), period)
+            .filter(fault -> node.subscribers.stream()
+                .anyMatch(reader -> reader.isPolling() && !reader.skipsWhenSlow() && reader.isReader(fault.target())))
+            .map(Fault::period)
+            .anyMatch(blocked -> blocked.covers(fromNs, toNs) &&
+                history.load().mayEvict(node, new Interval(blocked.startNs(), fromNs)) &&
+                node.errors.stream().noneMatch(error -> error.is(Warning.Code.CLIENT_STALLED) &&
+                Interval.at(error.timeNs()).overlaps(blocked.startNs(), toNs)));
     }
 
     /** A request that nobody serves fails in any case, but early only if every attached node declines it. */

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.stream.IntStream;
 
 import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.system.check.Responder;
 import io.hearsay.system.check.Subscriber;
 
 import static java.time.Duration.ofSeconds;
@@ -41,6 +42,22 @@ final class CapacityScripts
         new PollingSubscriber(cluster, cluster.node(1), Subscriber.Mode.POLLING).stall(ofSeconds(4));
         cluster.node(0).publish(300, 20_000);
         awaitCounters(cluster, "delivery-back-pressured");
+    }
+
+    /** A full log admits neither requests nor responses until its reader stalls, and both afterward. */
+    static void requestsWithFullLog(final Cluster cluster)
+    {
+        start(cluster, Capacity.LOG, Capacity.DELIVERY_RING);
+        new PollingSubscriber(cluster, cluster.node(1), Subscriber.Mode.POLLING).stall(ofSeconds(20));
+        cluster.node(0).publish(1_000, 1_000);
+        for (int i = 0; i < 8; i++)
+        {
+            cluster.run(ofSeconds(1));
+            cluster.node(2).request(cluster.node(1), Responder.ECHO, 1_000);
+            cluster.node(1).request(cluster.node(2), Responder.ECHO, 1_000);
+            cluster.node(0).request(cluster.node(2), Responder.ECHO, 1_000);
+        }
+        awaitCounters(cluster, "client-stalls");
     }
 
     /** Reordering keeps the few ACK windows of a small log open. */

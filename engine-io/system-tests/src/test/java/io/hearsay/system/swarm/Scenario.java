@@ -138,6 +138,7 @@ enum Scenario
     EXPIRY_WITH_SKEWED_CLOCKS(TableScripts::expiryWithSkewedClocks),
 
     FULL_LOG_AND_RINGS(CapacityScripts::logAndRings),
+    REQUESTS_WITH_FULL_LOG(CapacityScripts::requestsWithFullLog),
     SHORT_STALL_WITH_FULL_LOG(CapacityScripts::shortStallWithFullLog),
     FULL_WINDOWS(CapacityScripts::windows),
     MANY_HOLES(CapacityScripts::manyHoles),
