@@ -79,6 +79,22 @@ public interface Endpoint<Q, R>
     }
 
     /**
+     * Works like {@link #serveSync(Function)}, but calls the handler on an executor.
+     *
+     * @param handler  returns the response, which must not be null.
+     * @param executor runs the handler for one request at a time. The node does not shut it down.
+     * @return the subscription, which is {@linkplain Subscription#ready() ready} once every live member knows of it.
+     * @throws IllegalStateException if this node already serves the endpoint, or 256 others.
+     * @throws NodeClosedException if the node is closed.
+     * @see Hearsay#directExecutor()
+     */
+    default Subscription serveSync(final Function<? super Message<Q>, ? extends R> handler, final Executor executor)
+    {
+        Objects.requireNonNull(handler, "handler");
+        return serve(request -> CompletableFuture.completedFuture(handler.apply(request)), executor);
+    }
+
+    /**
      * Lists the live members that advertise this endpoint in their member records.
      *
      * @return a snapshot, which may include this member.

@@ -1,6 +1,8 @@
 package io.hearsay;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -8,15 +10,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
+import io.hearsay.engine.ChildJvm;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.launch.EmbeddedEngine;
+import org.agrona.IoUtil;
 import org.agrona.LangUtil;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Verifies that failing or blocked application callbacks cannot stop timeouts, futures or later deliveries.
@@ -45,6 +52,54 @@ class CallbackIsolationTest extends HearsayFixture
         {
             a.topic("orders").publish("");
             assertEquals("engine thread: true", events.take());
+        }
+    }
+
+    @Test
+    void shouldCloseWhileDirectListenerIsBlockedAndReleaseEngineLater()
+    {
+        final Hearsay a = join("a", context -> context.option("hearsay.closeTimeout", "0s"));
+        a.topic("orders").subscribe(message -> block(), Hearsay.directExecutor());
+        a.topic("orders").publish("");
+        Await.until(() -> blocked.get() == 1, "the listener to block");
+        a.close();
+
+        assertEquals(0, interrupted.get());
+        awaitError("topic \"orders\" is blocking the engine thread");
+        release.countDown();
+        Await.until(GossipEngine.of(a)::isClosed, "the engine to close");
+    }
+
+    @Test
+    @Tag("long")
+    void shouldNotWaitForDirectListenerThatExits() throws Exception
+    {
+        try (ChildJvm process = ChildJvm.start(ExitingProcess.class, parent.resolve("child").toString()))
+        {
+            Await.until(() -> !process.isAlive(), "the process to exit");
+            assertTrue(Files.deleteIfExists(parent.resolve("child/closed")));
+        }
+        finally
+        {
+            IoUtil.delete(parent.resolve("child").toFile(), true);
+        }
+    }
+
+    /** Exits in a direct listener, and creates a marker once its shutdown hook has closed the node. */
+    public static final class ExitingProcess
+    {
+        public static void main(final String[] args) throws InterruptedException
+        {
+            final Hearsay node =
+                TestEngines.builder(Path.of(args[0], "node")).closeTimeout(Duration.ofHours(1)).build().start();
+            Runtime.getRuntime().addShutdownHook(new Thread(() ->
+            {
+                node.close();
+                IoUtil.ensureDirectoryExists(Path.of(args[0], "closed").toFile(), "marker");
+            }));
+            node.topic("exit").subscribe(message -> System.exit(0), Hearsay.directExecutor());
+            node.topic("exit").publish("");
+            Thread.currentThread().join();
         }
     }
 

@@ -104,7 +104,7 @@ public final class ChildJvm implements AutoCloseable
         return process.pid();
     }
 
-    boolean isAlive()
+    public boolean isAlive()
     {
         return process.isAlive();
     }

@@ -1,7 +1,10 @@
 package io.hearsay.internal.client;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 import io.hearsay.engine.ChangeHandler;
 import io.hearsay.engine.GossipClient;
@@ -163,6 +166,38 @@ public final class ClientTable implements SharedTable
     {
         return keyLength > MAX_KEY_LENGTH ? GossipClient.TOO_LONG :
             offer(EntryFlyweight.put(entry, 0, EntryFlyweight.REMOVED, name, key, keyOffset, keyLength));
+    }
+
+    /**
+     * Runs several writes only if all of them fit without a wait for the engine. Excludes other writers meanwhile.
+     *
+     * @param dataLengths the total length of the key and the value of each write.
+     * @return the result of the writes, or null if they do not fit.
+     */
+    public <T> @Nullable T writeIfAllFit(final IntStream dataLengths, final Supplier<T> writes)
+    {
+        if (!enter())
+        {
+            return writes.get(); // The first write reports that the client is closed.
+        }
+
+        try
+        {
+            final int[] lengths = dataLengths.map(data -> EntryFlyweight.HEADER_LENGTH + name.length + data).toArray();
+            final long storedLength = Arrays.stream(lengths).mapToLong(TableReader::storedLength).sum();
+            synchronized (attachment.tables)
+            {
+                final LastReplica replica = attachment.tables.last();
+                final boolean fits = !reader.mayOverflow(connection.pendingWrites.update() + storedLength) &&
+                    connection.pendingWrites.hasCapacity(lengths) && connection.main.hasCapacity(lengths) &&
+                    (replica == null || replica.writes.hasCapacity(lengths));
+                return fits ? writes.get() : null;
+            }
+        }
+        finally
+        {
+            connection.exit();
+        }
     }
 
     private long offer(final int length)

@@ -1,6 +1,7 @@
 package io.hearsay.internal.client;
 
 import java.lang.invoke.VarHandle;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
 
@@ -92,6 +93,12 @@ final class PendingWrites
     boolean hasCapacity(final int length)
     {
         return head - tail + footprint(length) <= CAPACITY;
+    }
+
+    /** Returns true if entries of all these lengths can be added. The caller must hold the write lock. */
+    boolean hasCapacity(final int[] lengths)
+    {
+        return head - tail + Arrays.stream(lengths).mapToLong(PendingWrites::footprint).sum() <= CAPACITY;
     }
 
     /** Adds a write after {@link #hasCapacity} has returned true. The caller must hold the write lock. */

@@ -1,5 +1,7 @@
 package io.hearsay.internal.client;
 
+import java.util.Arrays;
+import java.util.LongSummaryStatistics;
 import java.util.function.ToLongFunction;
 
 import io.hearsay.engine.GossipClient;
@@ -20,6 +22,9 @@ import org.agrona.concurrent.ringbuffer.RecordDescriptor;
  */
 final class Publication
 {
+    /** An upper bound on the bytes that headers and alignment add to a message or a fragment. */
+    private static final int MAX_RECORD_OVERHEAD = 64;
+
     private final Connection connection;
     private final EngineLink link;
     private final ClientFile file;
@@ -140,6 +145,15 @@ final class Publication
         link.wakeEngine();
         return connection.isOpen() ?
             firstPosition + end : connection.disconnectedResult();
+    }
+
+    /** Returns true if the ring can take messages of all these lengths, even if the longest message has to wrap. */
+    boolean hasCapacity(final int[] lengths)
+    {
+        final LongSummaryStatistics records = Arrays.stream(lengths)
+            .mapToLong(length -> length + MAX_RECORD_OVERHEAD * (1L + length / GossipClient.MAX_CLAIM_LENGTH))
+            .summaryStatistics();
+        return records.getSum() + records.getMax() <= ring.capacity() - ring.size();
     }
 
     int maxMessageLength()

@@ -202,20 +202,26 @@ public final class EmbeddedEngine implements GossipEngine
     @Override
     public void close()
     {
-        requestClose();
-        if (DirectCall.isActive() && host != Host.REAL)
-        {
-            return; // A simulated thread ends together with its engine.
-        }
         if (isEngineThread() || DirectCall.isActive())
+        {
+            closeInBackground();
+            return;
+        }
+
+        requestClose();
+        CloseHelper.close(thread == null ? agent::onClose : thread);
+    }
+
+    /** Closes the engine and ends its thread without waiting for either. */
+    public void closeInBackground()
+    {
+        requestClose();
+        if (host == Host.REAL || isEngineThread()) // A simulated thread ends together with its engine.
         {
             final Thread closer = new Thread(thread == null ? agent::onClose : thread::close, "hearsay-closer");
             closer.setDaemon(true);
             closer.start();
-            return;
         }
-
-        CloseHelper.close(thread == null ? agent::onClose : thread);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.NodeState;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.engine.EngineResources;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.journal.Journal;
@@ -14,6 +15,7 @@ import io.hearsay.internal.launch.EmbeddedEngine;
 import io.hearsay.internal.launch.EngineLauncher;
 import io.hearsay.internal.node.callback.Callbacks;
 import io.hearsay.internal.node.callback.DirectCallbacks;
+import io.hearsay.internal.node.callback.Mailbox;
 import io.hearsay.internal.node.callback.Reporter;
 import io.hearsay.internal.node.lifecycle.Component;
 import io.hearsay.internal.node.lifecycle.Lifecycle;
@@ -32,6 +34,8 @@ final class NodeEngine implements Component
     private volatile EmbeddedEngine owned;
     /** The latest time within the leaving phase at which the engine was still running. */
     private long runningNs;
+    /** True once the shutdown has stopped waiting for a blocked engine, which closes itself if it ever resumes. */
+    private boolean isAbandoned;
 
     NodeEngine(final NodeOptions options, final Lifecycle lifecycle, final NodeClient client, final Callbacks callbacks)
     {
@@ -151,11 +155,27 @@ final class NodeEngine implements Component
     public int doWork(final long nowNs)
     {
         checkStopped();
-        if (owned != null && owned.isClosed())
+        if (isAbandoned || owned != null && owned.isClosed())
         {
             direct.onEngineStopped();
         }
         return 0;
+    }
+
+    /** Stops waiting for an engine that a direct callback blocks during the shutdown. */
+    @Override
+    public boolean onTimer(final long nowNs)
+    {
+        final Mailbox blocker = lifecycle.phase().isClosing() && !isAbandoned ? direct.blocker() : null;
+        if (blocker != null && (lifecycle.isCloseTimeoutExpired() || direct.isExiting()))
+        {
+            isAbandoned = true;
+            errors.onError(new Warning(Warning.Code.CLOSED_UNACKNOWLEDGED,
+                "The node cannot leave the cluster, because " + blocker + " is blocking the engine thread. " +
+                "It abandons its unconfirmed messages, table writes and requests, and the other members will declare " +
+                "it failed. Move blocking calls, including System.exit(), out of the direct callback."));
+        }
+        return false;
     }
 
     @Override
@@ -173,7 +193,7 @@ final class NodeEngine implements Component
         }
         else if (phase == Phase.CLOSED)
         {
-            CloseHelper.closeAll(errors, options.warmUp(), client, owned);
+            CloseHelper.closeAll(errors, options.warmUp(), client, isAbandoned ? owned::closeInBackground : owned);
             if (client.isStarted())
             {
                 errors.onEvent((owned == null ? "Detached from the engine of node " : "Closed node ") +
@@ -185,6 +205,10 @@ final class NodeEngine implements Component
     @Override
     public boolean drain(final Phase phase)
     {
+        if (isAbandoned && phase != Phase.COMPLETING)
+        {
+            lifecycle.expirePhase();
+        }
         if (phase != Phase.LEAVING || owned == null)
         {
             return true;

@@ -2,9 +2,11 @@ package io.hearsay.system.callback;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -144,26 +146,52 @@ class DirectCallbackTest extends SimulatedFixture
     }
 
     @Test
-    void shouldNameCallbackThatBlocksClose()
+    void shouldStopWaitingForBlockedCallbackAtCloseTimeout()
     {
-        b.topic("exit").subscribe(message ->
-        {
-            b.close();
-            block();
-        }, directExecutor());
+        b.topic("exit").subscribe(message -> block(), directExecutor());
+        b.topic("exit").subscribe(message -> {}, directExecutor());
         a.topic("exit").publish("");
+        awaitError("has been blocked");
+        final CompletableFuture<?> receipt = b.topic("other").publish("");
+        final long startNs = host("b").nanoTime();
+        b.close();
 
-        awaitError("topic \"exit\" is blocking the engine thread");
+        assertEquals(5_000, TimeUnit.NANOSECONDS.toMillis(host("b").nanoTime() - startNs), 200);
+        assertTrue(receipt.isCompletedExceptionally());
+        awaitError("is blocking the engine thread");
         release();
+        await(() -> host("b").threadCount() == 0, "the engine to close");
+    }
+
+    @Test
+    void shouldApplyBulkWriteCompletelyOrNotAtAll()
+    {
+        final Map<String, String> entries =
+            IntStream.range(0, 2_000).boxed().collect(Collectors.toMap(i -> "k".repeat(100) + i, i -> ""));
+        get(a.table("full").putAll(entries));
+        final Map<String, String> full = a.table("full").asMap();
+        final Map<String, String> empty = a.table("empty").asMap();
+        callDirectly(a, () ->
+        {
+            assertFails("nothing was written", a.table("empty").putAll(entries));
+            Stream.<Executable>of(
+                () -> empty.putAll(entries), full::clear, full.keySet()::clear,
+                () -> full.keySet().removeAll(entries.keySet()), () -> full.keySet().retainAll(List.of()))
+                .forEach(write -> assertThrows(BackPressureException.class, write));
+            empty.putAll(Map.of("first", "1", "second", "2"));
+        });
+
+        assertEquals(entries, full);
+        assertEquals(Map.of("first", "1", "second", "2"), empty);
     }
 
     @Test
     void shouldRespondFromHandlerThatClosesItsNode()
     {
-        get(b.endpoint("stop").serve(request ->
+        get(b.endpoint("stop").serveSync(request ->
         {
             b.close();
-            return CompletableFuture.completedFuture("stopping");
+            return DirectCall.isActive() ? "stopping" : "not direct";
         }, directExecutor()).ready());
 
         assertEquals("stopping", get(request(a, "b", "stop", "", LONG)));

@@ -118,7 +118,6 @@ public final class Callbacks implements Component
     @Override
     public boolean drain(final Phase phase)
     {
-        direct.reportBlockedClose();
         if (phase != Phase.COMPLETING)
         {
             return true;

@@ -1,5 +1,6 @@
 package io.hearsay.internal.node.callback;
 
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Queue;
 import java.util.WeakHashMap;
@@ -10,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.engine.EngineTasks;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.node.lifecycle.Lifecycle;
 import org.agrona.ErrorHandler;
 
 /**
@@ -48,8 +48,9 @@ public final class DirectCallbacks implements EngineTasks
     private final ErrorHandler errors;
     private volatile Runnable wakeEngine;
     private volatile Mailbox running;
+    /** Is published by the write to {@link #running}. */
+    private Thread engineThread;
     private long windowStartNs;
-    private boolean hasReportedClose;
 
     private record HeldTurn(Mailbox mailbox, long startNs)
     {
@@ -115,17 +116,18 @@ public final class DirectCallbacks implements EngineTasks
         return held.isEmpty() ? Long.MAX_VALUE : HOLD_POLL_NS;
     }
 
-    /** Names a callback that blocks the shutdown. An interrupt could close the engine's channels, so it gets none. */
-    void reportBlockedClose()
+    /** Returns the mailbox whose call is blocking the engine thread, or null. */
+    public Mailbox blocker()
     {
         final Mailbox mailbox = running;
-        if (!hasReportedClose && mailbox != null && mailbox.stalledNs() > Lifecycle.GRACE_NS)
-        {
-            hasReportedClose = true;
-            errors.onError(new Warning(Warning.Code.SLOW_LISTENER,
-                "The node cannot leave the cluster, because " + mailbox + " is blocking the engine thread. " +
-                "Move blocking calls, including System.exit(), out of the direct callback."));
-        }
+        return mailbox != null && mailbox.stalledNs() >= SLOW_NS ? mailbox : null;
+    }
+
+    /** Returns true if the {@link #blocker()} has called {@link System#exit}, and will therefore never return. */
+    public boolean isExiting()
+    {
+        return Arrays.stream(engineThread.getStackTrace()).anyMatch(
+            frame -> Runtime.class.getName().equals(frame.getClassName()) && "exit".equals(frame.getMethodName()));
     }
 
     @Override
@@ -143,10 +145,16 @@ public final class DirectCallbacks implements EngineTasks
         }
 
         final long startNs = host.nanoTime();
+        engineThread = Thread.currentThread();
         int count = 0;
-        for (long nowNs = startNs; count < CALLS_PER_CYCLE && nowNs - startNs < CYCLE_NS && hasTasks(); count++)
+        for (long nowNs = startNs; count < CALLS_PER_CYCLE && nowNs - startNs < CYCLE_NS; count++)
         {
-            final Mailbox mailbox = turns.remove();
+            final Mailbox mailbox = turns.poll();
+            if (mailbox == null)
+            {
+                break;
+            }
+
             final long callNs = nowNs;
             running = mailbox;
             mailbox.runDirectTurn();

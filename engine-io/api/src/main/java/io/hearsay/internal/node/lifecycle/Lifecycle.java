@@ -144,6 +144,12 @@ public final class Lifecycle
         return closingNs - phaseStartNs;
     }
 
+    /** Ends the current closing phase without waiting for the components. */
+    public synchronized void expirePhase()
+    {
+        deadlineNs = closingNs;
+    }
+
     public synchronized boolean isPhaseExpired()
     {
         return closingNs >= deadlineNs;

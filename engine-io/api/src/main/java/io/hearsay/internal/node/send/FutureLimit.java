@@ -65,6 +65,13 @@ public final class FutureLimit
         return new Permit(flow, weight);
     }
 
+    /** Returns true if a flow can acquire permits of this total weight at present. */
+    boolean hasCapacity(final Object flow, final int weight)
+    {
+        final int unused = MAX_WEIGHT - totalWeight.get() - weight;
+        return unused > completions.waitingCount() && weightByFlow.getOrDefault(flow, 0) + weight < 2 * unused;
+    }
+
     /** Returns a permit regardless of the limit. */
     Permit acquire(final int weight)
     {

@@ -183,7 +183,7 @@ public final class Operations implements Component
      * Runs an operation that throws if it is rejected. A rejection fails the future instead, and is also reported,
      * because callers often ignore the future.
      */
-    public CompletableFuture<Receipt> reporting(final Supplier<CompletableFuture<Receipt>> operation)
+    public <T> CompletableFuture<T> reporting(final Supplier<CompletableFuture<T>> operation)
     {
         try
         {
@@ -234,6 +234,26 @@ public final class Operations implements Component
             throw rejection(result, TABLE_FLOW, tooLong);
         }
         return future;
+    }
+
+    /**
+     * Makes a single attempt at several table writes, which returns null if it has no capacity for all of them.
+     *
+     * @throws HearsayException if the writes are rejected.
+     */
+    public <T> T writeAll(final int count, final Supplier<T> attempt)
+    {
+        if (!isAccepting)
+        {
+            throw rejection(GossipClient.CLOSED, TABLE_FLOW, null);
+        }
+
+        final T result = futureLimit.hasCapacity(TABLE_FLOW, count) ? attempt.get() : null;
+        if (result == null)
+        {
+            throw backPressure("the node has no capacity for " + count + " table writes, so nothing was written.");
+        }
+        return result;
     }
 
     /** Returns the future of the receipt for a message that the node itself has just written to the main ring. */

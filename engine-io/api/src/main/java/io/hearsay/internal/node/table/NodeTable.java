@@ -22,6 +22,7 @@ import io.hearsay.engine.SharedTable;
 import io.hearsay.internal.client.ClientTable;
 import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.table.TableLimits;
+import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.node.message.Encoding;
 import io.hearsay.internal.node.send.Operations;
 import org.agrona.DirectBuffer;
@@ -67,9 +68,8 @@ public final class NodeTable<V> implements Table<V>
         view = new TableMap<>(
             reads,
             (key, value) -> writeOrThrow(key, encoding.encode(value), NodeTable::offerPut),
-            entries -> encodeAll(entries)
-                .forEach(entry -> writeOrThrow(entry.getKey(), entry.getValue(), NodeTable::offerPut)),
-            key -> writeOrThrow(key, EMPTY, NodeTable::offerRemoval),
+            entries -> writeAllOrThrow(encodeAll(entries), NodeTable::offerPut),
+            keys -> writeAllOrThrow(keys.stream().map(key -> Map.entry(key, EMPTY)).toList(), NodeTable::offerRemoval),
             operations::report);
     }
 
@@ -112,8 +112,33 @@ public final class NodeTable<V> implements Table<V>
     @Override
     public CompletableFuture<Void> putAll(final Map<String, ? extends V> entries)
     {
-        return operations.all(
-            encodeAll(entries).iterator(), entry -> write(entry.getKey(), entry.getValue(), NodeTable::offerPut));
+        final List<Map.Entry<String, byte[]>> encoded = encodeAll(entries);
+        return operations.reporting(() -> writeAll(encoded, () ->
+            operations.all(encoded.iterator(), entry -> write(entry.getKey(), entry.getValue(), NodeTable::offerPut))));
+    }
+
+    private void writeAllOrThrow(final List<Map.Entry<String, byte[]>> entries, final Write write)
+    {
+        writeAll(entries, () ->
+        {
+            entries.forEach(entry -> writeOrThrow(entry.getKey(), entry.getValue(), write));
+            return entries;
+        });
+    }
+
+    /** Runs the writes of the entries. A direct callback cannot wait between them, so it needs capacity for all. */
+    private <T> T writeAll(final List<Map.Entry<String, byte[]>> entries, final Supplier<T> writes)
+    {
+        if (entries.size() <= 1 || !DirectCall.isActive())
+        {
+            return writes.get();
+        }
+
+        synchronized (reads) // Every writer takes this lock before the client's write lock.
+        {
+            return operations.writeAll(entries.size(), () -> client.reservedTable(name).writeIfAllFit(
+                entries.stream().mapToInt(entry -> keyBytes(entry.getKey()).length + entry.getValue().length), writes));
+        }
     }
 
     /** Encodes and validates all entries, so that an invalid entry cannot cause a partial write. */

@@ -6,6 +6,7 @@ import java.util.AbstractSet;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.Spliterator;
@@ -32,14 +33,14 @@ final class TableMap<V> extends AbstractMap<String, V>
     private final TableReads<V> reads;
     private final BiConsumer<String, V> putAction;
     private final Consumer<Map<? extends String, ? extends V>> putAllAction;
-    private final Consumer<String> removeAction;
+    private final Consumer<Collection<String>> removeAction;
     private final Consumer<CodecException> onSkipped;
 
     TableMap(
         final TableReads<V> reads,
         final BiConsumer<String, V> putAction,
         final Consumer<Map<? extends String, ? extends V>> putAllAction,
-        final Consumer<String> removeAction,
+        final Consumer<Collection<String>> removeAction,
         final Consumer<CodecException> onSkipped)
     {
         this.reads = reads;
@@ -98,7 +99,7 @@ final class TableMap<V> extends AbstractMap<String, V>
     @Override
     public void clear()
     {
-        reads.copyKeys().forEach(removeAction);
+        removeAction.accept(reads.copyKeys());
     }
 
     @Override
@@ -197,7 +198,7 @@ final class TableMap<V> extends AbstractMap<String, V>
         final byte[] previous = bytes(key);
         if (previous != null)
         {
-            removeAction.accept((String)key);
+            removeAction.accept(List.of((String)key));
         }
         return previous;
     }
@@ -244,6 +245,36 @@ final class TableMap<V> extends AbstractMap<String, V>
         }
 
         @Override
+        public void clear()
+        {
+            TableMap.this.clear();
+        }
+
+        @Override
+        public boolean removeIf(final Predicate<? super String> filter)
+        {
+            return removeKeys(stream().filter(filter).toList());
+        }
+
+        @Override
+        public boolean removeAll(final Collection<?> keys)
+        {
+            return removeKeys(keys.stream().filter(this::contains).map(String.class::cast).distinct().toList());
+        }
+
+        @Override
+        public boolean retainAll(final Collection<?> keys)
+        {
+            return removeIf(Predicate.not(keys::contains));
+        }
+
+        private boolean removeKeys(final List<String> keys)
+        {
+            removeAction.accept(keys);
+            return !keys.isEmpty();
+        }
+
+        @Override
         public Spliterator<String> spliterator()
         {
             return Spliterators.spliteratorUnknownSize(iterator(), Spliterator.NONNULL | Spliterator.DISTINCT);
@@ -274,7 +305,7 @@ final class TableMap<V> extends AbstractMap<String, V>
                 public void remove()
                 {
                     keys.remove(); // Throws unless next() has been called.
-                    removeAction.accept(lastKey);
+                    removeAction.accept(List.of(lastKey));
                 }
             };
         }
