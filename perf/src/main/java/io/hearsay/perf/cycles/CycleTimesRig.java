@@ -27,7 +27,7 @@ import org.agrona.CloseHelper;
  * <li><code>entries</code> (1000000): the size of the tables, whose values have 100 bytes;</li>
  * <li><code>millis</code> (1500): the duration of each kind of traffic, and of its warm-up;</li>
  * <li><code>rounds</code> (1): the number of repetitions;</li>
- * <li><code>baseline</code> (none): a build that takes turns with this one; see {@link Build#withBaseline}.</li>
+ * <li><code>baseline</code> (none): a build that alternates with this one; see {@link Build#withBaseline}.</li>
  * </ul>
  */
 public final class CycleTimesRig implements Rig

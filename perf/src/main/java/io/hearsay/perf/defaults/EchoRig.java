@@ -18,7 +18,7 @@ import static io.hearsay.perf.defaults.ProcessCluster.percentile;
 /**
  * Measures a broadcast and its echo at 10,000 per second, with three processes for each of the <code>systems</code>
  * (nio, hearsay and hearsay-direct, which has direct topic listeners). Each cluster echoes for <code>warmup</code> (25)
- * seconds. The clusters then take turns in <code>slices</code> (35) measurements of 100 ms. A ratio compares a slice
+ * seconds. The clusters then alternate in <code>slices</code> (35) measurements of 100 ms. A ratio compares a slice
  * with the first system's slice of the same round.
  */
 public final class EchoRig implements Rig

@@ -21,7 +21,7 @@ import org.agrona.CloseHelper;
 
 /**
  * Measures the one-way latency of 64-byte messages from their scheduled time. Hearsay's polling API and Aeron, with one
- * driver per node, take turns in slices of 100 ms on spinning threads. The options and their defaults are:
+ * driver per node, alternate in slices of 100 ms on spinning threads. The options and their defaults are:
  * <ul>
  * <li><code>layouts</code> (invoked,runner,attached,per-thread): see {@link #layout};</li>
  * <li><code>rate</code> (10000): messages per second, where 0 measures maximum throughput;</li>

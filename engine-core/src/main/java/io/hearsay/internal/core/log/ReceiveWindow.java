@@ -183,7 +183,7 @@ public final class ReceiveWindow
         }
     }
 
-    /** Records that held messages have been removed from the log's index, so that they are missing again. */
+    /** Records that buffered messages have been removed from the log's index, so that they are missing again. */
     void discard(final int count)
     {
         acceptedCount -= count;

@@ -17,7 +17,7 @@ public final class PeerProgress
     {
         /** Receipts wait for the member, and the log retains its messages. */
         IN_SYNC,
-        /** The member lacks messages that settled without it. The log retains them, but receipts do not wait. */
+        /** The member is missing messages that settled without it. The log retains them, but receipts do not wait. */
         CATCHING_UP,
         /** The member has exceeded <code>maxLag</code>, so neither receipts nor the log wait for it. */
         LAGGING
@@ -121,7 +121,7 @@ public final class PeerProgress
         setbackNs = nowNs;
     }
 
-    /** Returns the time at which the member has to be told of its lag, or {@link CycleClock#NEVER}. */
+    /** Returns the time at which the member has to be notified of its lag, or {@link CycleClock#NEVER}. */
     public long noticeDueNs()
     {
         return noticeDueNs;

@@ -22,7 +22,7 @@ import static io.hearsay.internal.core.options.ProtocolParameters.GAP_TIMEOUT_NS
  * in either of two cases:
  * <ul>
  * <li>The publisher no longer has them, and no other peer has advertised them during a grace period. That
- * period ends early once every peer has been asked for them, and lacks them.</li>
+ * period ends early once every peer has responded to a request without them.</li>
  * <li>Requests have not filled any part of the hole for the gap timeout.</li>
  * </ul>
  * If only another peer's status shows that the messages exist, the gap is reported but the receive window does not
@@ -53,9 +53,9 @@ final class LossDetector
     private long skippedNs;
     private long begunNs;
 
-    /** The addresses of the peers that have shown during the grace period that they lack the first missing message. */
-    private final BitSet lacking = new BitSet(0);
-    private int askedCount;
+    /** The addresses of the peers that have responded during the grace period without the first missing message. */
+    private final BitSet missingAt = new BitSet(0);
+    private int requestedCount;
 
     /** True if an advertised hole has timed out, so that advertisements do not delay the other overdue holes. */
     private boolean isAdvertisingFutile;
@@ -77,19 +77,19 @@ final class LossDetector
         restartGrace();
     }
 
-    /** Returns the next peer to ask for a message that its publisher no longer has, or null if there is none. */
+    /** Returns the next peer from which to request a message that its publisher no longer has, or null. */
     Peer pollUnasked()
     {
-        return unavailableNs != 0 && askedCount < peers.ring().all().size() ?
-            peers.ring().all().get(askedCount++) : null;
+        return unavailableNs != 0 && requestedCount < peers.ring().all().size() ?
+            peers.ring().all().get(requestedCount++) : null;
     }
 
     /** Records a status that does not include the first missing message. */
-    void onLacking(final Peer peer)
+    void onMissingAt(final Peer peer)
     {
-        if (MemberRing.indexOf(peers.ring().all(), peer.position()) < askedCount)
+        if (MemberRing.indexOf(peers.ring().all(), peer.position()) < requestedCount)
         {
-            lacking.set(peer.address());
+            missingAt.set(peer.address());
         }
     }
 
@@ -106,8 +106,8 @@ final class LossDetector
     void restartGrace()
     {
         unavailableNs = 0;
-        lacking.clear();
-        askedCount = 0;
+        missingAt.clear();
+        requestedCount = 0;
     }
 
     /**
@@ -159,7 +159,8 @@ final class LossDetector
     private boolean isGraceOver(final long elapsedNs)
     {
         return elapsedNs >= graceNs ||
-            (elapsedNs >= graceNs / 2 || lacking.cardinality() >= peers.livePeerCount()) && !peers.hasUnreachablePeer();
+            (elapsedNs >= graceNs / 2 || missingAt.cardinality() >= peers.livePeerCount()) &&
+            !peers.hasUnreachablePeer();
     }
 
     private boolean declare(final Origin origin, final long limit)

@@ -147,7 +147,7 @@ final class LagLimit
             !needsNotice ? CycleClock.NEVER : progress.noticeDueNs() == CycleClock.NEVER ? 0 : progress.noticeDueNs());
     }
 
-    /** Returns true if the messages that only this member lacks take about half of the stream's share of the log. */
+    /** Returns true if the messages that only this member is missing take about half of the stream's log share. */
     private boolean isFillingLog(final PeerProgress progress, final long reference)
     {
         final SendWindow window = stream.origin().sendWindow();

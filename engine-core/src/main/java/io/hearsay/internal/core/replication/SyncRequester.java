@@ -175,7 +175,7 @@ final class SyncRequester
     {
         if (state == State.SWEEPING)
         {
-            // The sweep is a step of its own, so that the sessions that this node serves cannot starve it.
+            // The sweep is a separate step, so that the sessions that this node serves cannot starve it.
             budget.beginStep();
             state = reconciliation.sweep() ? State.FINISHED : state;
             return 1;

@@ -248,7 +248,7 @@ public final class TableSync
         }
         else if (isSessionDue(peer))
         {
-            // A node that is known to be missing entries, or whose source is about to leave, pulls at once.
+            // A node that is known to be missing entries, or whose source is about to leave, pulls immediately.
             if (!table.isComplete() || health.isMissingWrite() || peer.handover().isClosing())
             {
                 startSession(peer);

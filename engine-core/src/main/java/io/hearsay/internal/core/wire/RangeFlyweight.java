@@ -59,8 +59,8 @@ public final class RangeFlyweight
     public static final int UNDELIVERED = 8;
 
     /**
-     * Identifies the record with which a publisher tells a member that it trails the majority. The origin field is the
-     * member's ID, shifted left by one bit. Bit 0 is set if the member has exceeded <code>maxLag</code>.
+     * Identifies the record with which a publisher notifies a member that it trails the majority. The origin field is
+     * the member's ID, shifted left by one bit. Bit 0 is set if the member has exceeded <code>maxLag</code>.
      */
     public static final long LAG = HANDOVER + 1;
 

@@ -82,7 +82,7 @@ public final class TableFile implements TableMemory, AutoCloseable
     private final Runnable aheadTask = this::allocateAhead;
     /** The length of the memory that can be written. Nothing but allocation accesses the rest. */
     private volatile int allocatedLength;
-    /** The length of the memory that the table has asked for. */
+    /** The length of the memory that the table has requested. */
     private volatile int reservedLength;
     private Executor background;
     private boolean isClosed;

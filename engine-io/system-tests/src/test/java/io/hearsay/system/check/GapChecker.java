@@ -65,7 +65,7 @@ record GapChecker(History history, Consumer<Violation> report)
         history.lag().outOfSync(publisher, subscriber.node(), Interval.ALWAYS).forEach(episode ->
         {
             final long count = losses(subscriber, publisher, Subscriber.EVENTS, episode)
-                .filter(gap -> !isCutOff(subscriber.node(), publisher, gap.timeNs())).count();
+                .filter(gap -> !isPartitioned(subscriber.node(), publisher, gap.timeNs())).count();
             if (count > 2 * (2 + history.load().halfLogs(publisher, episode)))
             {
                 report.accept(new Violation(Rule.TOO_MANY_GAPS, subscriber.node(), publisher, null, episode,
@@ -74,8 +74,8 @@ record GapChecker(History history, Consumer<Violation> report)
         });
     }
 
-    /** A member that is cut off cannot repair its holes, so each of them times out as a separate gap. */
-    private boolean isCutOff(final NodeHistory node, final NodeHistory publisher, final long timeNs)
+    /** A partitioned member cannot repair its holes, so each of them times out as a separate gap. */
+    private boolean isPartitioned(final NodeHistory node, final NodeHistory publisher, final long timeNs)
     {
         return history.faults.outages(node, publisher, Interval.at(timeNs)).stream()
             .anyMatch(outage -> outage.covers(timeNs - Timeouts.PEER_NS, timeNs));

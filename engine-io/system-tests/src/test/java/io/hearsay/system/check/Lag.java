@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Determines when <code>maxLag</code> allows a publisher to go on without a member. The member must have trailed for
+ * Determines when <code>maxLag</code> allows a publisher to leave a member behind. The member must have trailed for
  * that long. Its deliveries show this for messages, and its faults stand in for table writes and ACKs.
  */
 final class Lag

@@ -89,7 +89,7 @@ class IsolationCheck
         {
             // The limit begins like a pause, in which the publisher must continue at its previous rate.
             RealTime.pass(ofSeconds(3));
-            a.call("probe forget receipt");
+            a.call("probe reset receipt");
             RealTime.pass(DURATION);
             assertIsolated();
             assertTimelyReceipts();

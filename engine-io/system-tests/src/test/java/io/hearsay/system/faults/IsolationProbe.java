@@ -53,7 +53,7 @@ final class IsolationProbe
         switch (words.get(0))
         {
             case "listen" -> listen();
-            case "forget" -> delaysNs.remove(words.get(1));
+            case "reset" -> delaysNs.remove(words.get(1));
             case "slow" -> listenerDelay = Duration.ofNanos(1_000 * Long.parseLong(words.get(1)));
             case "small" -> sendSmall(hearsay.member(words.get(1)).orElseThrow());
             case "bulk" ->

@@ -189,7 +189,7 @@ class RelayScenarioTest
         }
         cluster.run(10 * SECOND_NS);
 
-        // In a flood, the member stays behind, and receives pull responses instead of pushes.
+        // At maximum throughput, the member stays behind, and receives pull responses instead of pushes.
         long elapsedNs = 0;
         for (int i = 0; i < 4 * MESSAGES / BURST; i++)
         {

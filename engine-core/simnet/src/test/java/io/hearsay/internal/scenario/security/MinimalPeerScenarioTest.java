@@ -166,7 +166,7 @@ class MinimalPeerScenarioTest
             final int session = TableSyncFlyweight.session(message, 0);
             if (TableSyncFlyweight.type(message, 0) == TableSyncFlyweight.COMPARE)
             {
-                // An unanswered comparison also leads to a session.
+                // A comparison without a response also leads to a session.
                 return;
             }
 

@@ -25,7 +25,7 @@ import static io.hearsay.internal.core.options.ProtocolParameters.GAP_TIMEOUT_NS
  * <li>The messages precede the start position of a stream that is older than the node.</li>
  * <li>The publisher no longer has them, the grace period has passed, and no live peer advertises them.</li>
  * <li>They have been missing for the gap timeout.</li>
- * <li>The publisher has told the node that it exceeds <code>maxLag</code>.</li>
+ * <li>The publisher has notified the node that it exceeds <code>maxLag</code>.</li>
  * </ul>
  * The oracle reconstructs the evidence from the received datagrams and the node's clock. In doubtful cases it accepts
  * the gap, because it keeps only recent PullSync packets and cannot know which packets the node rejected.
@@ -195,7 +195,7 @@ final class GapOracle
         // One grace period covers all holes of a repair.
         final long graceStartNs = firstNs(unavailable, origin, firstLost.get(origin));
         if (liveCount > 1 && graceStartNs != LONG_AGO && atNs - graceStartNs < shortestGraceNs &&
-            lackingCount(origin, graceStartNs) < liveCount)
+            trailingCount(origin, graceStartNs) < liveCount)
         {
             return "other peers had only " + (atNs - graceStartNs) + " ns to advertise the message";
         }
@@ -205,9 +205,9 @@ final class GapOracle
     }
 
     /** Counts the peers that have sent a status without the first lost message since a given time. */
-    private int lackingCount(final long origin, final long sinceNs)
+    private int trailingCount(final long origin, final long sinceNs)
     {
-        final LongHashSet lacking = new LongHashSet();
+        final LongHashSet trailing = new LongHashSet();
         final long sequence = firstLost.get(origin);
         for (final Sync sync : syncs)
         {
@@ -218,11 +218,11 @@ final class GapOracle
                 if (StatusFlyweight.origin(view, at) == origin &&
                     (StatusFlyweight.first(view, at) > sequence || StatusFlyweight.highest(view, at) < sequence))
                 {
-                    lacking.add(sync.sender);
+                    trailing.add(sync.sender);
                 }
             }
         }
-        return lacking.size();
+        return trailing.size();
     }
 
     private boolean precedesStart(final long id, final long sequence)

@@ -14,8 +14,8 @@ import io.hearsay.internal.host.Host;
 import org.agrona.ErrorHandler;
 
 /**
- * Runs the calls of direct mailboxes on the engine thread, where the mailboxes take turns. The pool runs the calls if
- * the node has no running engine of its own. The conductor never runs them, so it can still report a blocked callback
+ * Runs the calls of direct mailboxes on the engine thread in round-robin order. The pool runs the calls if
+ * the node does not own a running engine. The conductor never runs them, so it can still report a blocked callback
  * and enforce timeouts. Thread-safe.
  * <p>
  * A call cannot wait for capacity, so a mailbox's turn is held while the output of its previous call is backed up.

@@ -15,7 +15,7 @@ import org.agrona.CloseHelper;
 
 /**
  * Runs the calls to one listener in order and one at a time, on the shared pool, the listener's executor or the engine
- * thread. The queue has no limit of its own, so its user must observe {@link #load()}. Thread-safe. The lock is never
+ * thread. The queue itself is unbounded, so its user must observe {@link #load()}. Thread-safe. The lock is never
  * held during a call.
  */
 public final class Mailbox
@@ -316,7 +316,7 @@ public final class Mailbox
         }
     }
 
-    /** Submits a turn that has been held for the given time. Returns false if it must wait longer. */
+    /** Submits a turn that has been delayed for the given time. Returns false if it must wait longer. */
     boolean tryResume(final long heldNs)
     {
         if (mustWait(heldNs))

@@ -227,7 +227,7 @@ public final class Operations implements Component
         if (timeoutNs > 0 && DirectCall.isActive())
         {
             holdWhile(TABLE_FLOW, () ->
-                tablePosition - client.publishedPosition(MAIN_RING) > TABLE_BACKLOG_LENGTH || lacksPermit(TABLE_FLOW));
+                tablePosition - client.publishedPosition(MAIN_RING) > TABLE_BACKLOG_LENGTH || hasNoPermit(TABLE_FLOW));
         }
         if (result < 0)
         {
@@ -281,7 +281,7 @@ public final class Operations implements Component
         }), Long.MAX_VALUE);
         if (DirectCall.isActive())
         {
-            holdWhile(name, () -> topics.isHalfFull(name) || isPaced(name, TopicRates.ALL_NODES) || lacksPermit(name));
+            holdWhile(name, () -> topics.isHalfFull(name) || isPaced(name, TopicRates.ALL_NODES) || hasNoPermit(name));
         }
         if (result < 0)
         {
@@ -303,7 +303,7 @@ public final class Operations implements Component
         return pacer != null && !pacer.isOpen(host.nanoTime());
     }
 
-    private boolean lacksPermit(final Object flow)
+    private boolean hasNoPermit(final Object flow)
     {
         return withPermit(flow, 1, permit -> GossipClient.BACK_PRESSURED) == TOO_MANY_FUTURES;
     }
