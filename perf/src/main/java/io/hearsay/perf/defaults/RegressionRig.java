@@ -35,7 +35,7 @@ public final class RegressionRig implements Rig
     private static final int POLLING_WARM_UP_SECONDS = 20;
     private static final int POLLING_SLICES = 41;
     private static final int TYPED_WARM_UP_SECONDS = 35;
-    private static final int TYPED_SLICES = 7;
+    private static final int TYPED_SLICES = 15;
     private static final List<String> POLLING_TIMES = List.of("polled message ns", "polled request ns");
     private static final String POLLING_ALLOCATION = "bytes per polled message";
 
