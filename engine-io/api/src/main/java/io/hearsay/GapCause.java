@@ -28,7 +28,10 @@ public enum GapCause
     INCOMPLETE("a fragmented message could not be reassembled"),
 
     /** The client has reattached to an engine, and may have missed messages from any publisher in the meantime. */
-    DISCONNECTED("the client was disconnected from the engine");
+    DISCONNECTED("the client was disconnected from the engine"),
+
+    /** A durable subscription has skipped a message after {@link SubscriptionOptions#maxAttempts(int)} calls. */
+    LISTENER_FAILED("the listener failed in all its attempts");
 
     private final String explanation;
 

@@ -129,6 +129,14 @@ public interface Hearsay extends AutoCloseable
     Health health();
 
     /**
+     * Lists this node's {@linkplain SubscriptionOptions#durable(String) durable subscriptions}, including the stored
+     * positions that have no listener.
+     *
+     * @return an immutable list in the order of topic and name, which is empty before the node has started.
+     */
+    List<DurableSubscriptionStatus> durableSubscriptions();
+
+    /**
      * Returns a topic for text messages.
      *
      * @param name the name, 1 to 200 bytes in UTF-8.

@@ -47,8 +47,8 @@ public interface Message<T>
     boolean isLocal();
 
     /**
-     * Returns whether a listener may already have been called with this message before the node restarted. This is
-     * possible only for a node with a journal, after a crash or a shutdown that could not wait for the listener.
+     * Returns whether a listener may already have been called with this message. This is possible only for a durable
+     * subscription, after a failed call, a crash, or a shutdown that could not wait for the listener.
      *
      * @return false if this is certainly the first delivery of the message to a durable subscription.
      */

@@ -16,23 +16,31 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SubscriptionOptions
 {
-    private static final SubscriptionOptions DEFAULTS = new SubscriptionOptions(null, null, false, null);
+    private static final int MAX_NAME_LENGTH = 200;
+    private static final SubscriptionOptions DEFAULTS =
+        new SubscriptionOptions(null, null, false, null, null, Integer.MAX_VALUE);
 
     private final @Nullable Executor executor;
     private final @Nullable Consumer<? super Gap> gapListener;
     private final boolean skipsWhenSlow;
     private final @Nullable Instant replayStart;
+    private final @Nullable String durableName;
+    private final int maxAttempts;
 
     private SubscriptionOptions(
         final @Nullable Executor executor,
         final @Nullable Consumer<? super Gap> gapListener,
         final boolean skipsWhenSlow,
-        final @Nullable Instant replayStart)
+        final @Nullable Instant replayStart,
+        final @Nullable String durableName,
+        final int maxAttempts)
     {
         this.executor = executor;
         this.gapListener = gapListener;
         this.skipsWhenSlow = skipsWhenSlow;
         this.replayStart = replayStart;
+        this.durableName = durableName;
+        this.maxAttempts = maxAttempts;
     }
 
     /**
@@ -54,8 +62,8 @@ public final class SubscriptionOptions
      */
     public SubscriptionOptions executor(final Executor newExecutor)
     {
-        return new SubscriptionOptions(
-            Objects.requireNonNull(newExecutor, "executor"), gapListener, skipsWhenSlow, replayStart);
+        Objects.requireNonNull(newExecutor, "executor");
+        return new SubscriptionOptions(newExecutor, gapListener, skipsWhenSlow, replayStart, durableName, maxAttempts);
     }
 
     /**
@@ -67,8 +75,8 @@ public final class SubscriptionOptions
      */
     public SubscriptionOptions onGap(final Consumer<? super Gap> listener)
     {
-        return new SubscriptionOptions(
-            executor, Objects.requireNonNull(listener, "listener"), skipsWhenSlow, replayStart);
+        Objects.requireNonNull(listener, "listener");
+        return new SubscriptionOptions(executor, listener, skipsWhenSlow, replayStart, durableName, maxAttempts);
     }
 
     /**
@@ -80,7 +88,7 @@ public final class SubscriptionOptions
      */
     public SubscriptionOptions skipWhenSlow(final boolean isEnabled)
     {
-        return new SubscriptionOptions(executor, gapListener, isEnabled, replayStart);
+        return new SubscriptionOptions(executor, gapListener, isEnabled, replayStart, durableName, maxAttempts);
     }
 
     /**
@@ -94,7 +102,71 @@ public final class SubscriptionOptions
      */
     public SubscriptionOptions replaySince(final Instant time)
     {
-        return new SubscriptionOptions(executor, gapListener, skipsWhenSlow, Objects.requireNonNull(time, "time"));
+        Objects.requireNonNull(time, "time");
+        return new SubscriptionOptions(executor, gapListener, skipsWhenSlow, time, durableName, maxAttempts);
+    }
+
+    /**
+     * Makes the subscription durable. The node keeps one position for the topic and the name in its journal, until the
+     * application {@linkplain Topic#deleteDurableSubscription deletes} it. A new name begins with new messages, and a
+     * known name resumes at its position, or with a gap if the journal's retention has passed that position.
+     * <p>
+     * The position passes a broadcast only when the listener has succeeded. If the listener or the codec throws, the
+     * message is retried immediately, and then with a delay that doubles from 50 ms to 10 s. Later messages wait in the
+     * journal. One-way messages are not retried.
+     * <p>
+     * Subscribing, or starting the node, throws an {@link IllegalStateException} if the node has no journal, is
+     * attached to another engine, or already has a listener with this topic and name.
+     *
+     * @param name identifies the subscription among those of its topic on this node, with 1 to 200 characters.
+     * @return the modified options.
+     * @throws IllegalArgumentException if the name is blank or too long.
+     */
+    public SubscriptionOptions durable(final String name)
+    {
+        if (Objects.requireNonNull(name, "name").isBlank() || name.length() > MAX_NAME_LENGTH)
+        {
+            throw new IllegalArgumentException("Invalid name \"" + name + "\" for a durable subscription. Use 1 to " +
+                MAX_NAME_LENGTH + " characters that are not all white space.");
+        }
+        return new SubscriptionOptions(executor, gapListener, skipsWhenSlow, replayStart, name, maxAttempts);
+    }
+
+    /**
+     * Limits the calls of a {@linkplain #durable(String) durable} listener for one message. When the last has failed,
+     * the subscription skips the message with a {@link GapCause#LISTENER_FAILED} gap. A restart resets the count.
+     *
+     * @param count the number of calls, including the first. The default, {@link Integer#MAX_VALUE}, is unlimited.
+     * @return the modified options.
+     * @throws IllegalArgumentException if the count is not positive.
+     */
+    public SubscriptionOptions maxAttempts(final int count)
+    {
+        if (count < 1)
+        {
+            throw new IllegalArgumentException("Invalid maxAttempts " + count + ". Use 1 to disable retries.");
+        }
+        return new SubscriptionOptions(executor, gapListener, skipsWhenSlow, replayStart, durableName, count);
+    }
+
+    /**
+     * Returns the value of the {@link #maxAttempts(int)} option.
+     *
+     * @return the number of calls, or {@link Integer#MAX_VALUE} if it is unlimited.
+     */
+    public int maxAttempts()
+    {
+        return maxAttempts;
+    }
+
+    /**
+     * Returns the value of the {@link #durable(String)} option.
+     *
+     * @return the name, or null if the subscription is not durable.
+     */
+    public @Nullable String durableName()
+    {
+        return durableName;
     }
 
     /**

@@ -2,8 +2,10 @@ package io.hearsay;
 
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A named channel whose messages reach every member. A topic needs no setup and holds no resources unless it has
@@ -115,6 +117,8 @@ public interface Topic<T>
      * @param listener receives the messages.
      * @param options  the options of this subscription.
      * @return the subscription.
+     * @throws IllegalArgumentException if the options contradict each other.
+     * @throws IllegalStateException if the node cannot provide the durability or the replay that the options request.
      * @throws NodeClosedException if the node is closed.
      */
     Subscription subscribe(Consumer<? super Message<T>> listener, SubscriptionOptions options);
@@ -130,4 +134,30 @@ public interface Topic<T>
      * @see Hearsay#directExecutor()
      */
     Subscription subscribe(Consumer<? super Message<T>> listener, Executor executor);
+
+    /**
+     * Works like {@link #subscribe(Consumer, SubscriptionOptions)} for a listener that finishes asynchronously. The
+     * listener receives the next message when its stage has completed, and occupies no thread until then. A stage that
+     * fails has the same effect as a listener that throws.
+     *
+     * @param listener receives the messages, and must not return null.
+     * @param options  the options of this subscription.
+     * @return the subscription.
+     * @throws IllegalArgumentException if the options contradict each other.
+     * @throws IllegalStateException if the node cannot provide the durability or the replay that the options request.
+     * @throws NodeClosedException if the node is closed.
+     */
+    Subscription subscribeAsync(
+        Function<? super Message<T>, ? extends CompletionStage<?>> listener, SubscriptionOptions options);
+
+    /**
+     * Deletes this node's position of a {@linkplain SubscriptionOptions#durable(String) durable subscription}. A later
+     * subscription with that name begins with new messages.
+     *
+     * @param name the name of the subscription.
+     * @return false if the node has no such position.
+     * @throws IllegalStateException if the node has not been started, or the subscription has not been closed.
+     * @throws NodeClosedException if the node is closed.
+     */
+    boolean deleteDurableSubscription(String name);
 }

@@ -82,7 +82,8 @@ public final class Warning extends IllegalStateException
         NO_ENGINE_DIRECTORY(Level.WARNING),
         JOURNAL_OUT_OF_MEMORY(Level.ERROR),
         REPLAY_FAILED(Level.ERROR),
-        POSITION_DISCARDED(Level.ERROR),
+        LISTENER_FAILED(Level.ERROR),
+        CRASH_LOOP(Level.ERROR),
 
         // Security
         KEY_FILE_REFUSED(Level.ERROR),

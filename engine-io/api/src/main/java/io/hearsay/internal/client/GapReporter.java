@@ -127,6 +127,7 @@ final class GapReporter implements GapHandler
             case UNDELIVERABLE -> "Check that the destination is a member, because a restart changes its node ID.";
             case INCOMPLETE -> "Send smaller messages, or increase -Xmx, which also limits the reassembly memory.";
             case DISCONNECTED -> "To miss no broadcasts while reattaching, read the journal with history(...).";
+            case LISTENER_FAILED -> "Fix the listener, or increase maxAttempts.";
         };
     }
 }

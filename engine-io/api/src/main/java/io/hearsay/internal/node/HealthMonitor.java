@@ -6,7 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 
 import io.hearsay.Health;
 import io.hearsay.Hearsay;
@@ -48,6 +48,7 @@ final class HealthMonitor implements Component
     private final GapListeners gaps;
     private final StateListeners states;
     private final BooleanSupplier isSynced;
+    private final Supplier<List<String>> subscriptionNotices;
     private List<String> reported = new ArrayList<>();
     private boolean hasFailedSinceTimer;
     private String lastFailure;
@@ -64,7 +65,8 @@ final class HealthMonitor implements Component
         final Lifecycle lifecycle,
         final GapListeners gaps,
         final StateListeners states,
-        final BooleanSupplier isSynced)
+        final BooleanSupplier isSynced,
+        final Supplier<List<String>> subscriptionNotices)
     {
         this.client = client;
         this.engine = engine;
@@ -76,6 +78,7 @@ final class HealthMonitor implements Component
         this.gaps = gaps;
         this.states = states;
         this.isSynced = isSynced;
+        this.subscriptionNotices = subscriptionNotices;
     }
 
     /** Records an exception from a component, and reports it unless it repeats the previous one. */
@@ -203,8 +206,10 @@ final class HealthMonitor implements Component
 
     private List<String> notices()
     {
-        return Stream.concat(client.notices().stream(), gaps.overrunTopics().stream().map(HealthLine::overrunNotice))
-            .toList();
+        final List<String> notices = new ArrayList<>(client.notices());
+        gaps.overrunTopics().forEach(topic -> notices.add(HealthLine.overrunNotice(topic)));
+        notices.addAll(subscriptionNotices.get());
+        return List.copyOf(notices);
     }
 
     private List<String> problems()

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 import io.hearsay.ClearCause;
 import io.hearsay.Codec;
+import io.hearsay.DurableSubscriptionStatus;
 import io.hearsay.Endpoint;
 import io.hearsay.Gap;
 import io.hearsay.Health;
@@ -60,7 +61,8 @@ import io.hearsay.internal.node.table.NodeTable;
 import io.hearsay.internal.node.table.TableCache;
 import io.hearsay.internal.node.table.Tables;
 import io.hearsay.internal.node.table.Watchers;
-import io.hearsay.internal.node.topic.DurableTopics;
+import io.hearsay.internal.node.topic.DurableSubscriptions;
+import io.hearsay.internal.node.topic.JournalSource;
 import io.hearsay.internal.node.topic.NodeTopic;
 import io.hearsay.internal.node.topic.OneWayCalls;
 import io.hearsay.internal.node.topic.Subscriptions;
@@ -84,7 +86,7 @@ public final class Node implements Hearsay
     private final GapListeners gaps;
     private final StateListeners states;
     private final Operations operations;
-    private final DurableTopics durableTopics;
+    private final DurableSubscriptions durables;
     private final Subscriptions subscriptions;
     private final Watchers watchers;
     private final TableCache tableCache;
@@ -113,8 +115,9 @@ public final class Node implements Hearsay
         members = new MemberListeners(registrations, memberMap);
         gaps = new GapListeners(registrations, this::onMessageGap, members::isPresent, errors, host.nanoTime());
         states = new StateListeners(registrations);
-        monitor =
-            new HealthMonitor(client, engine, callbacks, host.nanoTime(), lifecycle, gaps, states, this::isReady);
+        durables = new DurableSubscriptions(new JournalSource(host, client, members, gaps, errors), isAttached);
+        monitor = new HealthMonitor(
+            client, engine, callbacks, host.nanoTime(), lifecycle, gaps, states, this::isReady, durables::notices);
         final TopicRates rates = new TopicRates(host, client, errors);
         final Diagnosis diagnosis = new Diagnosis(client, memberMap, rates);
         gaps.explainer(diagnosis::explainGap);
@@ -123,8 +126,7 @@ public final class Node implements Hearsay
             new FutureLimit(completions, callbacks::isCurrentThread), rates, diagnosis, errors, isAttached);
         final TopicSubscription.Context topicContext =
             new TopicSubscription.Context(callbacks.mailboxes, rates, gaps, new OneWayCalls(client), errors);
-        durableTopics = new DurableTopics(host, client, members, gaps, errors);
-        subscriptions = new Subscriptions(registrations, topicContext, durableTopics);
+        subscriptions = new Subscriptions(registrations, topicContext, durables);
         watchers = new Watchers(registrations);
         tableCache = new TableCache(client, settings.get(EngineOption.TABLE_LENGTH), host.nanoTime());
         directory = new EndpointDirectory(host, client, operations, completions, memberMap);
@@ -143,7 +145,7 @@ public final class Node implements Hearsay
             new Inbox(lifecycle, client, callbacks.mailboxes, members, gaps, this::onMessage, invalidations.lease);
         final Tables tables = new Tables(client, watchers, tableCache, directory::isSynced);
         final Topics topics = new Topics(
-            lifecycle, subscriptions, durableTopics, topicContext, directory::isSynced, inbox::isCaughtUp, isAttached);
+            lifecycle, subscriptions, durables, topicContext, directory::isSynced, inbox::isCaughtUp, isAttached);
         final Endpoints endpoints = new Endpoints(
             lifecycle, client.requests(), directory, responders, requester, monitor::wasRunning,
             () -> isAttached ? null : members.present());
@@ -206,7 +208,7 @@ public final class Node implements Hearsay
         {
             final ClientContext context = new ClientContext().reattach(true).deliverLocal(true)
                 .errorHandler(callbacks.errors).gapHandler(gaps).requestHandler(responders);
-            durableTopics.start(engine.connect(context, memberMap), host.time());
+            durables.start(engine.connect(context, memberMap));
             responders.requireAuthorized();
             conductor.start(engine.owned() != null, this::abort);
         }
@@ -238,6 +240,12 @@ public final class Node implements Hearsay
     public Health health()
     {
         return monitor.health();
+    }
+
+    @Override
+    public List<DurableSubscriptionStatus> durableSubscriptions()
+    {
+        return durables.statuses();
     }
 
     @Override

@@ -1,5 +1,12 @@
 package io.hearsay.internal.cli;
 
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
 import io.hearsay.GapCause;
 import io.hearsay.Member;
 import io.hearsay.MemberHandler;
@@ -10,13 +17,6 @@ import io.hearsay.engine.TopicName;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.status.Amounts;
 import org.agrona.DirectBuffer;
-
-import java.io.PrintStream;
-import java.io.PrintWriter;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -197,7 +197,7 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
         final String count = isOne ? "1 message" : last + " messages";
         return switch (cause)
         {
-            case DISCONNECTED -> "Messages may be missing: " + cause.explanation();
+            case DISCONNECTED, LISTENER_FAILED -> "Messages may be missing: " + cause.explanation();
             case LOST -> "Lost " + messages + ": no reachable node has a copy.";
             case NOT_IN_JOURNAL -> last == 0 ? "Part of the journal has been deleted or cannot be read." :
                 "The journal skipped " + count + " while it was blocked.";

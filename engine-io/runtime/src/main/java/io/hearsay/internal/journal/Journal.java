@@ -61,7 +61,7 @@ public final class Journal implements MessageJournal, AutoCloseable
     private final Signal signal;
     private final boolean isSyncedPerBatch;
     private final long openedPosition;
-    private Map<String, TopicPosition> positions = Map.of();
+    private Map<StoredPosition.Key, StoredPosition> positions = Map.of();
 
     /** The maintenance thread, or null if the caller or a simulation runs the journal's maintenance work instead. */
     private Thread thread;
@@ -90,9 +90,9 @@ public final class Journal implements MessageJournal, AutoCloseable
         catalog = new SegmentCatalog(context, recovery, history, notices);
         stored.restore(recovery.segments, history);
         members = new RememberedMembers(context, damage);
-        positionFile = new StateFile(context, TopicPosition.FILE_NAME, damage);
+        positionFile = new StateFile(context, StoredPosition.FILE_NAME, damage);
         if (positionFile.exists() && !positionFile.read(
-            contents -> positions = TopicPosition.decode(contents, openedPosition), "The listeners get a gap."))
+            contents -> positions = StoredPosition.decode(contents, openedPosition), "The listeners get a gap."))
         {
             positions = null;
         }
@@ -343,18 +343,18 @@ public final class Journal implements MessageJournal, AutoCloseable
         return members.descriptionOf(nodeId);
     }
 
-    /** Returns the positions of the durable topics when the journal was opened, or null if they are lost. */
-    public Map<String, TopicPosition> restorePositions()
+    /** Returns the positions of the durable subscriptions when the journal was opened, or null if they are lost. */
+    public Map<StoredPosition.Key, StoredPosition> restorePositions()
     {
         return positions;
     }
 
     /** Stores the first positions of this process before any message is delivered. A failure is retried later. */
-    public void storeInitialPositions(final Map<String, TopicPosition> topics)
+    public void storeInitialPositions(final Map<StoredPosition.Key, StoredPosition> topics)
     {
         try
         {
-            positionFile.replace(TopicPosition.encode(topics));
+            positionFile.replace(StoredPosition.encode(topics));
         }
         catch (final IOException ignore)
         {
@@ -363,9 +363,16 @@ public final class Journal implements MessageJournal, AutoCloseable
     }
 
     /** Stores positions in the background, and at the latest when the journal closes. Thread-safe. */
-    public void storePositions(final Map<String, TopicPosition> topics)
+    public void storePositions(final Map<StoredPosition.Key, StoredPosition> topics)
     {
-        positionFile.offer(TopicPosition.encode(topics));
+        positionFile.offer(StoredPosition.encode(topics));
+        signal.signal();
+    }
+
+    /** Returns true if the latest positions have been written. Thread-safe. */
+    public boolean arePositionsStored()
+    {
+        return positionFile.isFlushed();
     }
 
     public Path directory()

@@ -127,6 +127,11 @@ final class StateFile
         offered.set(contents);
     }
 
+    boolean isFlushed()
+    {
+        return offered.get() == null;
+    }
+
     /** Writes the offered contents, and returns false if there are none. They remain offered after a failure. */
     boolean flush() throws IOException
     {

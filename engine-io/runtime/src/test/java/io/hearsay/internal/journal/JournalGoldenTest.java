@@ -22,8 +22,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 class JournalGoldenTest
 {
     private static final String FORMAT = "journal";
-    private static final Map<String, TopicPosition> POSITIONS =
-        Map.of("orders", new TopicPosition(64, Map.of(1L, 2L), true));
+    private static final Map<StoredPosition.Key, StoredPosition> POSITIONS =
+        Map.of(new StoredPosition.Key("orders", "billing"), new StoredPosition(64, Map.of(1L, 2L), true, 3));
 
     @TempDir
     Path directory;

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -26,6 +27,7 @@ import io.hearsay.system.fixture.SimulatedFixture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,6 +42,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class DurableSubscriptionTest extends SimulatedFixture
 {
     private static final String TOPIC = "orders";
+    private static final SubscriptionOptions DURABLE = SubscriptionOptions.defaults().durable("billing");
 
     private final SimulatedDisk disk = simulation.newDisk("journal");
     private final List<Message<String>> processed = new ArrayList<>();
@@ -69,8 +72,22 @@ class DurableSubscriptionTest extends SimulatedFixture
 
     private void startListening()
     {
-        start(created -> created.topic(TOPIC).subscribe(this::process));
+        startReady(created -> created.topic(TOPIC).subscribe(this::process, DURABLE));
+    }
+
+    private void startReady(final Consumer<Hearsay> beforeStart)
+    {
+        start(beforeStart);
         await(() -> node.state() == Hearsay.State.RUNNING, "the node to be ready");
+    }
+
+    private void failIf(final boolean isDown, final Message<String> message)
+    {
+        if (isDown)
+        {
+            throw new IllegalStateException("the database is down");
+        }
+        process(message);
     }
 
     private void process(final Message<String> message)
@@ -113,7 +130,7 @@ class DurableSubscriptionTest extends SimulatedFixture
             {
                 created.close();
                 process(message);
-            }, Hearsay.directExecutor());
+            }, DURABLE.executor(Hearsay.directExecutor()));
             created.topic(TOPIC).subscribe(message -> {}, Hearsay.directExecutor());
         });
         await(() -> node.state() == Hearsay.State.RUNNING, "the node to be ready");
@@ -122,7 +139,7 @@ class DurableSubscriptionTest extends SimulatedFixture
         await(() -> process.threadCount() == 0, "the node to close");
 
         listenerTime = Duration.ZERO;
-        start(created -> created.topic(TOPIC).subscribe(this::process, Hearsay.directExecutor()));
+        start(created -> created.topic(TOPIC).subscribe(this::process, DURABLE.executor(Hearsay.directExecutor())));
         await(() -> node.state() == Hearsay.State.RUNNING, "the node to be ready");
         publish(publisher, 5, 30);
 
@@ -157,7 +174,7 @@ class DurableSubscriptionTest extends SimulatedFixture
         get(publisher.topic(TOPIC).publish("missed"));
 
         seedAddress = "";
-        start(created -> created.topic(TOPIC).subscribe(this::process));
+        start(created -> created.topic(TOPIC).subscribe(this::process, DURABLE));
         simulation.network().partition(List.of(process.address()), List.of(host("publisher").address()));
         simulation.run(ofMillis(3_500));
         assertEquals(Hearsay.State.SYNCING, node.state());
@@ -178,9 +195,8 @@ class DurableSubscriptionTest extends SimulatedFixture
 
         node.close();
         publish(publisher, 300, 310);
-        start(created -> created.topic(TOPIC).subscribe(this::process));
+        start(created -> created.topic(TOPIC).subscribe(this::process, DURABLE));
         simulation.run(ofMillis(500));
-        assertEquals(Hearsay.State.SYNCING, node.state());
         node.close();
         assertTrue(processed.size() < 300);
         startListening();
@@ -193,7 +209,7 @@ class DurableSubscriptionTest extends SimulatedFixture
         assertEquals(List.of(), List.copyOf(errors));
     }
 
-    /** Catching up does not observe topic rates, so the backlog exceeds all mailboxes. One restart ends a spill. */
+    /** Catching up does not observe topic rates, so the backlog exceeds all mailboxes. One restart ends a replay. */
     @ParameterizedTest
     @ValueSource(ints = {0, 500, 800})
     void shouldLoseNothingOfABacklogThatOverflowsTheMailbox(final int restartCount)
@@ -210,10 +226,10 @@ class DurableSubscriptionTest extends SimulatedFixture
         }
         listenerTime = ofMillis(20);
 
-        start(created -> created.topic(TOPIC).subscribe(this::process));
+        start(created -> created.topic(TOPIC).subscribe(this::process, DURABLE));
         await(() -> processed.size() >= restartCount, "a part of the backlog");
         node.close();
-        start(created -> created.topic(TOPIC).subscribe(this::process));
+        start(created -> created.topic(TOPIC).subscribe(this::process, DURABLE));
         await(() -> processed.size() >= 1_200, "the backlog");
         publish(publisher, 1_200, 1_201);
         await(() -> processed.size() > 1_200, "a live message");
@@ -235,7 +251,7 @@ class DurableSubscriptionTest extends SimulatedFixture
         {
             block();
             process(message);
-        }));
+        }, DURABLE));
         await(() -> node.state() == Hearsay.State.RUNNING, "the node to be ready");
 
         publish(publisher, 0, 2_000);
@@ -295,31 +311,29 @@ class DurableSubscriptionTest extends SimulatedFixture
         assertFalse(processed.get(300 - first).isRedelivered());
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldResumeATopicAtItsSlowestListener(final boolean exceedsCloseTimeout)
+    @Test
+    void shouldResumeEachNameAtItsOwnPosition()
     {
         final Hearsay publisher = startPublisher();
         final List<Message<String>> fast = new ArrayList<>();
         final Consumer<Hearsay> subscribe = created ->
         {
-            created.topic(TOPIC).subscribe(fast::add);
-            created.topic(TOPIC).subscribe(this::process);
+            created.topic(TOPIC).subscribe(fast::add, DURABLE.durable("audit"));
+            created.topic(TOPIC).subscribe(this::process, DURABLE);
         };
-        listenerTime = ofMillis(exceedsCloseTimeout ? 55 : 20);
+        listenerTime = ofMillis(55);
         start(subscribe);
         assertTrue(node.awaitInitialSync(LONG));
         publish(publisher, 0, 100);
         node.close();
-        fast.clear();
+        assertTrue(processed.size() < 100);
 
         start(subscribe);
         await(() -> numbers().contains(99), "the backlog");
         node.close();
 
         assertEquals(range(0, 100), numbers());
-        assertEquals(exceedsCloseTimeout, !fast.isEmpty());
-        assertTrue(fast.stream().allMatch(Message::isRedelivered));
+        assertEquals(100, fast.size());
     }
 
     @Test
@@ -327,7 +341,7 @@ class DurableSubscriptionTest extends SimulatedFixture
     {
         final Hearsay publisher = startPublisher();
         final List<Subscription> subscriptions = new ArrayList<>();
-        start(created -> subscriptions.add(created.topic(TOPIC).subscribe(this::process)));
+        start(created -> subscriptions.add(created.topic(TOPIC).subscribe(this::process, DURABLE)));
         assertTrue(node.awaitInitialSync(LONG));
         publish(publisher, 0, 5);
         await(() -> processed.size() == 5, "the first messages");
@@ -342,20 +356,156 @@ class DurableSubscriptionTest extends SimulatedFixture
         assertEquals(range(0, 10), numbers());
     }
 
-    @Test
-    void shouldWarnOnceIfATopicLosesItsPosition()
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepAPositionWithoutAListener(final boolean subscribesAfterStart)
     {
+        final Hearsay publisher = startPublisher();
+        startReady(created -> {});
+        node.topic(TOPIC).subscribe(this::process, DURABLE);
+        publish(publisher, 0, 10);
+        node.close();
+        startReady(created -> created.topic("ordres").subscribe(this::process, DURABLE));
+        publish(publisher, 10, 50);
+        assertFalse(node.durableSubscriptions().get(0).isSubscribed());
+        node.close();
+
+        if (subscribesAfterStart)
+        {
+            startReady(created -> {});
+            node.topic(TOPIC).subscribe(this::process, DURABLE);
+        }
+        else
+        {
+            startListening();
+        }
+        publish(publisher, 50, 100);
+        await(() -> processed.size() >= 100, "the backlog");
+        node.close();
+
+        assertEquals(range(0, 100), numbers());
+        assertTrue(processed.stream().noneMatch(Message::isRedelivered));
+        assertEquals(List.of(), List.copyOf(errors));
+    }
+
+    @Test
+    void shouldResumeAClosedNameUntilItIsDeleted()
+    {
+        final Hearsay publisher = startPublisher();
+        startReady(created -> {});
+        final Topic<String> topic = node.topic(TOPIC);
+        topic.subscribe(this::process, DURABLE).close();
+        publish(publisher, 0, 5);
+        simulation.run(ofSeconds(1));
+        final Subscription second = topic.subscribe(this::process, DURABLE);
+        await(() -> processed.size() == 5, "the backlog");
+        assertThrows(IllegalStateException.class, () -> topic.subscribe(this::process, DURABLE));
+        assertThrows(IllegalStateException.class, () -> topic.deleteDurableSubscription("billing"));
+        second.close();
+        publish(publisher, 100, 105);
+
+        assertTrue(topic.deleteDurableSubscription("billing"));
+        assertFalse(topic.deleteDurableSubscription("billing"));
+        node.close();
+        startListening();
+        publish(publisher, 5, 6);
+        node.close();
+
+        assertEquals(range(0, 6), numbers());
+    }
+
+    @Test
+    void shouldRejectANameThatCannotBeDurable()
+    {
+        final Topic<String> topic = join("a").topic(TOPIC);
+
+        assertTrue(assertThrows(IllegalStateException.class, () -> topic.subscribe(this::process, DURABLE))
+            .getMessage().contains("has no journal"));
+        for (final SubscriptionOptions options : List.of(
+            DURABLE.skipWhenSlow(true), DURABLE.replaySince(Instant.EPOCH),
+            SubscriptionOptions.defaults().maxAttempts(2)))
+        {
+            assertThrows(IllegalArgumentException.class, () -> topic.subscribe(this::process, options));
+        }
+        assertThrows(IllegalArgumentException.class, () -> DURABLE.durable(" "));
+        assertThrows(IllegalArgumentException.class, () -> DURABLE.maxAttempts(0));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void shouldRetryDuringAnOutageWithoutDelayingAnythingElse(final boolean isAsync, final boolean isDirect)
+    {
+        final Hearsay publisher = startPublisher();
+        final AtomicBoolean isDown = new AtomicBoolean(true);
+        final Consumer<Message<String>> save = message -> failIf(isDown.get(), message);
+        final SubscriptionOptions options = isDirect ? DURABLE.executor(Hearsay.directExecutor()) : DURABLE;
+        final Consumer<Hearsay> subscribe = !isAsync ? created -> created.topic(TOPIC).subscribe(save, options) :
+            created -> created.topic(TOPIC).subscribeAsync(
+                message -> created.topic("saved").publish("").thenRun(() -> save.accept(message)), options);
+        isQueueSmall = true;
+        startReady(subscribe);
+        final long startNs = host("publisher").nanoTime();
+        publish(publisher, 0, 1_000);
+        node.close();
+        startReady(subscribe);
+        assertTrue(host("publisher").nanoTime() - startNs < ofSeconds(1).toNanos());
+
+        publish(publisher, 1_000, 2_000);
+        simulation.run(ofSeconds(60));
+        assertEquals(Hearsay.State.RUNNING, node.state());
+        assertTrue(node.health().notices().get(0).matches(".*billing.*orders.*from publisher.*database is down"));
+        assertEquals(13, node.durableSubscriptions().get(0).retryCount());
+        assertEquals(60, node.durableSubscriptions().get(0).lag().toSeconds());
+        awaitError("It retries the message");
+        isDown.set(false);
+        await(() -> processed.size() >= 2_000, "the backlog");
+        simulation.run(ofSeconds(1));
+
+        assertEquals(range(0, 2_000), numbers());
+        assertEquals(List.of(), node.health().notices());
+        assertFalse(errors.toString().contains("Delivery gap"), errors::toString);
+        node.close();
+    }
+
+    @Test
+    void shouldSkipWithAGapAfterMaxAttempts()
+    {
+        final Hearsay publisher = startPublisher();
+        startReady(created -> created.topic(TOPIC).subscribe(message ->
+        {
+            events.add(message.value() + " " + message.isRedelivered());
+            failIf(message.value().equals("1"), message);
+        }, DURABLE.maxAttempts(3).onGap(gap -> events.add(gap.cause() + " " + gap.count()))));
+        publish(publisher, 1, 3);
+        await(() -> !processed.isEmpty(), "the next message");
+        node.close();
         startListening();
         node.close();
 
-        for (int i = 0; i < 2; i++)
-        {
-            start(created -> {});
-            node.close();
-        }
+        assertEquals(List.of("1 false", "1 true", "1 true", "LISTENER_FAILED 1", "2 false"), List.copyOf(events));
+        assertEquals(List.of(2), numbers());
+    }
 
-        assertEquals(1, errors.size());
-        assertTrue(errors.remove().getMessage().contains("\"orders\" had no listener"));
+    @Test
+    void shouldRepeatAMessageWhoseStageOutlivesItsNode()
+    {
+        final Hearsay publisher = startPublisher();
+        startReady(created -> created.topic(TOPIC).subscribeAsync(message ->
+        {
+            events.add(message.value());
+            return new CompletableFuture<>();
+        }, DURABLE));
+        publish(publisher, 1, 4);
+        simulation.run(ofSeconds(10));
+        assertEquals(Hearsay.State.RUNNING, node.state());
+        assertEquals(1, node.health().notices().size());
+        node.close();
+        startListening();
+        node.close();
+
+        assertEquals(List.of("1"), List.copyOf(events));
+        assertEquals(range(1, 4), numbers());
+        assertTrue(processed.get(0).isRedelivered());
     }
 
     @Test
@@ -366,7 +516,7 @@ class DurableSubscriptionTest extends SimulatedFixture
         Files.write(disk.directory().resolve("subscriptions"), new byte[40]);
 
         start(created -> created.topic(TOPIC).subscribe(
-            this::process, SubscriptionOptions.defaults().onGap(gap -> events.add(gap.cause().name()))));
+            this::process, DURABLE.onGap(gap -> events.add(gap.cause().name()))));
 
         assertEquals("NOT_IN_JOURNAL", take(events));
         awaitError("subscriptions is damaged");
@@ -501,6 +651,7 @@ class DurableSubscriptionTest extends SimulatedFixture
         startListening();
 
         // The journal syncs once a second, and the failure may have interrupted that sync.
+        await(() -> node.durableSubscriptions().get(0).lag().isZero(), "the backlog");
         final List<Integer> synced = range(0, Math.max(0, count - 6));
         assertTrue(numbers().containsAll(synced), numbers() + " of " + count);
         assertTrue(synced.stream().allMatch(i -> node.table("limits").get("key-" + i) != null));

@@ -24,6 +24,7 @@ public final class Mailbox
     public static final int CALL_OVERHEAD = 128;
 
     private static final int CALLS_PER_TURN = 256;
+    private static final long NEVER = Long.MAX_VALUE;
     private static final long BLOCKED_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long LAG_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long SAMPLE_NS = TimeUnit.MILLISECONDS.toNanos(200);
@@ -51,6 +52,11 @@ public final class Mailbox
     private boolean isRejected;
     private boolean isEnded;
     private volatile boolean isHeld;
+    private volatile boolean affectsHealth = true;
+    private Suspension suspension = Suspension.NONE;
+
+    /** The time at which a {@linkplain #sleep sleep} ends. */
+    private long wakeNs = NEVER;
     private long processedLength;
     private long progressNs;
     private long sampleNs;
@@ -58,6 +64,17 @@ public final class Mailbox
 
     /** The bytes per second of the latest sample, or 0 if there has been none since the mailbox was empty. */
     private double sampledRate;
+
+    private enum Suspension
+    {
+        NONE,
+
+        /** The running call has suspended itself, and has not returned yet. */
+        REQUESTED,
+
+        /** The turn has ended, but the call still counts as running. */
+        PARKED
+    }
 
     private record Call(int length, long submittedNs, Runnable callback)
     {
@@ -122,6 +139,60 @@ public final class Mailbox
         {
             discard(callback);
         }
+    }
+
+    /** Makes the running call last until {@link #resume()}, without occupying a thread. */
+    public synchronized void suspend()
+    {
+        suspension = Suspension.REQUESTED;
+    }
+
+    /** Makes the running call last at least the given time, without occupying a thread. */
+    public synchronized void sleep(final long durationNs)
+    {
+        if (!isEnded)
+        {
+            suspend();
+            wakeNs = owner.clockNs() + durationNs;
+        }
+    }
+
+    /** Ends the suspended call. */
+    public void resume()
+    {
+        if (endSuspension())
+        {
+            owner.pool.flush();
+        }
+    }
+
+    /** Returns true if this has submitted a turn. */
+    private synchronized boolean endSuspension()
+    {
+        final boolean wasParked = suspension == Suspension.PARKED;
+        suspension = Suspension.NONE;
+        wakeNs = NEVER;
+        if (wasParked)
+        {
+            next(false);
+        }
+        return wasParked && isScheduled;
+    }
+
+    public synchronized boolean isSuspended()
+    {
+        return suspension != Suspension.NONE;
+    }
+
+    /** Keeps this listener's {@link #problem()} from making the node unhealthy. */
+    public void excludeFromHealth()
+    {
+        affectsHealth = false;
+    }
+
+    boolean affectsHealth()
+    {
+        return affectsHealth;
     }
 
     /** Releases the resources of a call that will never run. */
@@ -241,20 +312,24 @@ public final class Mailbox
 
     synchronized boolean isIdleOrBlocked()
     {
-        return !isBusy() || stalledNs() > BLOCKED_NS;
+        return !isBusy() || wakeNs != NEVER || stalledNs() > BLOCKED_NS;
     }
 
     /** Describes the listener if it is blocked or far behind, and otherwise returns null. */
-    synchronized String problem()
+    public synchronized String problem()
     {
-        return !isBusy() ? null :
+        return !isBusy() || isEnded && isSuspended() ? null :
             stalledNs() > BLOCKED_NS ? description + " has been blocked for more than a second" :
             delayNs() > LAG_NS ? description + " is slow, and more than five seconds behind" : null;
     }
 
-    /** Offers a rejected turn to the executor again. Returns false if the mailbox no longer needs the timer. */
+    /** Ends a sleep, and repeats a rejected turn. Returns false if the mailbox no longer needs the timer. */
     synchronized boolean onTimer()
     {
+        if (owner.clockNs() >= wakeNs)
+        {
+            endSuspension();
+        }
         if (isRejected && !isEnded)
         {
             isRejected = false;
@@ -418,6 +493,11 @@ public final class Mailbox
     /** Records that the previous call has returned, and returns the next call of this turn or null. */
     private synchronized Call next(final boolean continuesTurn)
     {
+        if (suspension == Suspension.REQUESTED)
+        {
+            suspension = Suspension.PARKED;
+            return null;
+        }
         if (running != null)
         {
             onReturned(running.length);

@@ -130,8 +130,8 @@ public final class Mailboxes
     /** Describes the first few listeners that are blocked or far behind. */
     public List<String> problems()
     {
-        return active.isEmpty() ? List.of() :
-            active.stream().map(Mailbox::problem).filter(Objects::nonNull).limit(MAX_PROBLEMS).toList();
+        return active.isEmpty() ? List.of() : active.stream().filter(Mailbox::affectsHealth)
+            .map(Mailbox::problem).filter(Objects::nonNull).limit(MAX_PROBLEMS).toList();
     }
 
     /** Returns true if no call is queued, not even for a blocked listener. */

@@ -3,6 +3,7 @@ package io.hearsay.internal.node.topic;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -106,24 +107,36 @@ public final class NodeTopic<T> implements Topic<T>
     public Subscription subscribe(final Consumer<? super Message<T>> listener, final SubscriptionOptions options)
     {
         Objects.requireNonNull(listener, "listener");
-        return subscriptions.subscribe(
-            name, Objects.requireNonNull(options, "options"),
-            message -> deliver(listener, ReceivedMessage.decode(message, encoding)));
-    }
-
-    private void deliver(final Consumer<? super Message<T>> listener, final Message<T> message)
-    {
-        final Interceptor interceptor = interceptors.get();
-        if (interceptor == null)
-        {
-            listener.accept(message);
-            return;
-        }
-
-        interceptor.receive(false, message, () ->
+        return add(options, message ->
         {
             listener.accept(message);
             return null;
+        });
+    }
+
+    @Override
+    public Subscription subscribeAsync(
+        final Function<? super Message<T>, ? extends CompletionStage<?>> listener, final SubscriptionOptions options)
+    {
+        Objects.requireNonNull(listener, "listener");
+        return add(options, message ->
+            Objects.requireNonNull(listener.apply(message), "The listener has returned null instead of a stage."));
+    }
+
+    @Override
+    public boolean deleteDurableSubscription(final String subscriptionName)
+    {
+        return subscriptions.deleteDurable(name, Objects.requireNonNull(subscriptionName, "name"));
+    }
+
+    private Subscription add(final SubscriptionOptions options, final Function<Message<T>, CompletionStage<?>> listener)
+    {
+        return subscriptions.subscribe(name, Objects.requireNonNull(options, "options"), encoded ->
+        {
+            final Message<T> message = ReceivedMessage.decode(encoded, encoding);
+            final Interceptor interceptor = interceptors.get();
+            return interceptor == null ?
+                listener.apply(message) : interceptor.receive(false, message, () -> listener.apply(message));
         });
     }
 

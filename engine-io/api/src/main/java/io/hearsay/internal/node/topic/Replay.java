@@ -2,19 +2,13 @@ package io.hearsay.internal.node.topic;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayDeque;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.LongFunction;
 
 import io.hearsay.GapCause;
-import io.hearsay.Member;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.History;
 import io.hearsay.engine.MessageHeader;
@@ -22,270 +16,240 @@ import io.hearsay.internal.client.DeliveredHeader;
 import io.hearsay.internal.client.JournalMark;
 import io.hearsay.internal.client.JournalReplay;
 import io.hearsay.internal.core.spi.Warning;
-import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.node.callback.Mailbox;
 import io.hearsay.internal.node.callback.MessageGap;
 import io.hearsay.internal.node.message.ReceivedMessage;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
-import org.agrona.ErrorHandler;
 
 /**
- * Delivers the journal's messages to one subscription before its live messages. The replay is a call that keeps putting
- * itself back at the head of the mailbox. It therefore reads at the listener's pace and on the listener's thread, and a
- * slow disk delays nothing else.
+ * Delivers the journal's messages from the cursor of a subscription that is behind, until it reaches the live messages
+ * in its mailbox. The two may overlap, because the cursor filters duplicates.
  * <p>
- * A durable subscription whose mailbox overflows <em>spills</em>: it queues a replay in place of its further messages,
- * until that replay is next in line.
+ * The replay is a call that keeps putting itself back at the head of the mailbox. It therefore reads at the listener's
+ * pace and on the listener's thread, and a slow disk delays nothing else.
  */
 final class Replay implements Mailbox.BlockingCall, AutoCloseable
 {
-    /** The time for which a replay waits for the journal to store the messages that preceded the subscription. */
-    private static final long WRITE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+    /** The time for which a replay waits for a journal that has not stored a message, or cannot be read. */
+    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long REOPEN_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    private final Source source;
+    private final JournalSource source;
     private final TopicSubscription subscription;
-    private final History start;
-
-    /** The first live message of each publisher, if it arrived before the end of the replay was known. */
-    private final Map<Long, Long> firstLive = new ConcurrentHashMap<>();
-
-    /** The messages of each publisher that this replay stands for, or null if it is not a spill. */
-    private final Map<Long, Range> spilled;
+    private final Cursor cursor;
+    private final NextMark end;
     private final Queue<Runnable> calls = new ArrayDeque<>(2);
-    private volatile long endPosition;
-    private volatile boolean isDone;
-    private volatile boolean hasBegun;
 
-    /** The mark that was outdated when the subscription began, or null before the conductor has looked. */
-    private Long outdatedMark;
+    private volatile State state = State.QUEUED;
     private JournalReplay reader;
+    private long readerEnd;
+    private long furthestPosition;
+    private long waitedPosition;
     private long waitedNs;
     private int length;
 
-    /** The position of the read that returned the first spilled message, which may include earlier messages. */
-    private long firstReadPosition = Long.MAX_VALUE;
-
-    /** Consecutive messages of one publisher. Those up to {@code lastRepeated} may have been delivered before. */
-    private static final class Range
+    private enum State
     {
-        private long first = Long.MAX_VALUE;
-        private long last;
-        private long lastRepeated;
-    }
-
-    /** The journal of a node, and the receivers of a replay's problems. */
-    record Source(
-        Path directory, Host host, LongFunction<Member> senders, Consumer<MessageGap> gaps, ErrorHandler errors)
-    {
+        QUEUED, READING, DONE
     }
 
     /**
-     * Creates a replay, which the caller must submit to the subscription's mailbox before any live message.
+     * Creates a replay, which the caller must submit to the subscription's mailbox.
      *
      * @param endPosition the position of the first live message, or {@link JournalMark#UNKNOWN}.
      */
-    Replay(final Source source, final TopicSubscription subscription, final History start, final long endPosition)
+    Replay(
+        final JournalSource source, final TopicSubscription subscription, final Cursor cursor, final long endPosition)
     {
-        this(source, subscription, start, endPosition, null);
-    }
-
-    private Replay(
-        final Source source,
-        final TopicSubscription subscription,
-        final History start,
-        final long endPosition,
-        final Map<Long, Range> spilled)
-    {
-        this.spilled = spilled;
         this.source = source;
         this.subscription = subscription;
-        this.start = start;
-        this.endPosition = endPosition;
+        this.cursor = cursor;
+        end = new NextMark(endPosition);
     }
 
-    /** Creates a spill, given a journal position that precedes its first message. */
-    static Replay spill(final Source source, final TopicSubscription subscription, final long position)
+    /** Returns true if this replay will include the message that the conductor is receiving. */
+    boolean isOpenEnded()
     {
-        return new Replay(source, subscription, History.inJournalFrom(position), JournalMark.UNKNOWN, new HashMap<>());
+        return !end.hasBegun() && state != State.DONE;
     }
 
-    /** Returns true if this spill can stand for further messages. */
-    boolean isOpen()
+    boolean isDone()
     {
-        return outdatedMark == null && !isDone;
+        return state == State.DONE;
     }
 
-    void onSpilled(final long publisherId, final long sequence, final boolean isRepeat)
-    {
-        final Range range = spilled.computeIfAbsent(publisherId, id -> new Range());
-        range.first = Math.min(range.first, sequence);
-        range.last = sequence;
-        range.lastRepeated = isRepeat ? sequence : range.lastRepeated;
-    }
-
-    void onLiveMessage(final long publisherId, final long sequence)
-    {
-        if (endPosition == JournalMark.UNKNOWN)
-        {
-            firstLive.putIfAbsent(publisherId, sequence);
-        }
-    }
-
-    /** Ends the replay at the first mark that covers the messages before the live ones. Returns true once it has. */
+    /** Lets the conductor search for the end of the replay. Returns true if no further call is needed. */
     boolean findEnd(final JournalMark mark)
     {
-        if (spilled != null && !hasBegun)
-        {
-            return isDone;
-        }
-
-        outdatedMark = outdatedMark == null ? mark.position() : outdatedMark;
-        if (endPosition == JournalMark.UNKNOWN && (mark.isCurrent() || mark.position() != outdatedMark))
-        {
-            endPosition = mark.position();
-        }
-        return endPosition != JournalMark.UNKNOWN || isDone;
+        return end.search(mark) || isDone();
     }
 
     @Override
     public void run()
     {
-        hasBegun = true;
+        if (isDone() || subscription.isStopped())
+        {
+            close();
+            return;
+        }
+        if (state == State.QUEUED)
+        {
+            state = State.READING;
+            source.findEnd(this);
+            subscription.mailbox.submitFirst(0, this); // A removed direct call may have claimed this turn.
+            return;
+        }
+
+        final Runnable call;
+        length = 0;
         try
         {
-            final Runnable call = next();
-            if (call != null)
+            if (calls.isEmpty())
             {
-                call.run();
+                read();
             }
+            call = calls.poll();
         }
         finally
         {
-            if (!isDone)
-            {
-                subscription.mailbox.submitFirst(length, this);
-            }
+            subscription.mailbox.submitFirst(length, this); // A retry of the call must be able to precede this.
+        }
+        if (call != null)
+        {
+            call.run();
         }
     }
 
-    /** Returns the next call of a listener, or null. */
-    private Runnable next()
+    private void read()
     {
-        if (subscription.isStopped())
-        {
-            close();
-            return null;
-        }
-
-        length = 0;
-        if (calls.isEmpty() && !read())
-        {
-            await();
-        }
-        return calls.poll();
-    }
-
-    /** Returns false if the journal has to store more records first. */
-    private boolean read()
-    {
-        if (isDone || endPosition == JournalMark.UNKNOWN)
-        {
-            return isDone;
-        }
-
         try
         {
-            reader = reader != null ? reader : JournalReplay.openUpTo(
-                source.directory, readerOptions(), endPosition, source.senders);
-            // A durable subscription resumes in files that will not grow before its end.
-            final boolean hasRead = !reader.isAtEnd() && reader.pollOne(this::onMessage);
-            if (reader.isAtEnd() || !hasRead && spilled == null && start.kind() == History.Kind.FROM_POSITION)
+            if (end.isReached(cursor.position()))
             {
-                calls.add(this::finish);
+                close();
             }
-            waitedNs = hasRead ? 0 : waitedNs;
-            return hasRead || !calls.isEmpty();
+            else if (!poll())
+            {
+                await(Signal.POLL_INTERVAL_NS, null);
+            }
         }
         catch (final IOException | UncheckedIOException ex)
         {
-            source.errors.onError(new Warning(Warning.Code.REPLAY_FAILED,
-                "Cannot replay the journal for " + subscription.mailbox + ": " + ex.getMessage(), ex));
-            abandon();
+            closeReader();
+            await(REOPEN_DELAY_NS, ex);
+        }
+    }
+
+    /** Returns false if the journal has to store more records first. */
+    private boolean poll() throws IOException
+    {
+        if (reader == null && !open())
+        {
+            return false;
+        }
+        if (!reader.isAtEnd() && reader.pollOne(this::onMessage))
+        {
+            furthestPosition = Math.max(furthestPosition, reader.recordPosition());
             return true;
         }
-    }
-
-    private void await()
-    {
-        source.host.pause(Signal.POLL_INTERVAL_NS);
-        waitedNs += Signal.POLL_INTERVAL_NS;
-        if (waitedNs >= WRITE_TIMEOUT_NS)
+        // The files of an earlier process do not grow.
+        if (reader.isAtEnd() || readerEnd <= source.openedPosition())
         {
-            abandon();
+            closeReader();
+            cursor.advanceTo(readerEnd, false);
+            return true;
         }
+        return false;
     }
 
-    private void abandon()
+    /** A journal whose disk has failed provides no end, but the backlog up to its latest mark is still readable. */
+    private boolean open() throws IOException
     {
+        final boolean startsAtTime = cursor.position() == JournalMark.UNKNOWN;
+        readerEnd = end.position() != JournalMark.UNKNOWN || startsAtTime ? end.position() : source.mark();
+        if (readerEnd > cursor.position())
+        {
+            final History start = startsAtTime ? History.inJournalSince(epochMs(subscription.options.replayStart())) :
+                History.inJournalFrom(cursor.position());
+            reader = source.open(
+                new ClientContext().history(start).topics(subscription.name.number()).gapHandler(this::onGap),
+                readerEnd);
+        }
+        return reader != null;
+    }
+
+    private static long epochMs(final Instant time)
+    {
+        return time.isBefore(Instant.EPOCH) ? 0 :
+            time.isAfter(Instant.ofEpochMilli(Long.MAX_VALUE)) ? Long.MAX_VALUE : time.toEpochMilli();
+    }
+
+    private void await(final long durationNs, final Exception failure)
+    {
+        source.host.pause(durationNs);
+        waitedNs = durationNs + (waitedPosition == furthestPosition ? waitedNs : 0);
+        waitedPosition = furthestPosition;
+        if (waitedNs < TIMEOUT_NS)
+        {
+            return;
+        }
+        if (failure != null)
+        {
+            source.errors.onError(new Warning(Warning.Code.REPLAY_FAILED,
+                "Cannot replay the journal for " + subscription.mailbox + ": " + failure.getMessage(), failure));
+        }
         onGap(0, 1, 0, GapCause.NOT_IN_JOURNAL);
-        calls.add(this::finish);
-    }
-
-    private ClientContext readerOptions()
-    {
-        return new ClientContext().history(start).topics(subscription.name.number()).deliverLocal(true)
-            .gapHandler(this::onGap).errorHandler(source.errors);
+        calls.add(() ->
+        {
+            cursor.advanceTo(end.position(), false);
+            state = State.DONE;
+        });
     }
 
     private void onMessage(final DirectBuffer buffer, final int offset, final int size, final MessageHeader header)
     {
-        final long sequence = ((DeliveredHeader)header).lastSequence();
-        final Range range = spilled == null ? null : spilled.get(header.nodeId());
-        final boolean isWanted = spilled == null ? sequence < firstLive.getOrDefault(header.nodeId(), Long.MAX_VALUE) :
-            range != null && sequence >= range.first && sequence <= range.last;
-        if (!isWanted || !subscription.name.matches(header.topic(), buffer, offset, size))
+        if (subscription.name.matches(header.topic(), buffer, offset, size))
         {
-            return;
+            length = size;
+            final Broadcast broadcast = new Broadcast(
+                ReceivedMessage.copyOf(subscription.name, buffer, offset, size, header), header.nodeId(),
+                ((DeliveredHeader)header).lastSequence(), reader.recordPosition(), false);
+            calls.add(() -> subscription.deliver(broadcast));
         }
-
-        length = size;
-        final ReceivedMessage<byte[]> message = ReceivedMessage.copyOf(subscription.name, buffer, offset, size, header);
-        final long position = reader.recordPosition();
-        firstReadPosition = Math.min(firstReadPosition, position);
-        calls.add(range == null ? subscription.replayed(message, position, header.nodeId(), sequence) :
-            subscription.durableCall(
-            message, position > firstReadPosition ? position : 0, header.nodeId(), sequence,
-            sequence <= range.lastRepeated));
     }
 
     private void onGap(final long publisherId, final long first, final long last, final GapCause cause)
     {
-        final long count = MessageGap.countOf(first, last, cause, source.senders.apply(publisherId).isPresent());
+        final long count = MessageGap.countOf(first, last, cause, source.senderOf(publisherId).isPresent());
         final MessageGap gap = new MessageGap(publisherId, count, cause, Set.of(subscription.name.toString()), true);
+        // The node has reported a loss of this process when it occurred.
+        final boolean isNew = cause != GapCause.LOST || reader.recordPosition() < source.openedPosition();
         calls.add(() ->
         {
-            if (spilled == null || cause != GapCause.LOST) // The node has reported a loss when it occurred.
+            if (cause != GapCause.LOST || !cursor.covers(publisherId, last))
             {
-                source.gaps.accept(gap);
+                if (isNew)
+                {
+                    source.report(gap);
+                }
+                subscription.callGapListener(gap);
             }
-            subscription.callGapListener(gap);
         });
     }
 
-    private void finish()
+    private void closeReader()
     {
-        subscription.onReplayed();
-        close();
+        CloseHelper.close(reader);
+        reader = null;
     }
 
     /** Ends the replay. It must be the listener's current call, or have been removed from the mailbox. */
     @Override
     public void close()
     {
-        isDone = true;
-        CloseHelper.close(reader);
-        reader = null;
+        state = State.DONE;
+        closeReader();
     }
 }

@@ -4,7 +4,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.hearsay.Subscription;
@@ -13,6 +12,7 @@ import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.DeliveredHeader;
+import io.hearsay.internal.journal.StoredPosition;
 import io.hearsay.internal.node.callback.MessageGap;
 import io.hearsay.internal.node.callback.Registrations;
 import io.hearsay.internal.node.callback.Registrations.Registration;
@@ -27,14 +27,14 @@ public final class Subscriptions implements MessageHandler
 {
     private final Registrations registrations;
     private final TopicSubscription.Context context;
-    private final DurableTopics journal;
+    private final DurableSubscriptions journal;
 
     /** The subscribers by topic number. The lists are immutable, and can contain subscribers to different names. */
     private final Map<Integer, List<TopicSubscription>> subscribers = new ConcurrentHashMap<>();
     private final List<TopicSubscription> backlogged = new ArrayList<>();
 
     public Subscriptions(
-        final Registrations registrations, final TopicSubscription.Context context, final DurableTopics journal)
+        final Registrations registrations, final TopicSubscription.Context context, final DurableSubscriptions journal)
     {
         this.journal = journal;
         this.registrations = registrations;
@@ -42,10 +42,11 @@ public final class Subscriptions implements MessageHandler
     }
 
     Subscription subscribe(
-        final TopicName name, final SubscriptionOptions options, final Consumer<ReceivedMessage<byte[]>> handler)
+        final TopicName name, final SubscriptionOptions options, final TopicSubscription.Handler handler)
     {
-        final Registration registration =
-            registrations.create("a listener for topic \"" + name + "\"", options.executor());
+        final String description = options.durableName() == null ? "a listener for topic \"" + name + "\"" :
+            "the " + new StoredPosition.Key(name.toString(), options.durableName());
+        final Registration registration = registrations.create(description, options.executor());
         final TopicSubscription subscriber = new TopicSubscription(name, registration, options, handler, context);
         journal.add(subscriber, () -> subscribers.merge(
             name.number(), List.of(subscriber), (old, added) -> Stream.concat(old.stream(), added.stream()).toList()));
@@ -71,7 +72,7 @@ public final class Subscriptions implements MessageHandler
                 message = ReceivedMessage.copyOf(subscriber.name, buffer, offset, length, header);
                 message = candidates.size() > 1 ? message.shared() : message;
             }
-            if (subscriber.onMessage(message, (DeliveredHeader)header, length, journal))
+            if (subscriber.onMessage(message, (DeliveredHeader)header, length))
             {
                 backlogged.add(subscriber);
             }
@@ -82,6 +83,11 @@ public final class Subscriptions implements MessageHandler
     public void onGap(final MessageGap gap)
     {
         subscribers.values().forEach(list -> list.forEach(subscriber -> subscriber.onGap(gap)));
+    }
+
+    boolean deleteDurable(final TopicName topic, final String name)
+    {
+        return journal.delete(new StoredPosition.Key(topic.toString(), name));
     }
 
     public boolean hasBacklog()

@@ -2,15 +2,18 @@ package io.hearsay.internal.node.topic;
 
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 import io.hearsay.GapCause;
 import io.hearsay.SubscriptionOptions;
-import io.hearsay.engine.History;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.DeliveredHeader;
+import io.hearsay.internal.client.JournalMark;
 import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.journal.StoredPosition;
 import io.hearsay.internal.node.callback.GapListeners;
 import io.hearsay.internal.node.callback.Mailbox;
 import io.hearsay.internal.node.callback.Mailboxes;
@@ -26,8 +29,10 @@ import org.agrona.ErrorHandler;
  * <p>
  * A full mailbox slows the topic's publishers down. The listener <em>stalls</em> if it does so for five seconds without
  * returning, or if the node cannot receive for five seconds in which the listener frees too little space. Until its
- * next return, a stalled listener holds nobody back, and skips its backlog whenever the mailbox is full. A durable
- * subscription {@linkplain Replay spills} its broadcasts instead, and also does so before it would block the node.
+ * next return, a stalled listener holds nobody back, and skips its backlog whenever the mailbox is full.
+ * <p>
+ * A subscription with a {@link Cursor} is either <em>live</em> or <em>behind</em>, like a watcher of etcd. A durable
+ * one falls behind instead of skipping or blocking the node: a {@link Replay} replaces its queued broadcasts.
  * <p>
  * With <code>maxLag</code>, broadcasts do not slow down for the listeners of a minority, which are <em>overrun</em> and
  * skip their backlog instead.
@@ -46,17 +51,22 @@ public final class TopicSubscription
     final Mailbox mailbox;
     final SubscriptionOptions options;
     private final Registration registration;
-    private final Consumer<ReceivedMessage<byte[]>> handler;
+    private final Handler handler;
     private final Context context;
+    private final Consumer<Throwable> reportFailure = this::reportFailure;
 
-    /** Is null unless the subscription is durable. */
-    private Progress progress;
+    /** These are null unless the subscription reads the journal. */
+    private JournalSource source;
+    private Cursor cursor;
 
-    /** Is null unless the subscription began with messages from the journal. */
-    private Replay replay;
+    /** Is null unless the subscription has a name. */
+    private DurableSubscription durable;
 
-    /** The latest spill, or null. */
-    private Replay spill;
+    /** The latest replay, or null. */
+    private volatile Replay replay;
+
+    /** Is true if a durable subscription has queued a broadcast since it last fell behind. */
+    private boolean hasQueuedBroadcast;
 
     /** Is null unless the listener has a considerable backlog. */
     private Throttle throttle;
@@ -74,6 +84,22 @@ public final class TopicSubscription
     {
     }
 
+    /** Decodes a message and calls the listener. */
+    interface Handler
+    {
+        /** Returns the stage of an asynchronous listener, or null if the call is complete. */
+        CompletionStage<?> handle(ReceivedMessage<byte[]> message);
+    }
+
+    private record BroadcastCall(TopicSubscription subscription, Broadcast broadcast) implements Runnable
+    {
+        @Override
+        public void run()
+        {
+            subscription.deliver(broadcast);
+        }
+    }
+
     private record GapCall(TopicSubscription subscription, MessageGap gap) implements Runnable
     {
         @Override
@@ -87,7 +113,7 @@ public final class TopicSubscription
         final TopicName name,
         final Registration registration,
         final SubscriptionOptions options,
-        final Consumer<ReceivedMessage<byte[]>> handler,
+        final Handler handler,
         final Context context)
     {
         this.name = name;
@@ -98,61 +124,104 @@ public final class TopicSubscription
         mailbox = registration.mailbox();
     }
 
-    void makeDurable(final Progress newProgress)
+    /** Returns the topic and the name, or null if the subscription is not durable. */
+    StoredPosition.Key key()
     {
-        progress = newProgress;
+        return options.durableName() == null ? null : new StoredPosition.Key(name.toString(), options.durableName());
     }
 
-    /** Queues a replay. No live message may have been queued. */
-    Replay replay(final Replay.Source source, final History start, final long endPosition)
+    /** Connects the subscription to the journal, before it receives any message. */
+    void connect(final JournalSource newSource, final Cursor newCursor, final DurableSubscription newDurable)
     {
-        replay = new Replay(source, this, start, endPosition);
+        source = newSource;
+        cursor = newCursor;
+        durable = newDurable;
+        if (durable != null)
+        {
+            mailbox.excludeFromHealth();
+        }
+    }
+
+    /** Queues a replay from the cursor up to a position, which may be {@link JournalMark#UNKNOWN}. */
+    void replayUpTo(final long endPosition)
+    {
+        replay = new Replay(source, this, cursor, endPosition);
         mailbox.submit(0, replay);
-        return replay;
+    }
+
+    /** Returns true if a durable subscription is retrying a message or reading from the journal. */
+    boolean isBehind()
+    {
+        return durable != null && (durable.isRetrying() || replay != null && !replay.isDone());
     }
 
     /** Returns true if the listener is not to be called with further broadcasts. */
     boolean isStopped()
     {
-        return registration.isEnded() || context.mailboxes.isClosed() || progress != null && progress.isStopped();
+        return registration.isEnded() || context.mailboxes.isClosed() || durable != null && durable.isStopped();
     }
 
-    /** Returns the call that delivers a message of the replay. */
-    Runnable replayed(
-        final ReceivedMessage<byte[]> message, final long position, final long publisherId, final long sequence)
+    /** Calls the listener, unless the cursor covers the message. This must be the current call of the mailbox. */
+    void deliver(final Broadcast broadcast)
     {
-        if (progress == null)
+        if (isStopped() || cursor.covers(broadcast.publisherId(), broadcast.sequence()))
         {
-            return () -> handler.accept(message);
+            return;
         }
-        return progress.wasProcessed(publisherId, sequence) ? () -> {} : () -> progress.call(
-            position, publisherId, sequence, false,
-            () -> handler.accept(message.redelivered(!progress.restored.isExact())));
+        if (durable != null)
+        {
+            durable.deliver(broadcast, 1);
+        }
+        else
+        {
+            cursor.onProcessed(broadcast);
+            call(broadcast.message(), reportFailure);
+        }
     }
 
-    /** Returns the call that delivers a message which the node has received since its start. */
-    Runnable durableCall(
-        final ReceivedMessage<byte[]> message,
-        final long position,
-        final long publisherId,
-        final long sequence,
-        final boolean isRepeat)
+    /**
+     * Calls the listener. The mailbox makes no further call until the listener's stage has completed.
+     *
+     * @param onDone receives the failure, or null after a success.
+     */
+    void call(final ReceivedMessage<byte[]> message, final Consumer<Throwable> onDone)
     {
-        return () ->
+        final CompletionStage<?> stage;
+        try
         {
-            if (!isStopped())
+            stage = handler.handle(message);
+        }
+        catch (final Throwable ex)
+        {
+            onDone.accept(ex);
+            return;
+        }
+        if (stage == null)
+        {
+            onDone.accept(null);
+            return;
+        }
+
+        mailbox.suspend();
+        stage.whenComplete((ignore, error) ->
+        {
+            try
             {
-                progress.call(
-                    position, publisherId, sequence, isRepeat, () -> handler.accept(message.redelivered(isRepeat)));
+                onDone.accept(
+                    error instanceof CompletionException && error.getCause() != null ? error.getCause() : error);
             }
-        };
+            finally
+            {
+                mailbox.resume();
+            }
+        });
     }
 
-    void onReplayed()
+    private void reportFailure(final Throwable failure)
     {
-        if (progress != null)
+        if (failure != null)
         {
-            progress.onReplayed();
+            context.mailboxes.callbackErrors.onError(failure);
         }
     }
 
@@ -164,73 +233,31 @@ public final class TopicSubscription
         }
     }
 
-    /**
-     * Queues a message. Returns true if {@link #onTimer} must be called from now on.
-     *
-     * @param journal decides whether the message is a redelivery, and where the journal has it.
-     */
-    boolean onMessage(
-        final ReceivedMessage<byte[]> message,
-        final DeliveredHeader header,
-        final int length,
-        final DurableTopics journal)
+    /** Queues a message. Returns true if {@link #onTimer} must be called from now on. */
+    boolean onMessage(final ReceivedMessage<byte[]> message, final DeliveredHeader header, final int length)
     {
         final long publisherId = header.nodeId();
-        final long sequence = header.lastSequence();
-        final boolean isDurable = progress != null && !header.isPointToPoint();
-        if (isDurable && (journal.isStopping() || progress.wasProcessed(publisherId, sequence)))
+        final double load = mailbox.pressure();
+        if (!admit(header.isPointToPoint()))
         {
             return false;
-        }
-        if (replay != null && !header.isPointToPoint())
-        {
-            replay.onLiveMessage(publisherId, sequence);
         }
 
-        final double load = mailbox.pressure();
-        if (!header.isPointToPoint() && !spills() && isOverrun())
+        if (header.isPointToPoint())
         {
-            throttle.onOverrun();
-            if (!options.skipsWhenSlow())
-            {
-                context.gaps.onOverrun(name.toString());
-            }
-            skip();
+            context.oneWayCalls.submit(registration, publisherId, length, () -> call(message, reportFailure));
         }
-        else if (mailbox.isFull() && !mayLimit() && !spills())
+        else if (cursor != null)
         {
-            skip();
-        }
-        else if (mailbox.isFull() && !mayLimit() && !isDurable) // The journal does not have one-way messages.
-        {
-            onSkipped(1, List.of());
-            return false;
-        }
-        if (isDurable)
-        {
-            final long mark = journal.mark();
-            final boolean isRepeat = !progress.restored.isExact() && journal.mayPrecedeStart(message.publishedMs());
-            if (isRepeat)
-            {
-                progress.onRedeliveryQueued();
-            }
-            if (isSpilling(journal))
-            {
-                spill.onSpilled(publisherId, sequence, isRepeat);
-            }
-            else
-            {
-                mailbox.submit(length, durableCall(message, mark, publisherId, sequence, isRepeat));
-            }
-        }
-        else if (header.isPointToPoint())
-        {
-            context.oneWayCalls.submit(registration, publisherId, length, () -> handler.accept(message));
+            mailbox.submit(length, new BroadcastCall(this, new Broadcast(
+                message.redelivered(durable != null && durable.isRecovering()), publisherId, header.lastSequence(),
+                source.currentMark().position(), true)));
         }
         else
         {
-            registration.submit(length, () -> handler.accept(message));
+            registration.submit(length, () -> call(message, reportFailure));
         }
+
         if (throttle == null && (load < Throttle.MEASURED_LOAD || options.skipsWhenSlow()))
         {
             return false;
@@ -246,24 +273,71 @@ public final class TopicSubscription
         return isNew;
     }
 
-    /** Begins a spill if the mailbox overflows, and returns true if one is open. */
-    private boolean isSpilling(final DurableTopics journal)
+    /** Makes space in the mailbox if necessary, and returns false if a message is not to be queued. */
+    private boolean admit(final boolean isOneWay)
     {
-        if (spill != null && spill.isOpen())
+        if (durable != null && !isOneWay)
         {
-            return true;
+            if (!isLeftToReplay() && overflows())
+            {
+                fallBehind();
+            }
+            hasQueuedBroadcast = !isStopped() && !isLeftToReplay();
+            return hasQueuedBroadcast;
         }
+        if (durable != null)
+        {
+            shedBroadcasts();
+            final boolean isSkipped = mailbox.isFull() && !mayLimit();
+            if (isSkipped)
+            {
+                onSkipped(1, List.of()); // The journal does not have one-way messages.
+            }
+            return !isSkipped;
+        }
+        if (!isOneWay && isOverrun())
+        {
+            throttle.onOverrun();
+            if (!options.skipsWhenSlow())
+            {
+                context.gaps.onOverrun(name.toString());
+            }
+            skip();
+        }
+        else if (mailbox.isFull() && !mayLimit())
+        {
+            skip();
+        }
+        return true;
+    }
 
+    /** Returns true if a replay of a durable subscription will include the record that is being received. */
+    private boolean isLeftToReplay()
+    {
+        return durable != null && replay != null && replay.isOpenEnded();
+    }
+
+    private boolean overflows()
+    {
         final long excess = context.mailboxes.excess();
-        final boolean overflows = excess >= 0 || isOverrun() ||
-            mailbox.isFull() && (!mayLimit() || excess >= -context.mailboxes.budget() / 4);
-        if (overflows && spills())
+        return excess >= 0 || isOverrun() || mailbox.pressure() >= 1 && !mayLimit() ||
+            mailbox.isFull() && excess >= -context.mailboxes.budget() / 4;
+    }
+
+    private void shedBroadcasts()
+    {
+        if (hasQueuedBroadcast && overflows())
         {
-            spill = journal.spill(this);
-            mailbox.submit(0, spill);
-            return true;
+            fallBehind();
         }
-        return false;
+    }
+
+    private void fallBehind()
+    {
+        hasQueuedBroadcast = false;
+        mailbox.removeIf(
+            call -> call instanceof BroadcastCall || call instanceof GapCall gapCall && gapCall.gap.isReplayable());
+        replayUpTo(JournalMark.UNKNOWN);
     }
 
     /** Queues a gap. While the mailbox is full, adjacent gaps are merged. */
@@ -304,10 +378,11 @@ public final class TopicSubscription
         {
             processedWhenStalled = processed;
         }
-        if (processed == processedWhenStalled && isNodeBlocked && mailbox.isFull() && !spills())
+        if (processed == processedWhenStalled && isNodeBlocked && mailbox.isFull() && durable == null)
         {
             skip();
         }
+        shedBroadcasts();
 
         if (!throttle.update(mayLimit(), nowNs))
         {
@@ -324,14 +399,9 @@ public final class TopicSubscription
             mailbox.delayNs() >= context.rates.maxLagNs();
     }
 
-    private boolean spills()
-    {
-        return progress != null && !options.skipsWhenSlow();
-    }
-
     private boolean mayLimit()
     {
-        return !options.skipsWhenSlow() && mailbox.processedLength() != processedWhenStalled;
+        return !options.skipsWhenSlow() && !isBehind() && mailbox.processedLength() != processedWhenStalled;
     }
 
     private void skip()

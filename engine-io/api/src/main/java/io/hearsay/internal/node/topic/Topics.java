@@ -12,7 +12,7 @@ public final class Topics implements Component
 {
     private final Lifecycle lifecycle;
     private final Subscriptions subscriptions;
-    private final DurableTopics durables;
+    private final DurableSubscriptions durables;
     private final TopicSubscription.Context context;
     private final BooleanSupplier isSynced;
     private final BooleanSupplier isCaughtUp;
@@ -21,7 +21,7 @@ public final class Topics implements Component
     public Topics(
         final Lifecycle lifecycle,
         final Subscriptions subscriptions,
-        final DurableTopics durables,
+        final DurableSubscriptions durables,
         final TopicSubscription.Context context,
         final BooleanSupplier isSynced,
         final BooleanSupplier isCaughtUp,
@@ -48,24 +48,16 @@ public final class Topics implements Component
     public boolean onTimer(final long nowNs)
     {
         subscriptions.onTimer(context.mailboxes().excess() >= context.mailboxes().budget() / 4);
-        if (!lifecycle.phase().isClosing())
-        {
-            durables.onTimer(nowNs, isSynced.getAsBoolean() && isCaughtUp.getAsBoolean());
-        }
-        return durables.isResuming() || subscriptions.hasBacklog();
-    }
-
-    @Override
-    public boolean isReady()
-    {
-        return !durables.isResuming();
+        return !lifecycle.phase().isClosing() &&
+            durables.onTimer(nowNs, isSynced.getAsBoolean() && isCaughtUp.getAsBoolean()) || subscriptions.hasBacklog();
     }
 
     @Override
     public void onPhase(final Phase phase)
     {
-        if (phase == Phase.FLUSHING && durables.isStopping())
+        if (phase == Phase.FLUSHING)
         {
+            durables.stop();
             durables.store();
         }
         else if (phase == Phase.COMPLETING && isAttached && !context.oneWayCalls().notifySenders())
@@ -80,7 +72,7 @@ public final class Topics implements Component
             {
                 context.errors().onError(new Warning(Warning.Code.CLOSED_UNDELIVERED,
                     "The node closed before its listeners had received all messages. To receive them from the " +
-                    "journal after a restart, subscribe before calling start()."));
+                    "journal after a restart, name the subscription with durable(...)."));
             }
             subscriptions.clear();
         }
@@ -94,22 +86,16 @@ public final class Topics implements Component
             return isCaughtUp.getAsBoolean() && context.oneWayCalls().isEmpty() ||
                 lifecycle.elapsedNs() >= Lifecycle.GRACE_NS;
         }
-        if (phase != Phase.DRAINING || !durables.hasDurableTopics())
+        if (phase != Phase.DRAINING || durables.isEmpty())
         {
             return true;
         }
 
-        final boolean isExpired = lifecycle.isCloseTimeoutExpired();
-        if (isCaughtUp.getAsBoolean() && context.mailboxes().isIdle() || isExpired ||
+        if (isCaughtUp.getAsBoolean() && context.mailboxes().isIdle() || lifecycle.isCloseTimeoutExpired() ||
             lifecycle.elapsedNs() >= Lifecycle.GRACE_NS)
         {
-            durables.beginStop();
+            durables.stop();
         }
-        if (!durables.isStopping() || !durables.tryStop(lifecycle.closer()) && !isExpired)
-        {
-            return false;
-        }
-        durables.stop();
-        return !durables.isCalling(lifecycle.closer());
+        return durables.isDrained(lifecycle.closer());
     }
 }

@@ -1,0 +1,49 @@
+package io.hearsay.internal.node.topic;
+
+import io.hearsay.internal.client.JournalMark;
+
+/**
+ * Finds a journal position that follows all messages that the node had received when the search began. Only the
+ * {@code Conductor} may search, and any thread may read the result.
+ */
+final class NextMark
+{
+    private volatile long position;
+
+    /** The node's mark when the search began, or null before that. */
+    private Long initialMark;
+
+    /** Creates a search, which is already complete unless the position is {@link JournalMark#UNKNOWN}. */
+    NextMark(final long position)
+    {
+        this.position = position;
+    }
+
+    /** Begins or continues the search, and returns true if the position is known. */
+    boolean search(final JournalMark mark)
+    {
+        initialMark = initialMark == null ? mark.position() : initialMark;
+        if (position == JournalMark.UNKNOWN && (mark.isCurrent() || mark.position() != initialMark))
+        {
+            position = mark.position();
+        }
+        return position != JournalMark.UNKNOWN;
+    }
+
+    boolean hasBegun()
+    {
+        return initialMark != null || position != JournalMark.UNKNOWN;
+    }
+
+    /** Returns the position, or {@link JournalMark#UNKNOWN}. */
+    long position()
+    {
+        return position;
+    }
+
+    /** Returns true if the position is known, and not after the given one. */
+    boolean isReached(final long otherPosition)
+    {
+        return position != JournalMark.UNKNOWN && otherPosition >= position;
+    }
+}
