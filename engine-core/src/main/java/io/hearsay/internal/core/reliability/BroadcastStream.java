@@ -137,12 +137,26 @@ public final class BroadcastStream extends OutboundStream
 
     /**
      * Returns the position after which a new member starts. It precedes the oldest unsettled message that the log had
-     * to retain when the member was first expected, even if it need not retain all fragments of that message.
+     * to retain when the member was first expected, unless earlier fragments of that message are no longer stored.
      */
     long startPosition()
     {
-        final SendWindow window = origin().sendWindow();
         final long position = Math.max(settled(), releasedWithoutNewcomer);
+        final long start = messageBoundary(position);
+        for (long sequence = start + 1; sequence <= position; sequence++)
+        {
+            if (store.ranges().next(origin(), sequence) != sequence)
+            {
+                return position;
+            }
+        }
+        return start;
+    }
+
+    /** Returns the position before the fragmented message that spans a position, or else that position. */
+    private long messageBoundary(final long position)
+    {
+        final SendWindow window = origin().sendWindow();
         if (!window.hasFragmentAfter(position))
         {
             return position;

@@ -321,6 +321,24 @@ class FragmentationScenarioTest
     }
 
     @Test
+    void shouldNotStartJoinerAtMessageWhoseFirstFragmentsAreEvicted()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(6).set(EngineOption.LOG_LENGTH, 64 * 1024)
+            .rings(8 * MIB, 4 * MIB).link(SimulatedLink.LAN.withDelay(5 * MS_NS, 5 * MS_NS)).start(2);
+        cluster.run(300 * MS_NS);
+        assertTrue(cluster.node(0).client().offer(0, PublicationDescriptor.RELIABLE, message(0, MIB)));
+        assertTrue(cluster.node(0).client().offer(0, PublicationDescriptor.RELIABLE, message(1, 20_000)));
+        cluster.runUntil(() -> cluster.node(0).messages(CounterDescriptor.MESSAGES_CONFIRMED) > 200, SECOND_NS);
+
+        final SimulatedClient joiner = cluster.add().attach(new SimulatedClient().rings(2 * MIB, 4 * MIB));
+        cluster.discoverAll();
+        cluster.runUntil(() -> !joiner.messages().isEmpty(), 10 * SECOND_NS);
+
+        assertEquals(List.of(), joiner.gaps());
+        assertArrayEquals(message(1, 20_000), joiner.messages().get(0).payload());
+    }
+
+    @Test
     void shouldNotStartJoinerAtMessageThatItsClientAbandoned()
     {
         final SimulatedCluster cluster = new SimulatedCluster(8).start(2);
