@@ -189,7 +189,17 @@ record CompletionChecker(History history, Consumer<Violation> report)
             .addFallback(Excuse.RECEIPT_MEMBER_UNREACHABLE, () -> hasWaited && history.nodes.stream()
                 .anyMatch(member -> history.isUnreachable(node, member, period, Timeouts.SECOND_NS)))
             .addFallback(Excuse.RECEIPT_PENDING_WITH_LOSS, () -> wasPendingWithLoss(operation))
+            .addFallback(Excuse.RECEIPT_FAILED_WITH_OLDER, () -> failedWithOlder(operation))
             .accept();
+    }
+
+    /** Pending receipts can share an outcome, so a message that has too few members fails the next few too. */
+    private boolean failedWithOlder(final Operation operation)
+    {
+        return operation.failure().contains("too few members") && history.operations.stream().anyMatch(older ->
+            older.node() == operation.node() && older.startNs() < operation.startNs() &&
+            older.endNs() > operation.startNs() && operation.failure().equals(older.failure()) &&
+            endsWith(older, operation) && history.hasTooFewMembers(older.node(), older.period()));
     }
 
     /** A pause can end the future of the older operation while the engine still waits for its receipt. */

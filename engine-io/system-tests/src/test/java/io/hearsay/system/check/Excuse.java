@@ -89,6 +89,7 @@ public enum Excuse
     RECEIPT_BELOW_MIN_MEMBERS,
     RECEIPT_MEMBER_UNREACHABLE,
     RECEIPT_PENDING_WITH_LOSS,
+    RECEIPT_FAILED_WITH_OLDER,
 
     // A receipt succeeded without a listed member.
     UNCOVERED_MEMBER_CATCHING_UP,
