@@ -139,14 +139,14 @@ groups:
           summary: "{{ $labels.instance }} is missing table entries for which it has no space."
           description: "Remove keys, or enlarge hearsay.tableLength or the file system."
 
-      - alert: HearsayJournalDiskFull
-        expr: hearsay_journal_disk_full == 1
+      - alert: HearsayJournalWriteFailing
+        expr: hearsay_journal_write_failing == 1
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "The journal of {{ $labels.instance }} cannot create a segment."
-          description: "Free disk space."
+          summary: "The journal of {{ $labels.instance }} cannot be written."
+          description: "Correct the I/O error that the node's status page and log report."
 
       - alert: HearsayDirectoryLost
         expr: hearsay_directory_lost > 0
@@ -157,7 +157,7 @@ groups:
           description: "The node's log names the cause. Fix it before the next restart."
 
       - alert: HearsayRestartRequired
-        expr: hearsay_journal_failed > 0 or hearsay_threads_failed_total > 0
+        expr: hearsay_threads_failed_total > 0
         labels:
           severity: critical
         annotations:

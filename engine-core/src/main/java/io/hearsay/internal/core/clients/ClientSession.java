@@ -204,13 +204,6 @@ final class ClientSession
             return 0;
         }
 
-        if (followsJournal && journal.isFailed())
-        {
-            // Disconnect the client, because the journal that it reads has failed. The client can resume after the
-            // engine restarts.
-            closeReason = ClientPort.CLOSED_BY_ENGINE;
-            return 0;
-        }
         final long position = delivery.cursor().position();
         final int count = delivery.onCycle();
         readLength += delivery.cursor().position() - position;

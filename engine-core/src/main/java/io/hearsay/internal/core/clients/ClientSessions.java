@@ -13,7 +13,6 @@ import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.publish.Publisher;
 import io.hearsay.internal.core.spi.ClientPort;
-import io.hearsay.internal.core.spi.MessageJournal;
 
 /**
  * Manages the sessions of up to {@code maxClients} clients. Publication rings are drained round-robin, so that no
@@ -28,7 +27,6 @@ public final class ClientSessions
     private final LocalNode localNode;
     private final Topology topology;
     private final MessageStore store;
-    private final MessageJournal journal;
     private final Publisher publisher;
     private final MemberSource members;
 
@@ -55,7 +53,6 @@ public final class ClientSessions
         this.localNode = localNode;
         this.topology = topology;
         this.store = store;
-        this.journal = store.journal();
         this.publisher = publisher;
         this.members = members;
         this.journalCursor = journalCursor;
@@ -100,7 +97,7 @@ public final class ClientSessions
 
     public boolean attach(final ClientPort port)
     {
-        final boolean isRejected = port.replays() && (journalCursor == null || journal.isFailed());
+        final boolean isRejected = port.replays() && journalCursor == null;
         if (count() >= maxClients || isRejected)
         {
             return false;

@@ -202,7 +202,7 @@ public enum CounterDescriptor
         "Position up to which the journal has been flushed to disk."),
     JOURNAL_LENGTH(GAUGE, 161, "journal-length", "bytes",
         "Total size of the journal segments."),
-    JOURNAL_DISK_FULL(GAUGE, 162, "journal-disk-full", "boolean",
+    JOURNAL_WRITE_FAILING(GAUGE, 162, "journal-write-failing", "boolean",
         "1 if the latest write to the journal has failed, otherwise 0."),
     JOURNAL_DISK_HUNG(GAUGE, 164, "journal-disk-hung", "boolean",
         "1 if the journal has been waiting for its disk for 3 s, otherwise 0."),
@@ -221,8 +221,6 @@ public enum CounterDescriptor
         "Write position of the journal, counted from its creation."),
     MESSAGES_SKIPPED(58, "messages-skipped", "messages",
         "Messages and gap reports evicted from the log before a slow client read them."),
-    JOURNAL_FAILED(GAUGE, 168, "journal-failed", "boolean",
-        "1 if the journal thread has failed, otherwise 0. Journaling resumes only after a restart."),
     DIRECTORY_LOST(GAUGE, 190, "directory-lost", "boolean",
         "1 if other processes cannot attach, because the engine directory was deleted or is unusable, otherwise 0."),
     KEY_FILE_REFUSED(GAUGE, 250, "key-file-refused", "boolean",
@@ -272,7 +270,7 @@ public enum CounterDescriptor
         MESSAGES_DELIVERED, MESSAGES_UNDELIVERABLE, GAPS_DECLARED, DELIVERY_GAPS, DELIVERY_PROBLEMS,
         DELIVERY_TIMEOUTS, PEER_LIMITING_TIME, BEST_EFFORT_DROPPED, CLIENT_STALLS,
         CERTIFICATE_EXPIRY, DISCOVERY_FAILURES, MEMBERS, LOG_LENGTH, UNACKED_BYTES, TABLE_USED, TABLE_CAPACITY,
-        TABLE_DEGRADED, JOURNAL_LENGTH, JOURNAL_DISK_FULL, JOURNAL_FAILED, JOURNAL_SKIPPED, JOURNAL_DAMAGED,
+        TABLE_DEGRADED, JOURNAL_LENGTH, JOURNAL_WRITE_FAILING, JOURNAL_SKIPPED, JOURNAL_DAMAGED,
         DIRECTORY_LOST, THREADS_FAILED, PEER_RTT, MEMBER_STATE, MEMBER_UNREACHABLE_MEMBERS, CLIENT_LAG, SILENT_SEEDS,
         PEER_LAGGING);
 

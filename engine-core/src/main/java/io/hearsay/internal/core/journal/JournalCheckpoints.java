@@ -57,8 +57,7 @@ public final class JournalCheckpoints
     /** Returns true while the tables of the initial sync are on their way to a disk that works. */
     public boolean isStoringInitialSync()
     {
-        final boolean isStoring =
-            writer != null && !writer.hasStoredInitialSync() && !journal.isFailed() && !journal.isDiskUnavailable();
+        final boolean isStoring = writer != null && !writer.hasStoredInitialSync() && !journal.isDiskUnavailable();
         if (isStoring)
         {
             timer.retry();
@@ -70,11 +69,6 @@ public final class JournalCheckpoints
     {
         final boolean hasNewMember = recordCount != members.firstRecordCount();
         recordCount = members.firstRecordCount();
-        if (journal.isFailed())
-        {
-            return 0;
-        }
-
         if (hasNewMember || memberDigest != members.digest())
         {
             memberDigest = members.digest();

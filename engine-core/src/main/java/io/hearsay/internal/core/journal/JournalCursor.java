@@ -23,7 +23,7 @@ import static io.hearsay.internal.core.options.ProtocolParameters.ORIGIN_TOMBSTO
  * Copies received and locally published messages from the in-memory log to the on-disk journal. The log retains each
  * message until it has been copied, so a slow journal can fill the log. If the log stays full for too long, messages
  * are skipped until the journal has capacity again. Skipped messages are counted in {@code journal-skipped} and
- * recorded in the journal as a gap. If the journal has failed, all messages are skipped.
+ * recorded in the journal as a gap.
  * <p>
  * Delivery does not wait for the journal. A message that was not written before a crash is fetched from peers again.
  */
@@ -65,7 +65,7 @@ public final class JournalCursor
     /** Returns true if messages have been skipped, and the journal has yet to record that. */
     public boolean isSkipping()
     {
-        return isSuspended && !journal.isFailed();
+        return isSuspended;
     }
 
     public long journalPosition()
@@ -81,7 +81,7 @@ public final class JournalCursor
 
     public int onCycle()
     {
-        if (journal.isFailed() || isSuspended && !resume())
+        if (isSuspended && !resume())
         {
             return skip();
         }
@@ -217,18 +217,14 @@ public final class JournalCursor
             {
                 final int batch = record + RecordDescriptor.BODY_OFFSET;
                 count += BatchFlyweight.count(logBuffer, batch);
-                if (!journal.isFailed())
-                {
-                    skippedStreams.add(
-                        BatchFlyweight.origin(logBuffer, batch), RecordDescriptor.last(logBuffer, record));
-                }
+                skippedStreams.add(BatchFlyweight.origin(logBuffer, batch), RecordDescriptor.last(logBuffer, record));
             }
             else if (RecordDescriptor.isBroadcastLoss(logBuffer, record))
             {
                 // A peer can advertise any range, so the length is capped to keep the sum from overflowing.
                 skippedCount += 1 + Math.min(Integer.MAX_VALUE,
                     RecordDescriptor.last(logBuffer, record) - RecordDescriptor.first(logBuffer, record));
-                if (!journal.isFailed() && !RecordDescriptor.isReport(logBuffer, record))
+                if (!RecordDescriptor.isReport(logBuffer, record))
                 {
                     skippedStreams.add(gapOrigin(logBuffer, record), RecordDescriptor.last(logBuffer, record));
                 }

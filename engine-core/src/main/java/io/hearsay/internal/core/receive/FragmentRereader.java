@@ -54,11 +54,7 @@ final class FragmentRereader implements MessageJournal.ReadHandler
         {
             return;
         }
-        if (store.journal().isFailed())
-        {
-            reportIncomplete(stream);
-        }
-        else if (responder.readJournal(this, stream.id(), stream.rereadFrom(), stream.rereadTo()))
+        if (responder.readJournal(this, stream.id(), stream.rereadFrom(), stream.rereadTo()))
         {
             origin = stream;
             originId = stream.id();

@@ -34,7 +34,7 @@ public interface MessageJournal
      *
      * @param sequence the last sequence number that this node does not need, at least 1.
      * @param timeMs the current time in epoch milliseconds.
-     * @return false if nothing was recorded, because the journal is currently full or has failed.
+     * @return false if nothing was recorded, because the journal is currently full.
      */
     default boolean appendStart(final long origin, final long sequence, final long timeMs)
     {
@@ -62,28 +62,19 @@ public interface MessageJournal
      *
      * @param sequence the last sequence number of the received prefix of the stream, at least 1.
      * @param timeMs the current time in epoch milliseconds.
-     * @return false if nothing was recorded, because the journal is currently full or has failed.
+     * @return false if nothing was recorded, because the journal is currently full.
      */
     boolean appendSkipped(long origin, long sequence, long timeMs);
 
     /**
      * Appends the notification that an inclusive range of a publisher's broadcasts was lost, for clients that read the
-     * journal. Returns false if the journal is full or has failed.
+     * journal. Returns false if the journal is full.
      *
      * @param isFinal true if the receive window has moved past the range, so that the messages are never delivered.
      */
     boolean appendLost(long origin, long first, long last, boolean isFinal, long timeMs);
 
-    /**
-     * Returns true if the journal has failed. A failed journal neither stores nor serves messages until the node
-     * restarts.
-     */
-    default boolean isFailed()
-    {
-        return false;
-    }
-
-    /** Returns true while the disk is full or does not respond, so that waiting for the journal is futile. */
+    /** Returns true while the disk rejects writes or does not respond, so that waiting for the journal is futile. */
     default boolean isDiskUnavailable()
     {
         return false;

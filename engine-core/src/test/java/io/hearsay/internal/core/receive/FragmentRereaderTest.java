@@ -120,18 +120,6 @@ class FragmentRereaderTest
     }
 
     @Test
-    void shouldReportGapIfJournalHasFailed()
-    {
-        store(PEER);
-        start();
-        journal.isFailed = true;
-
-        continueStream(PEER);
-
-        assertAbandonedFrom(1);
-    }
-
-    @Test
     void shouldNeitherDeliverNorAcknowledgeUntilSlowReadCompletes()
     {
         store(PEER);
@@ -417,7 +405,6 @@ class FragmentRereaderTest
         private final Queue<Read> reads = new ArrayDeque<>();
         private int maxReads = Integer.MAX_VALUE;
         private boolean isHung;
-        private boolean isFailed;
         private long startupCount;
 
         private record Read(long token, long origin, long first, long last)
@@ -433,12 +420,6 @@ class FragmentRereaderTest
         public List<StreamPosition> restore()
         {
             return positions;
-        }
-
-        @Override
-        public boolean isFailed()
-        {
-            return isFailed;
         }
 
         @Override

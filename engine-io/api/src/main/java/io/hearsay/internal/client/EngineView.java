@@ -110,6 +110,11 @@ final class EngineView
         return readStatus((current, ignore) -> current.laggingIds(), null, List.of());
     }
 
+    synchronized String journalError()
+    {
+        return readStatus((current, ignore) -> current.journalError(), null, "");
+    }
+
     synchronized List<String> notices()
     {
         return readStatus((current, ignore) -> HealthLine.notices(current), null, List.of());

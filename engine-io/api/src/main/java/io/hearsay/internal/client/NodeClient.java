@@ -246,6 +246,12 @@ public final class NodeClient implements AutoCloseable
         return attachment().current().view.laggingIds();
     }
 
+    /** Returns the journal's latest write error, or an empty string if the client is not connected. */
+    public String journalError()
+    {
+        return attachment().current().view.journalError();
+    }
+
     /** Returns the engine's health findings that do not fail readiness. */
     public List<String> notices()
     {

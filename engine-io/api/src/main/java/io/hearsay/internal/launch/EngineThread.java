@@ -13,6 +13,7 @@ import io.hearsay.internal.host.TimerSlack;
 import io.hearsay.internal.host.Wait;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.AgentRunner;
+import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
@@ -82,6 +83,10 @@ final class EngineThread implements Service, AutoCloseable
             agent.onAwake();
             return isReleased() ? Host.TERMINATED : agent.doWork();
         }
+        catch (final AgentTerminationException ignore)
+        {
+            return Host.TERMINATED;
+        }
         catch (final Exception ex)
         {
             errorHandler.onError(ex);
@@ -111,7 +116,7 @@ final class EngineThread implements Service, AutoCloseable
     {
         HeapExhaustion.awaitRecovery(failure);
         // Do not report an Error here. AgentRunner rethrows it, and it is reported when the thread terminates.
-        if (!(failure instanceof Error))
+        if (!(failure instanceof Error || failure instanceof AgentTerminationException))
         {
             errorHandler.onError(failure);
         }

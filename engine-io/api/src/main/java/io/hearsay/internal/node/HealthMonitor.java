@@ -215,7 +215,7 @@ final class HealthMonitor implements Component
     private List<String> problems()
     {
         final List<String> problems = deliveryProblems(mailboxes.problems());
-        problems.addAll(HealthLine.engineProblems(engine::counter));
+        problems.addAll(HealthLine.engineProblems(engine::counter, client::journalError));
         if (problems.isEmpty() && !client.isConnected())
         {
             problems.add("the client is not attached to the engine");

@@ -7,15 +7,16 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.hearsay.Discovery;
+import io.hearsay.Hearsay;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.CloseReason;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
-import io.hearsay.engine.History;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.Await;
+import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -26,7 +27,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -52,14 +52,19 @@ class ThreadFailureTest
 
     private GossipEngine launchWithJournal()
     {
-        final GossipEngine.Context context = context().journal(parent.resolve("journal"));
+        return GossipEngine.launch(withJournal(context()));
+    }
+
+    private GossipEngine.Context withJournal(final GossipEngine.Context context)
+    {
+        context.journal(parent.resolve("journal"));
         final NanoClock clock = TestEngines.inputs(context).journalClock;
         TestEngines.inputs(context).journalClock = () ->
         {
             throwInjectedFault();
             return clock.nanoTime();
         };
-        return GossipEngine.launch(context);
+        return context;
     }
 
     private void throwInjectedFault()
@@ -99,7 +104,7 @@ class ThreadFailureTest
     }
 
     @Test
-    void shouldStopJournalingWhenJournalThreadFails()
+    void shouldCloseEngineWhenJournalThreadFails()
     {
         try (GossipEngine engine = launchWithJournal())
         {
@@ -107,43 +112,53 @@ class ThreadFailureTest
             await(engine, CounterDescriptor.JOURNAL_APPENDED, MESSAGES + TestEngines.STARTUP_MESSAGES);
 
             fault = new AssertionError("no more");
-            await(engine, CounterDescriptor.JOURNAL_FAILED, 1);
-            publish(engine, MESSAGES);
-            await(engine, CounterDescriptor.JOURNAL_SKIPPED, MESSAGES);
+            Await.until(engine::isClosed, "the engine to close");
 
-            assertEquals(MESSAGES + TestEngines.STARTUP_MESSAGES, engine.counter("journal-appended"));
             assertEquals(1, engine.counter("threads-failed"));
             assertReported(
-                "Thread hearsay-journal was terminated by java.lang.AssertionError: no more: ", Warning.KEEP_TABLES);
+                "Thread hearsay-journal was terminated by java.lang.AssertionError: no more: ", "Restart the node.");
             fault = null;
         }
 
         try (GossipEngine engine = launchWithJournal())
         {
             await(engine, CounterDescriptor.JOURNAL_APPENDED, TestEngines.STARTUP_MESSAGES);
-            assertEquals(0, engine.counter("journal-failed"));
+            assertFalse(engine.isClosed());
         }
         assertEquals(1, errors.size(), errors.toString());
     }
 
     @Test
-    void shouldDisconnectAndRejectReadersOfFailedJournal()
+    void shouldCloseClientsButSpareExternalThreadWhenJournalThreadFails()
     {
-        try (GossipEngine engine = launchWithJournal();
-            GossipClient follower = GossipClient.connect(
-                engine.directory(), new ClientContext().history(History.inJournal()).reattach(true));
-            GossipClient other = GossipClient.connect(engine.directory()))
+        try (GossipEngine engine = GossipEngine.launch(withJournal(context().externalAgent(true)));
+            AgentInvoker invoker = new AgentInvoker(errors::add, null, engine.agent());
+            GossipClient client = engine.newClient())
         {
-            assertTrue(follower.isConnected());
+            invoker.start();
+            invoker.invoke();
             fault = new AssertionError("no more");
-            Await.until(() -> !follower.isConnected(), "the replaying client to be disconnected");
+            Await.until(() -> invoker.invoke() == 0 && engine.isClosed(), "the engine to close");
+            Await.until(client::isClosed, "the client to close");
 
-            final ClientContext context = new ClientContext().history(History.inJournal());
-            assertTrue(assertThrows(
-                IllegalStateException.class,
-                () -> GossipClient.connect(engine.directory(), context)).getMessage().contains("no journal"));
-            assertTrue(other.isConnected());
-            fault = null;
+            assertEquals(CloseReason.ENGINE_CLOSED, client.closeReason());
+            assertTrue(invoker.isRunning());
+            assertReported("Thread hearsay-journal was terminated", "Restart the node.");
+        }
+    }
+
+    @Test
+    void shouldFailNodeWhenJournalThreadFails()
+    {
+        try (Hearsay node = GossipEngine.configure(
+            Hearsay.builder().onError(errors::add),
+            context -> withJournal(context).directory(parent.resolve("engine")).bind("127.0.0.1:0").insecure(true))
+            .build().start())
+        {
+            fault = new AssertionError("no more");
+
+            Await.until(() -> node.state() == Hearsay.State.FAILED, "the node to fail");
+            Await.until(() -> errors.stream().anyMatch(error -> error.getCause() == fault), "the cause");
         }
     }
 
@@ -160,7 +175,7 @@ class ThreadFailureTest
             await(engine, CounterDescriptor.JOURNAL_APPENDED, MESSAGES + TestEngines.STARTUP_MESSAGES);
             Await.until(() -> engine.counter("journal-synced-position") ==
                 engine.counter("journal-position"), "the journal to be synced");
-            assertEquals(0, engine.counter("journal-failed"));
+            assertFalse(engine.isClosed());
         }
     }
 
@@ -173,7 +188,7 @@ class ThreadFailureTest
             fault = new OutOfMemoryError("Java heap space");
             Await.until(() -> errors.size() == 1, "the first error");
             fault = new OutOfMemoryError("Java heap space");
-            await(engine, CounterDescriptor.JOURNAL_FAILED, 1);
+            Await.until(engine::isClosed, "the engine to close");
             Await.until(() -> errors.size() == 2, "the second error");
         }
     }

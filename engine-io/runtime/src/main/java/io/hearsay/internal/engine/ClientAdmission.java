@@ -80,7 +80,7 @@ final class ClientAdmission implements LocalEngine.Owner
 
     private boolean lacksJournal(final ClientFile file)
     {
-        return file.has(ClientFileDescriptor.FLAG_REPLAYS) && (journal == null || journal.isFailed());
+        return file.has(ClientFileDescriptor.FLAG_REPLAYS) && journal == null;
     }
 
     boolean hasUnadopted()

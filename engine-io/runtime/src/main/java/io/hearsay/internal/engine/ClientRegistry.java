@@ -201,7 +201,7 @@ final class ClientRegistry implements MessageHandler
     {
         if (!tryAdd(file))
         {
-            refuse(file); // The journal has failed since the client was admitted.
+            refuse(file);
         }
     }
 

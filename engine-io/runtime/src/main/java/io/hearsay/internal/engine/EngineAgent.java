@@ -22,6 +22,7 @@ import io.hearsay.internal.shm.EngineFiles;
 import io.hearsay.internal.shm.LocalEngine;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
+import org.agrona.concurrent.AgentTerminationException;
 import org.agrona.concurrent.MessageHandler;
 
 /**
@@ -65,6 +66,7 @@ public final class EngineAgent implements Agent
     /** The thread that is running a cycle, sleeping or closing the engine, or null. It excludes all other threads. */
     private final AtomicReference<Thread> runner = new AtomicReference<>();
     private AutoCloseable monitoring;
+    private String journalError;
     private long heartbeatDeadlineNs;
     private volatile State state = State.RUNNING;
     private volatile boolean hasOwnThread;
@@ -75,7 +77,10 @@ public final class EngineAgent implements Agent
     private enum State
     {
         RUNNING,
-        /** A cycle has thrown an {@link Error}. Resuming from its half-updated state could deliver a message twice. */
+        /**
+         * The journal's thread has ended, or a cycle has thrown an {@link Error}. Resuming from the half-updated state
+         * could deliver a message twice.
+         */
         BROKEN,
         /** A simulated process has been killed. */
         ABORTED,
@@ -143,7 +148,12 @@ public final class EngineAgent implements Agent
 
         try
         {
-            return step();
+            final int work = step();
+            if (isReleased() && hasOwnThread && !isCloseRequested)
+            {
+                throw new AgentTerminationException(); // An application's thread may have other agents to run.
+            }
+            return work;
         }
         finally
         {
@@ -168,6 +178,10 @@ public final class EngineAgent implements Agent
 
     private int step() throws Exception
     {
+        if (journal != null && journal.isFailed() && state == State.RUNNING)
+        {
+            state = State.BROKEN;
+        }
         if (isCloseRequested && state == State.RUNNING)
         {
             clients.leave();
@@ -317,8 +331,13 @@ public final class EngineAgent implements Agent
             counters.set(CounterDescriptor.JOURNAL_DISK_HUNG, journal.isDiskHung() ? 1 : 0);
             counters.set(CounterDescriptor.JOURNAL_SYNCED_POSITION, journal.syncedPosition());
             counters.set(CounterDescriptor.JOURNAL_LENGTH, journal.totalLength());
-            counters.set(CounterDescriptor.JOURNAL_DISK_FULL, journal.isDiskFull() ? 1 : 0);
-            counters.set(CounterDescriptor.JOURNAL_FAILED, journal.isFailed() ? 1 : 0);
+            final String error = journal.writeError();
+            if (error != null && !error.equals(journalError))
+            {
+                journalError = error;
+                file.journalError(error);
+            }
+            counters.set(CounterDescriptor.JOURNAL_WRITE_FAILING, error == null ? 0 : 1);
             counters.set(CounterDescriptor.JOURNAL_DAMAGED, journal.damageCount());
         }
     }

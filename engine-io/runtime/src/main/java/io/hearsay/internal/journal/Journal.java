@@ -28,7 +28,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * disk.
  * <p>
  * A message survives a process crash once {@link #writtenPosition} has reached its position, and a power failure once
- * {@link #syncedPosition} has. If an error terminates the maintenance thread, the journal rejects further appends. Any
+ * {@link #syncedPosition} has. If an error terminates the maintenance thread, the engine must stop. Any
  * thread may close the journal after the agent has stopped using it.
  */
 public final class Journal implements MessageJournal, AutoCloseable
@@ -175,8 +175,7 @@ public final class Journal implements MessageJournal, AutoCloseable
                     CloseHelper.close(directory);
                 },
                 () -> isFailed = true,
-                "The node continues without journaling and sets the journal-failed counter. Restart the node." +
-                Warning.KEEP_TABLES,
+                "the node and its clients are closing. Restart the node.",
                 context.errorHandler()).start(maintenance.roleName());
         }
 
@@ -237,7 +236,7 @@ public final class Journal implements MessageJournal, AutoCloseable
 
     private long append(final byte kind, final byte flags, final long timeMs, final DirectBuffer body, final int length)
     {
-        return isFailed ? FULL : wakeWriter(queue.append(kind, flags, timeMs, body, 0, length, 0));
+        return wakeWriter(queue.append(kind, flags, timeMs, body, 0, length, 0));
     }
 
     private long wakeWriter(final long position)
@@ -260,11 +259,6 @@ public final class Journal implements MessageJournal, AutoCloseable
             throw new IllegalArgumentException(
                 "Cannot journal a batch of " + length + " bytes: the maximum is " + RecordDescriptor.MAX_BODY_LENGTH +
                 ".");
-        }
-
-        if (isFailed)
-        {
-            return FULL;
         }
 
         final long origin = BatchFlyweight.origin(buffer, offset);
@@ -295,7 +289,6 @@ public final class Journal implements MessageJournal, AutoCloseable
     }
 
     /** Returns true if an error has terminated the maintenance thread. Thread-safe. */
-    @Override
     public boolean isFailed()
     {
         return isFailed;
@@ -384,13 +377,13 @@ public final class Journal implements MessageJournal, AutoCloseable
     public long storedFrom(final long origin)
     {
         notices.poll();
-        return isFailed ? Long.MAX_VALUE : stored.storedFrom(origin);
+        return stored.storedFrom(origin);
     }
 
     @Override
     public boolean requestRead(final long token, final long origin, final long first, final long last)
     {
-        final boolean isAccepted = !isFailed && readRequests.offer(token, origin, first, last, queue.position());
+        final boolean isAccepted = readRequests.offer(token, origin, first, last, queue.position());
         signal.signal();
         return isAccepted;
     }
@@ -409,9 +402,15 @@ public final class Journal implements MessageJournal, AutoCloseable
     }
 
     /** Returns true if the journal cannot be written because of a full disk or another I/O error. Thread-safe. */
-    public boolean isDiskFull()
+    public boolean isWriteFailing()
     {
-        return maintenance.isDiskFull();
+        return maintenance.isWriteFailing();
+    }
+
+    /** Describes the I/O error of the latest write, or returns null if that write has succeeded. Thread-safe. */
+    public String writeError()
+    {
+        return maintenance.writeError();
     }
 
     public boolean isDiskHung()
@@ -422,7 +421,7 @@ public final class Journal implements MessageJournal, AutoCloseable
     @Override
     public boolean isDiskUnavailable()
     {
-        return isDiskFull() || isDiskHung();
+        return isWriteFailing() || isDiskHung();
     }
 
     /** Finds out whether the maintenance thread is blocked. The agent thread must call this at least once a second. */
@@ -467,7 +466,7 @@ public final class Journal implements MessageJournal, AutoCloseable
 
         isClosed = true;
         signal.signal();
-        if (thread != null && !awaitTermination())
+        if (thread != null && !awaitTermination() && !isFailed)
         {
             context.errorHandler().onError(new Warning(Warning.Code.DISK_HUNG,
                 "Journal " + context.directory() + " has been " +

@@ -15,7 +15,7 @@ import org.agrona.concurrent.Agent;
  * appending until the queue is full.
  * <p>
  * If a round of maintenance throws an {@link OutOfMemoryError}, the round is retried once. Every maintenance task must
- * therefore be safe to repeat. The journal fails permanently if the retry also runs out of memory, or if any other
+ * therefore be safe to repeat. The node fails if the retry also runs out of memory, or if any other
  * unexpected error occurs.
  */
 final class JournalMaintenance implements Agent
@@ -43,7 +43,7 @@ final class JournalMaintenance implements Agent
     private long housekeepingNs;
     private boolean isOutOfMemory;
     private long memoryRetryNs;
-    private volatile boolean isDiskFull;
+    private volatile String writeError;
     private volatile boolean isCollecting;
 
     /** Is odd during a cycle. */
@@ -74,15 +74,20 @@ final class JournalMaintenance implements Agent
     }
 
     /** Returns true if the most recent attempt to write has failed. Thread-safe. */
-    boolean isDiskFull()
+    boolean isWriteFailing()
     {
-        return isDiskFull;
+        return writeError != null;
+    }
+
+    String writeError()
+    {
+        return writeError;
     }
 
     /** Returns true if the thread will look for new records within a millisecond, or has no use for them. */
     boolean needsNoWakeUp()
     {
-        return isCollecting || isDiskFull;
+        return isCollecting || isWriteFailing();
     }
 
     /** Saves the agent thread further wake-ups until this thread has run. */
@@ -119,12 +124,12 @@ final class JournalMaintenance implements Agent
     {
         // The flag is cleared before the queue is checked, so a record is either seen here or causes a wake-up.
         isCollecting = hasWritten;
-        if (isCollecting || rangeScan.isOpen() || !isDiskFull && !writer.isDrained())
+        if (isCollecting || rangeScan.isOpen() || !isWriteFailing() && !writer.isDrained())
         {
             return Signal.POLL_INTERVAL_NS;
         }
         final long intervalNs = Math.min(IDLE_INTERVAL_NS, context.timing().retryIntervalNs());
-        return !context.isForced() || writer.isSynced() || isDiskFull ?
+        return !context.isForced() || writer.isSynced() || isWriteFailing() ?
             intervalNs : Math.max(Signal.POLL_INTERVAL_NS, Math.min(intervalNs, syncNs - nowNs()));
     }
 
@@ -158,7 +163,7 @@ final class JournalMaintenance implements Agent
 
     private boolean mayRead()
     {
-        return isDiskFull || writer.writtenPosition() >= rangeScan.requestPosition();
+        return isWriteFailing() || writer.writtenPosition() >= rangeScan.requestPosition();
     }
 
     private void onOutOfMemory(final OutOfMemoryError error)
@@ -196,7 +201,7 @@ final class JournalMaintenance implements Agent
 
     private int write(final long nowNs)
     {
-        if (isDiskFull && retryNs - nowNs > 0)
+        if (isWriteFailing() && retryNs - nowNs > 0)
         {
             return 0;
         }
@@ -207,18 +212,19 @@ final class JournalMaintenance implements Agent
             final int length = writer.write();
             hasWritten = length > 0;
             final int work = sync(nowNs) + storeState(nowNs) + (length >= BUSY_LENGTH || !writer.isDrained() ? 1 : 0);
-            isDiskFull = false;
+            writeError = null;
             return work;
         }
         catch (final IOException ex)
         {
             retryNs = nowNs + context.timing().retryIntervalNs();
-            if (!isDiskFull)
+            final String error = FileFailure.describe(ex);
+            if (!error.equals(writeError))
             {
-                isDiskFull = true;
+                writeError = error;
                 context.errorHandler().onError(new Warning(Warning.Code.DISK_WRITE_FAILED,
-                    "Journal " + context.directory() + " cannot be written and will retry: " +
-                    FileFailure.describe(ex) + ". Check the free disk space.", ex));
+                    "Journal " + context.directory() + " cannot be written and will retry: " + error +
+                    ". Correct this error before the journal has to skip messages.", ex));
             }
             return 0;
         }
@@ -293,11 +299,11 @@ final class JournalMaintenance implements Agent
         }
         catch (final IOException ex)
         {
-            if (!isDiskFull)
+            if (!isWriteFailing())
             {
                 context.errorHandler().onError(new Warning(Warning.Code.DISK_WRITE_FAILED,
                     "Journal " + context.directory() + " closed without " +
-                    "its last records: " + FileFailure.describe(ex) + ". Check the free disk space.", ex));
+                    "its last records: " + FileFailure.describe(ex) + ". Correct this error before a restart.", ex));
             }
         }
         finally

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.shm.FileFailure;
 
 /**
  * Tracks the journal segments on disk, writes their indexes and applies the retention policy. The index of the most
@@ -88,7 +89,7 @@ final class SegmentCatalog
                 isIndexFailing = true;
                 context.errorHandler().onError(new Warning(Warning.Code.DISK_WRITE_FAILED,
                     "Cannot write the index of the journal segment " + segment.path + " and will retry: " +
-                    ex.getMessage() + ". Check the free disk space and the permissions.", ex));
+                    FileFailure.describe(ex) + ". Correct this error.", ex));
             }
             return false;
         }

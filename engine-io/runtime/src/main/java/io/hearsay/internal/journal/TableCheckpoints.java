@@ -302,7 +302,7 @@ final class TableCheckpoints implements TableArchive
             context.errorHandler().onError(new Warning(Warning.Code.DISK_WRITE_FAILED,
                 "Journal " + context.directory() + " cannot write a " +
                 "checkpoint of the tables and will retry: " + FileFailure.describe(failure) +
-                ". Check the free disk space.", failure));
+                ". Correct this error.", failure));
         }
         isFailing = failure != null;
         storedPosition = isFailing ? storedPosition : begunPosition;

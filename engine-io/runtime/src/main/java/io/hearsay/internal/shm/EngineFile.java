@@ -3,6 +3,7 @@ package io.hearsay.internal.shm;
 import java.io.IOException;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -242,6 +243,25 @@ public final class EngineFile implements AutoCloseable
         final int length = Math.min(address.length(), MAX_ADDRESS_LENGTH);
         header.putStringWithoutLengthAscii(ADDRESS_OFFSET, address, 0, length);
         header.putIntRelease(ADDRESS_LENGTH_OFFSET, length);
+    }
+
+    /** Returns the journal's latest write error as one printable line. A concurrent update can garble the text. */
+    public String journalError()
+    {
+        final int length = Math.min(
+            header.getIntVolatile(EngineFileDescriptor.JOURNAL_ERROR_LENGTH_OFFSET),
+            EngineFileDescriptor.MAX_JOURNAL_ERROR_LENGTH);
+        return header.getStringWithoutLengthUtf8(EngineFileDescriptor.JOURNAL_ERROR_OFFSET, Math.max(0, length))
+            .replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
+    }
+
+    /** Records a write error of the journal. A long text loses its beginning, because the reason follows the path. */
+    public void journalError(final String error)
+    {
+        final byte[] bytes = error.getBytes(StandardCharsets.UTF_8);
+        final int length = Math.min(bytes.length, EngineFileDescriptor.MAX_JOURNAL_ERROR_LENGTH);
+        header.putBytes(EngineFileDescriptor.JOURNAL_ERROR_OFFSET, bytes, bytes.length - length, length);
+        header.putIntRelease(EngineFileDescriptor.JOURNAL_ERROR_LENGTH_OFFSET, length);
     }
 
     /**

@@ -67,7 +67,7 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  +---------------------------------------------------------------+
  *  |   fields, see EngineField    ...  to offset 1536              |
  *  +---------------------------------------------------------------+
- *  |                              ...  to offset 2048              |
+ *  |   latest journal write error ...  to offset 2048              |
  *  +---------------------------------------------------------------+
  *  |   key IDs, see KeyTable      ...  to offset 4096              |
  *  +---------------------------------------------------------------+
@@ -115,6 +115,11 @@ public final class EngineFileDescriptor
     /** The flag that producers read after every message. It has its own cache lines. */
     public static final int ASLEEP_OFFSET = 16 * BitUtil.CACHE_LINE_LENGTH;
     public static final int FIELDS_OFFSET = 20 * BitUtil.CACHE_LINE_LENGTH;
+
+    /** The length of the journal's latest write error, which is followed by its text in UTF-8. */
+    public static final int JOURNAL_ERROR_LENGTH_OFFSET = 24 * BitUtil.CACHE_LINE_LENGTH;
+    public static final int JOURNAL_ERROR_OFFSET = JOURNAL_ERROR_LENGTH_OFFSET + Integer.BYTES;
+    public static final int MAX_JOURNAL_ERROR_LENGTH = 252;
     public static final int KEY_TABLE_OFFSET = 2_048;
     public static final int KEY_TABLE_LENGTH = PageAlignment.PAGE_SIZE - KEY_TABLE_OFFSET;
 

@@ -121,6 +121,12 @@ public final class EngineStatus implements AutoCloseable
         return file.address().replaceAll("[^ -~]", "?");
     }
 
+    /** Returns the I/O error that has most recently set <code>journal-write-failing</code>. */
+    public String journalError()
+    {
+        return file.journalError();
+    }
+
     /** Returns the last heartbeat in epoch milliseconds, or {@link EngineFileDescriptor#ACTIVITY_CLOSED}. */
     public long activityMs()
     {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
@@ -26,8 +27,7 @@ public final class HealthLine
     private static final Map<CounterDescriptor, String> ENGINE_PROBLEMS = new EnumMap<>(Map.of(
         CounterDescriptor.CERTIFICATE_INVALID, "the node's certificate or its CA has expired or is revoked",
         CounterDescriptor.TABLE_DEGRADED, "the table has no space for some entries",
-        CounterDescriptor.JOURNAL_FAILED, "the journal has failed",
-        CounterDescriptor.JOURNAL_DISK_FULL, "the journal's disk is full",
+        CounterDescriptor.JOURNAL_WRITE_FAILING, "the journal cannot be written",
         CounterDescriptor.JOURNAL_DISK_HUNG, "the journal's disk does not respond"));
 
     private HealthLine()
@@ -36,7 +36,7 @@ public final class HealthLine
 
     public static String of(final EngineStatus status, final long nowMs)
     {
-        final List<String> parts = problems(status::get);
+        final List<String> parts = problems(status);
         final Limit limit = Limit.of(status);
         if (limit != null)
         {
@@ -69,7 +69,7 @@ public final class HealthLine
         final NodeState published = NodeState.of(status.get(EngineField.NODE_STATE));
         return published != NodeState.NONE ? published :
             status.get(EngineField.CLOSING) != 0 ? NodeState.CLOSED :
-            !problems(status::get).isEmpty() ? NodeState.DEGRADED :
+            !problems(status).isEmpty() ? NodeState.DEGRADED :
             status.get(EngineField.SYNCED) == 0 ? NodeState.SYNCING : NodeState.RUNNING;
     }
 
@@ -129,10 +129,10 @@ public final class HealthLine
     }
 
     /** Lists the current delivery, certificate and storage problems that an engine's counters show. */
-    private static List<String> problems(final ToLongFunction<CounterDescriptor> counters)
+    private static List<String> problems(final EngineStatus status)
     {
-        final List<String> problems = engineProblems(counters);
-        if (counters.applyAsLong(CounterDescriptor.DELIVERY_PROBLEMS) > 0)
+        final List<String> problems = engineProblems(status::get, status::journalError);
+        if (status.get(CounterDescriptor.DELIVERY_PROBLEMS) > 0)
         {
             problems.add("delivery to the application is impaired");
         }
@@ -140,14 +140,16 @@ public final class HealthLine
     }
 
     /** Checks an engine's counters for certificate, storage and exclusion problems, and describes each problem. */
-    public static List<String> engineProblems(final ToLongFunction<CounterDescriptor> counters)
+    public static List<String> engineProblems(
+        final ToLongFunction<CounterDescriptor> counters, final Supplier<String> journalError)
     {
         final List<String> problems = new ArrayList<>();
         for (final CounterDescriptor gauge : ENGINE_PROBLEMS.keySet())
         {
             if (counters.applyAsLong(gauge) != 0)
             {
-                problems.add(ENGINE_PROBLEMS.get(gauge));
+                final String detail = gauge == CounterDescriptor.JOURNAL_WRITE_FAILING ? journalError.get() : "";
+                problems.add(ENGINE_PROBLEMS.get(gauge) + (detail.isEmpty() ? "" : ": " + detail));
             }
         }
         final ExclusionCause cause = ExclusionCause.of(counters.applyAsLong(CounterDescriptor.EXCLUSION_CAUSE));

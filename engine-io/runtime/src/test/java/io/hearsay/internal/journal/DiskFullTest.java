@@ -1,10 +1,5 @@
 package io.hearsay.internal.journal;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +13,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Tests the journal with a full disk, a locked directory and an invalid configuration.
@@ -90,7 +90,7 @@ class DiskFullTest
         {
             isFull = true;
             sequence = fillUp(sequence);
-            assertTrue(journal.isDiskFull());
+            assertTrue(journal.isWriteFailing());
             assertEquals(episode, fixture.errors.size());
             final String message = fixture.errors.get(episode - 1).getMessage();
             assertTrue(message.startsWith("Journal " + fixture.directory + " cannot be written "), message);
@@ -108,7 +108,7 @@ class DiskFullTest
             isFull = false;
             fixture.nowNs += RETRY_NS;
             fixture.runMaintenance();
-            assertFalse(journal.isDiskFull());
+            assertFalse(journal.isWriteFailing());
             assertTrue(journal.appendGap(3, 5) > 0);
             fixture.runMaintenance();
         }
@@ -147,7 +147,7 @@ class DiskFullTest
         assertEquals("2:1-200", fixture.restored());
         assertEquals(200, fixture.readRange(2, 1, 200).size());
         fixture.fill(2, 201, 201);
-        assertTrue(journal.isDiskFull());
+        assertTrue(journal.isWriteFailing());
         assertEquals(200, fixture.readRange(2, 1, 201).size());
     }
 
@@ -219,7 +219,7 @@ class DiskFullTest
         fixture.fill(2, 1, 200);
         isFull = true;
         fixture.fill(2, 201, 210);
-        assertTrue(fixture.journal.isDiskFull());
+        assertTrue(fixture.journal.isWriteFailing());
         for (int i = 0; i < 3; i++)
         {
             fixture.nowNs += RETRY_NS;

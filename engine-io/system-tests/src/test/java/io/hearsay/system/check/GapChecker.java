@@ -106,8 +106,25 @@ record GapChecker(History history, Consumer<Violation> report)
                 .add(Excuse.GAP_READER_SKIPS, subscriber.skipsWhenSlow() && history.load().mayEvict(node, history.faults
                     .at(node, Fault.SLOW_READERS, recent).map(Fault::period).reduce(recent, Interval::span)))
                 .accept();
+            case NOT_IN_JOURNAL -> subscriber == node.listener() && node.lineage().anyMatch(writer -> history.faults
+                .at(writer, Fault.DISK_FAULTS, new Interval(writer.startNs(), gap.timeNs()))
+                .anyMatch(outage -> mayReadSkippedRange(node, writer, outage.period())));
             default -> false;
         };
+    }
+
+    /**
+     * A journal skips messages only if they overflow its backlog. A listener reads that range only if it was behind, or
+     * if its process crashed before the journal had retried the write and stored a later position.
+     */
+    private boolean mayReadSkippedRange(final NodeHistory reader, final NodeHistory writer, final Interval outage)
+    {
+        final Interval unstored = outage.extend(0, Timeouts.JOURNAL_RETRY_NS + Timeouts.JOURNAL_SYNC_NS);
+        return history.load().mayEvict(writer, unstored) && history.excuses()
+            .add(Excuse.GAP_BEHIND_IN_JOURNAL_OUTAGE, history.faults.at(writer, Fault.SLOW_READERS, unstored)
+                .anyMatch(fault -> writer.listener().isReader(fault.target())))
+            .add(Excuse.GAP_CRASH_AFTER_JOURNAL_OUTAGE, reader != writer && writer.killedNs() <= unstored.endNs())
+            .accept();
     }
 
     private boolean hasStalled(final Subscriber subscriber, final Subscriber.GapNotice gap, final Interval period)

@@ -16,6 +16,7 @@ final class Timeouts
     static final long CLIENT_LIVENESS_NS = 10 * SECOND_NS;
     static final long RECEIPT_NS = 30 * SECOND_NS;
     static final long JOURNAL_SYNC_NS = SECOND_NS;
+    static final long JOURNAL_RETRY_NS = SECOND_NS;
     /** The time for which a publisher retains its messages for a silent member. */
     static final long RETENTION_NS = SECOND_NS;
     /** The time for which a reader may hold others back without progress before it skips ahead with a gap. */

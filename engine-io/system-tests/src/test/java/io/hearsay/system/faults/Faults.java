@@ -214,7 +214,7 @@ final class Faults
         if (deployment.hasCertificates())
         {
             // The journal frees space by removing its oldest segments.
-            while (!RealTime.await(() -> node.number("counter journal-disk-full") == 1, ofSeconds(5)))
+            while (!RealTime.await(() -> node.number("counter journal-write-failing") == 1, ofSeconds(5)))
             {
                 assertTrue(
                     RealTime.nowNs() - startNs < FaultRun.TIMEOUT.toNanos(), node + " did not report the full disk");
@@ -228,7 +228,7 @@ final class Faults
         // Until the journal resumes, it cannot record what was delivered, and a restart would repeat those messages.
         assertTrue(
             RealTime.await(
-                () -> node.number("counter journal-disk-full") == 0 && node.number("counter journal-lag") == 0,
+                () -> node.number("counter journal-write-failing") == 0 && node.number("counter journal-lag") == 0,
                 FaultRun.BULK_TIMEOUT),
             node + " did not resume journaling");
     }

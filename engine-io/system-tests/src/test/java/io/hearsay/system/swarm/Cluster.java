@@ -47,7 +47,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 final class Cluster implements AutoCloseable
 {
-    private static final Duration JOURNAL_RECOVERY = ofSeconds(2);
     /** Time allowed for recovery from faults. It exceeds the sum of the peer, delivery and gap timeouts. */
     private static final Duration SETTLING_TIME = ofSeconds(35);
     /** Time allowed for a full sender table to drain. Entries stay until their packets are too old to replay. */
@@ -453,18 +452,6 @@ final class Cluster implements AutoCloseable
     private boolean isDiskUsable(final int slot)
     {
         return nowNs() >= diskFaultEndsNs.getOrDefault(slot, 0L);
-    }
-
-    /**
-     * Runs until a slot's journal has had time to resume after a disk fault. A journal does not yet write the backlog
-     * of an outage, so a crash before that time can lose messages that no routine operation may lose.
-     */
-    void awaitJournalRecovery(final int slot)
-    {
-        if (diskFaultEndsNs.containsKey(slot))
-        {
-            run(ofNanos(Math.max(0, diskFaultEndsNs.get(slot) + JOURNAL_RECOVERY.toNanos() - nowNs())));
-        }
     }
 
     private void injectAtDisk(final Fault.Kind kind, final int slot, final String description, final Duration duration)

@@ -331,7 +331,7 @@ class JournalScenarioTest
 
             assertEquals(35, received(cluster.node(1)));
             assertEquals(35, received(cluster.node(2)));
-            assertEquals(1, cluster.counter("journal-disk-full"));
+            assertEquals(1, cluster.counter("journal-write-failing"));
         });
     }
 

@@ -50,7 +50,6 @@ final class RandomClients
         }
 
         final int slot = slots.get(0);
-        cluster.awaitJournalRecovery(slot);
         dice.<IntConsumer>oneOf(List.of(cluster::stop, cluster::kill)).accept(slot);
         if (cluster.runUntil(cluster.node(slot)::hasEnded))
         {

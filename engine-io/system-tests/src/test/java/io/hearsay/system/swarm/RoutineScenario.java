@@ -184,7 +184,6 @@ final class RoutineScenario
 
     private void crash(final List<Integer> slots, final IntConsumer end)
     {
-        slots.forEach(cluster::awaitJournalRecovery);
         slots.forEach(end::accept);
         cluster.run(downtime());
         slots.stream().map(cluster::restart).toList().forEach(cluster::awaitReady);

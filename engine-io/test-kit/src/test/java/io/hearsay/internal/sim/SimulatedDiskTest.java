@@ -113,13 +113,13 @@ class SimulatedDiskTest
         IntStream.range(0, 30).forEach(i -> publish("x".repeat(100_000)));
         IntStream.range(0, 30).forEach(i -> node.table("t").put("key-" + i, "x".repeat(30_000)));
         simulation.run(ofSeconds(2));
-        assertEquals(1, GossipEngine.of(node).counter("journal-disk-full"));
+        assertEquals(1, GossipEngine.of(node).counter("journal-write-failing"));
         assertEquals(30, node.table("t").asMap().size());
         assertTrue(errors.toString().contains("No space left on device"), errors.toString());
 
         simulation.run(ofSeconds(3));
 
-        assertEquals(0, GossipEngine.of(node).counter("journal-disk-full"));
+        assertEquals(0, GossipEngine.of(node).counter("journal-write-failing"));
         assertEquals(30, replay().size());
     }
 
