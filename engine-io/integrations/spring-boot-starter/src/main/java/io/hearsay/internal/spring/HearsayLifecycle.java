@@ -7,6 +7,8 @@ import java.util.Set;
 
 import io.hearsay.Hearsay;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.SmartLifecycle;
@@ -42,11 +44,31 @@ public final class HearsayLifecycle implements SmartLifecycle, ApplicationListen
     public void start()
     {
         listeners.start();
+        if (node.state() != Hearsay.State.CLOSED && node.state() != Hearsay.State.FAILED)
+        {
+            node.onState(state -> reportFailure());
+        }
+        // Spring Boot declares the application live at the end of its startup, even if the node has failed by then.
+        context.addApplicationListener(event ->
+        {
+            if (event instanceof AvailabilityChangeEvent<?> change && change.getState() == LivenessState.CORRECT)
+            {
+                reportFailure();
+            }
+        });
         if (node.state() == Hearsay.State.CREATED)
         {
             node.start().awaitInitialSync(SYNC_WAIT);
         }
         isRunning = true;
+    }
+
+    private void reportFailure()
+    {
+        if (!isContextClosing && node.state() == Hearsay.State.FAILED)
+        {
+            AvailabilityChangeEvent.publish(context, LivenessState.BROKEN);
+        }
     }
 
     @Override
