@@ -24,7 +24,7 @@ record GapChecker(History history, Consumer<Violation> report)
     {
         for (final Subscriber subscriber : history.subscribers())
         {
-            if (!subscriber.gaps().isEmpty())
+            if (!subscriber.events(Subscriber.GapNotice.class).isEmpty())
             {
                 checkGaps(subscriber);
                 history.nodes.forEach(publisher -> checkGapCount(subscriber, publisher));

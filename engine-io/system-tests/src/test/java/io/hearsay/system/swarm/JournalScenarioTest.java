@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
+import io.hearsay.GapCause;
 import io.hearsay.Hearsay;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.options.EngineOption;
@@ -374,6 +375,27 @@ class JournalScenarioTest
             publish(cluster, 0, 1);
 
             assertReceives(cluster, restarted, 1);
+        });
+    }
+
+    @Test
+    void shouldReportGapToSlowListenerForMessagesThatItsJournalSkipped()
+    {
+        verify(1, cluster ->
+        {
+            cluster.option("logLength", 16 << 20).useJournals(3).start(3).fillDisk(2, ofSeconds(20));
+            cluster.slowListener(2, Subscriber.BULK, ofSeconds(20), ofSeconds(20));
+            for (int i = 0; i < 180; i++)
+            {
+                cluster.node(0).publishBulk(1, 100_000);
+                cluster.run(ofMillis(100));
+            }
+            cluster.run(ofSeconds(30));
+
+            assertEquals(
+                List.of(GapCause.NOT_IN_JOURNAL),
+                cluster.node(2).node().listener().events(Subscriber.GapNotice.class).stream()
+                .map(Subscriber.GapNotice::cause).toList());
         });
     }
 
