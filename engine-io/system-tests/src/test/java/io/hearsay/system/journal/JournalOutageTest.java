@@ -8,6 +8,7 @@ import java.util.Map;
 import io.hearsay.Gap;
 import io.hearsay.GapCause;
 import io.hearsay.Hearsay;
+import io.hearsay.SubscriptionOptions;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.sim.SimulatedDisk;
@@ -77,7 +78,7 @@ class JournalOutageTest extends SimulatedFixture
                 Host.CURRENT.get().pause(ofSeconds(25).toNanos());
             }
             received.add(Integer.valueOf(message.value().strip()));
-        });
+        }, SubscriptionOptions.defaults().durable("billing"));
         node.start();
         await(() -> node.state() == Hearsay.State.RUNNING, "the node to be ready");
 
