@@ -106,7 +106,8 @@ public final class Subscriber
         {
             memberChanges.add(change);
         }
-        else if (event instanceof GapNotice gap && (gap.appliesTo(EVENTS) || gap.cause == GapCause.SLOW_CONSUMER))
+        else if (event instanceof GapNotice gap &&
+            (gap.appliesTo(EVENTS) || gap.cause == GapCause.SLOW_CONSUMER || gap.cause == GapCause.NOT_IN_JOURNAL))
         {
             gaps.add(gap);
         }
