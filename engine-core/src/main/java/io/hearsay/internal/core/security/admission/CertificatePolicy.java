@@ -99,11 +99,13 @@ public final class CertificatePolicy implements SecurityPolicy
         final boolean isHeld = keyExchange.barrier().hold(address, nodeId);
         if (kind == ControlFlyweight.CRL_QUERY && keyExchange.hasVerified(address, nodeId))
         {
-            credentialExchange.onQuery(address, nodeId, buffer, body);
+            keyExchange.barrier().onResponse(nodeId, false);
+            credentialExchange.onQuery(address, nodeId, buffer, body, isHeld);
         }
         else if (kind == ControlFlyweight.CRLS && isHeld)
         {
-            credentialExchange.onCrls(nodeId, buffer, body, () -> keyExchange.barrier().onCompared(nodeId));
+            credentialExchange.onCrls(
+                nodeId, buffer, body, isEmpty -> keyExchange.barrier().onResponse(nodeId, isEmpty));
         }
         else if (isHeld)
         {

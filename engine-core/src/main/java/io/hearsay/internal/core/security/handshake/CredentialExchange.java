@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.security.handshake;
 
 import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -93,25 +94,35 @@ public final class CredentialExchange
         }
     }
 
-    /** Responds to a starting node, which is not a peer yet. The response is empty if it is missing no CRL. */
-    public void onQuery(final int address, final long nodeId, final DirectBuffer buffer, final int body)
+    /**
+     * Responds to a starting node, which is not a peer yet. An empty response confirms that it is missing no CRL.
+     *
+     * @param isWaiting true if this node may be missing CRLs itself, and therefore cannot confirm that.
+     */
+    public void onQuery(
+        final int address, final long nodeId, final DirectBuffer buffer, final int body, final boolean isWaiting)
     {
         final byte[] status = assembler.add(nodeId, buffer, body);
         if (status != null && isDue(nodeId, ControlFlyweight.CRL_QUERY, FAST_GOSSIP_NS / 2))
         {
-            final byte[] crls =
-                credentials.hasNewerCrl(credentials.crlStatus(), status) ? credentials.crls() : new byte[0];
-            sender.send(address, nodeId, ControlFlyweight.CRLS, crls);
+            final boolean hasNewer = credentials.hasNewerCrl(credentials.crlStatus(), status);
+            if (hasNewer || !isWaiting)
+            {
+                sender.send(address, nodeId, ControlFlyweight.CRLS, hasNewer ? credentials.crls() : new byte[0]);
+            }
         }
     }
 
-    /** Handles a fragment of the response to this node's query, and runs the callback once the CRLs are in force. */
-    public void onCrls(final long nodeId, final DirectBuffer buffer, final int body, final Runnable callback)
+    /**
+     * Handles a fragment of the response to this node's query. Once the CRLs are in force, the callback receives true
+     * if the response was empty.
+     */
+    public void onCrls(final long nodeId, final DirectBuffer buffer, final int body, final Consumer<Boolean> callback)
     {
         final byte[] crls = assembler.add(nodeId, buffer, body);
         if (crls != null)
         {
-            onResult(addCrls(nodeId, crls, callback));
+            onResult(addCrls(nodeId, crls, () -> callback.accept(crls.length == 0)));
         }
     }
 

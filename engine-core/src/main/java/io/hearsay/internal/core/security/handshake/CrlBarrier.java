@@ -1,10 +1,14 @@
 package io.hearsay.internal.core.security.handshake;
 
+import java.util.List;
+import java.util.Objects;
+
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.peer.DiscoveredAddresses;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.wire.ControlFlyweight;
@@ -16,14 +20,13 @@ import org.agrona.collections.Long2ObjectHashMap;
  * then, the node only completes handshakes and asks each node for its CRLs. Neither side becomes a peer by that, so the
  * running members do not wait for this node.
  * <p>
- * A revoked node may itself be a seed, and responds that it has no CRL. The barrier therefore opens early only when two
- * seeds have responded, or the only one of a node that is not a seed itself. Otherwise the other nodes get the time in
- * which they probe a restarted node.
+ * Any number of seeds may be revoked, and respond that they have no CRL. The barrier therefore opens early only when
+ * every seed has confirmed this node's CRLs, which a seed does only after its own barrier has opened. Otherwise, the
+ * other nodes get the time in which they probe a restarted node. A node that is one of two seeds always waits.
  */
 public final class CrlBarrier
 {
     private static final long QUERY_INTERVAL_NS = 100 * CycleClock.MS_NS;
-    private static final int REQUIRED_SEEDS = 2;
     private static final int MAX_HELD = 1_024;
 
     private final CycleClock clock;
@@ -34,8 +37,8 @@ public final class CrlBarrier
     private final Long2ObjectHashMap<Held> heldById = new Long2ObjectHashMap<>();
     private final Int2ObjectHashMap<Held> heldBySeed = new Int2ObjectHashMap<>();
 
-    /** Precedes the time at which a node without seeds concludes that it is alone. */
-    private final long contactDeadlineNs;
+    /** The wait for other nodes. It ends before a node without seeds concludes that it is alone. */
+    private final long contactTimeoutNs;
 
     /** The time at which a node stops waiting for its seeds, so that it can join through other members. */
     private final long seedDeadlineNs;
@@ -47,6 +50,7 @@ public final class CrlBarrier
     {
         private int address;
         private long queriedNs;
+        private long respondedNs = CycleClock.NEVER;
         private boolean isCompared;
     }
 
@@ -58,8 +62,7 @@ public final class CrlBarrier
         this.credentials = credentials;
         this.sender = sender;
         peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
-        contactDeadlineNs = CycleClock.START_NS +
-            Math.min(2 * env.settings().get(EngineOption.PROBE_INTERVAL), peerTimeoutNs) / 4 * 3;
+        contactTimeoutNs = Math.min(2 * env.settings().get(EngineOption.PROBE_INTERVAL), peerTimeoutNs) / 4 * 3;
         seedDeadlineNs = CycleClock.START_NS + peerTimeoutNs;
     }
 
@@ -100,13 +103,18 @@ public final class CrlBarrier
         return clock.nowNs() - heldNs < peerTimeoutNs;
     }
 
-    /** Records that a node's CRLs have been applied. */
-    public void onCompared(final long nodeId)
+    /**
+     * Records that a node's CRLs have been applied, or that the node is waiting for CRLs itself.
+     *
+     * @param isCompared true if the node has confirmed that this node is missing none of the cluster's CRLs.
+     */
+    public void onResponse(final long nodeId, final boolean isCompared)
     {
         final Held held = heldById.get(nodeId);
         if (held != null)
         {
-            held.isCompared = true;
+            held.respondedNs = Math.min(held.respondedNs, clock.nowNs());
+            held.isCompared |= isCompared;
             timer.wake();
         }
     }
@@ -134,13 +142,19 @@ public final class CrlBarrier
 
     private boolean isDue()
     {
-        final long seedCount = peers.discovery().seeds().count();
-        final long comparedCount = peers.discovery().seeds()
-            .filter(seed -> heldBySeed.containsKey(seed) && heldBySeed.get(seed).isCompared).count();
-        return comparedCount >= REQUIRED_SEEDS || comparedCount == 1 && seedCount == 1 && !peers.discovery().isSeed() ||
-            timer.await(contactDeadlineNs) &&
-            (comparedCount > 0 || seedCount == 0 && peers.discovery().hasConclusiveResult()) ||
-            timer.await(seedDeadlineNs);
+        final DiscoveredAddresses discovery = peers.discovery();
+        final List<Held> seeds = discovery.seeds().mapToObj(heldBySeed::get).toList();
+        if (discovery.hasConclusiveResult() && seeds.size() > (discovery.isSeed() ? 1 : 0) &&
+            seeds.stream().allMatch(seed -> seed != null && seed.isCompared))
+        {
+            return true;
+        }
+
+        // The wait begins with the first response, because discovery may have returned the seeds late.
+        final long sinceNs = seeds.isEmpty() && discovery.hasConclusiveResult() ? CycleClock.START_NS :
+            seeds.stream().filter(Objects::nonNull).mapToLong(seed -> seed.respondedNs).min().orElse(CycleClock.NEVER);
+        return timer.await(
+            sinceNs == CycleClock.NEVER ? seedDeadlineNs : Math.min(sinceNs, seedDeadlineNs) + contactTimeoutNs);
     }
 
     private void query(final long nodeId, final Held held)
