@@ -30,7 +30,7 @@ final class PullWiring
             node.env, node.localNode, node.topology, node.store, node.peers, node.sender,
             transport::receiveBufferLength);
         lifecycle = new OriginLifecycle(node.env, node.localNode, node.store);
-        startPositions = new StartPositions(node.env, node.store, node.peers, ackSender);
+        startPositions = new StartPositions(node.env, node.store, node.peers, ackSender, node.authenticator != null);
         syncWriter = new SyncWriter(node.env, node.localNode, node.store, node.peers, node.sender, node.table);
         advertiser = new Advertiser(node.env, node.rtt, node.store.origins(), node.peers, node.sender, syncWriter);
         requester = new PullRequester(

@@ -2,6 +2,7 @@ package io.hearsay.internal.core.journal;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -40,8 +41,11 @@ public final class JournalRestore
         journal = store.journal();
     }
 
-    /** Restores the positions, given the time in epoch milliseconds. Returns false if the journal contains none. */
-    public boolean restore(final long nowMs)
+    /**
+     * Restores the positions, given the time in epoch milliseconds. Returns the earliest time at which a stream was
+     * last written, or nothing if the journal has no positions.
+     */
+    public OptionalLong restore(final long nowMs)
     {
         final Set<Long> ids = new HashSet<>(Set.of(localNode.id()));
         final List<MessageJournal.StreamPosition> all = journal.restore();
@@ -63,7 +67,7 @@ public final class JournalRestore
                 origins.keepRereadPosition(position.origin(), position.incompleteFrom());
             }
         }
-        return !valid.isEmpty();
+        return valid.stream().mapToLong(position -> Math.max(0, position.lastAppendMs())).min();
     }
 
     private static boolean isValid(final MessageJournal.StreamPosition position)

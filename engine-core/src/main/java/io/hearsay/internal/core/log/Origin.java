@@ -80,6 +80,7 @@ public final class Origin
     private int fragmentTopic;
     private boolean isPublisherListed;
     private boolean isRestored;
+    private boolean isStartVerified;
     private long rereadFrom;
 
     Origin(final int index, final RetainedIndex retainedIndex, final boolean isJournaled)
@@ -112,6 +113,7 @@ public final class Origin
         fragmentTopic = BatchFlyweight.MEMBER_TOPIC;
         isPublisherListed = false;
         isRestored = false;
+        isStartVerified = false;
         rereadFrom = 0;
         gapCount = 0;
         reportedMessage = 0;
@@ -358,6 +360,7 @@ public final class Origin
         sync.suppressGapUpTo(position.reported());
         rereadFrom = position.incompleteFrom();
         isRestored = true;
+        isStartVerified = position.lastAppendMs() != Long.MAX_VALUE;
         sync.markChanged();
     }
 
@@ -390,6 +393,17 @@ public final class Origin
     public void onPublisherListed()
     {
         isPublisherListed = true;
+    }
+
+    /** Returns true if the position rests on the publisher or on a journaled batch, and not only on a third node. */
+    public boolean isStartVerified()
+    {
+        return isStartVerified;
+    }
+
+    public void onStartVerified()
+    {
+        isStartVerified = true;
     }
 
     /**

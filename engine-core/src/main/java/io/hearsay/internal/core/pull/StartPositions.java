@@ -13,6 +13,7 @@ import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.OriginHandler;
 import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
@@ -32,6 +33,9 @@ import org.agrona.collections.Int2ObjectHashMap;
  * A stream that ended before this node joined matches no rule, and none of its messages are received. If a start skips
  * messages that may have been published while this node was a member, clients are notified of a gap. A stream that
  * began after this node started has no history to exclude, so it starts at its first message instead of with that gap.
+ * <p>
+ * A third node can falsify a status, but not the publication time of a signed batch. That time therefore limits how old
+ * the messages can be until the publisher has verified the position.
  */
 public final class StartPositions implements OriginHandler
 {
@@ -41,14 +45,21 @@ public final class StartPositions implements OriginHandler
     private final EngineCounters counters;
     private final AckSender ackSender;
     private final long peerTimeoutNs;
+    private final boolean isSigned;
 
     /** The streams that have no start position yet, by origin index. */
     private final Int2ObjectHashMap<Pending> pendingByIndex = new Int2ObjectHashMap<>();
     private LongPredicate hasLeft = (id) -> false;
     private LongSupplier readyNs = () -> 0;
     private boolean isRestored;
+    private long journaledSinceMs = Long.MAX_VALUE;
 
-    public StartPositions(final Env env, final MessageStore store, final PeerTable peers, final AckSender ackSender)
+    public StartPositions(
+        final Env env,
+        final MessageStore store,
+        final PeerTable peers,
+        final AckSender ackSender,
+        final boolean isSigned)
     {
         clock = env.clock();
         this.store = store;
@@ -56,6 +67,7 @@ public final class StartPositions implements OriginHandler
         counters = env.counters();
         this.ackSender = ackSender;
         peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
+        this.isSigned = isSigned;
     }
 
     /** Sets the function that tells whether a node is known to have left gracefully. */
@@ -70,10 +82,11 @@ public final class StartPositions implements OriginHandler
         readyNs = supplier;
     }
 
-    /** Records that this node has restored its positions from a journal. */
-    public void onRestored()
+    /** Records that this node has restored its positions from a journal that was in use at the given epoch time. */
+    public void onRestored(final long sinceMs)
     {
         isRestored = true;
+        journaledSinceMs = sinceMs;
     }
 
     @Override
@@ -155,7 +168,48 @@ public final class StartPositions implements OriginHandler
     public void onFirstMessage(final Origin origin)
     {
         origin.onBegun(clock.nowNs());
+        origin.onStartVerified();
         start(origin, 0, 0);
+    }
+
+    /** Verifies a stream's position if the publisher's own status would not have led to a later position. */
+    public void onPublisherStatus(final Origin origin, final long start)
+    {
+        if (isRestored || hasBegunSinceStartup(origin) ||
+            start != StatusFlyweight.NO_START && start <= origin.window.contiguous())
+        {
+            origin.onStartVerified();
+        }
+    }
+
+    /** Returns true if a batch is older than this node and its journal, and only a third node has made it due. */
+    public boolean isReplay(final Origin origin, final long publishedMs)
+    {
+        if (!isSigned || origin.isStartVerified() || origin.isPointToPoint())
+        {
+            return false;
+        }
+
+        // The start time is derived from the current time, because the wall clock may have been corrected since.
+        final long startedMs = clock.nowMs() - (clock.nowNs() - CycleClock.START_NS) / CycleClock.MS_NS;
+        return publishedMs <
+            Math.min(startedMs, journaledSinceMs) - ProtocolParameters.MAX_CLOCK_SKEW_NS / CycleClock.MS_NS;
+    }
+
+    /** Declares the messages up to the end of a replayed batch lost, once the publisher has had time to verify them. */
+    public void onReplay(final Origin origin, final long last)
+    {
+        if (clock.nowNs() - origin.lastSeenNs() >= peerTimeoutNs)
+        {
+            origin.extendTo(last, clock.nowNs());
+            final long first = origin.window.contiguous() + 1;
+            final long end = origin.window.endOfHole(first, last);
+            if (store.appendGap(origin, end))
+            {
+                counters.add(CounterDescriptor.GAPS_DECLARED, end > origin.sync.reportedUpTo() ? end - first + 1 : 0);
+                ackSender.onProgress(origin);
+            }
+        }
     }
 
     /**

@@ -129,11 +129,19 @@ public final class Acceptor
         {
             startPositions.onFirstMessage(origin);
         }
-        if (!origin.window.isStarted())
+        if (!origin.window.isStarted() || !origin.window.isPlausible(last))
         {
             return reject(CounterDescriptor.MESSAGES_REJECTED, count);
         }
-        return origin.window.isPlausible(last) ? origin : reject(CounterDescriptor.MESSAGES_REJECTED, count);
+        // The signature of a batch without missing messages has not been verified.
+        if (startPositions.isReplay(origin, BatchFlyweight.publishedMs(packet.buffer, batch)) &&
+            origin.window.nextMissing(first) <= last)
+        {
+            startPositions.onReplay(origin, last);
+            requester.onBatch(origin, false);
+            return reject(CounterDescriptor.MESSAGES_REJECTED, count);
+        }
+        return origin;
     }
 
     private void acceptBatch(final Origin origin, final int batch, final int batchEnd)

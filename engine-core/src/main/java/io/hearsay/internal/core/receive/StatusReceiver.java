@@ -77,6 +77,10 @@ public final class StatusReceiver
             {
                 return !origin.window.isStarted();
             }
+            if (peer.id() == id)
+            {
+                startPositions.onPublisherStatus(origin, start);
+            }
             if (isPointToPoint)
             {
                 origin.sync.suppressGapUpTo(start);

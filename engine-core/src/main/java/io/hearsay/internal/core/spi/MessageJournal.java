@@ -145,7 +145,8 @@ public interface MessageJournal
      * @param incompleteFrom the sequence number of the first fragment of a message whose last fragment has not been
      *     appended, or 0. A stream has at most one such message, because the next first fragment abandons it.
      * @param skipped the highest sequence number that preceded the start position or was finally lost, or 0.
-     * @param lastAppendMs an upper bound on the time of the last batch in epoch milliseconds.
+     * @param lastAppendMs an upper bound on the time of the last batch in epoch milliseconds, or
+     *     {@link Long#MAX_VALUE} if the stream has had no batch.
      * @param reported the end of the losses that were reported after the last batch but are not final, or 0.
      */
     record StreamPosition(

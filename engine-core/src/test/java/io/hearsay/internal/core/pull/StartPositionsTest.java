@@ -13,10 +13,13 @@ import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.reliability.AckSender;
+import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.testing.AcceptingJournal;
 import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.HOUR_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.MINUTE_NS;
@@ -34,7 +37,7 @@ class StartPositionsTest
     private final ComponentFixture fixture = new ComponentFixture(new Settings(), new StartJournal());
     private final NodeComponents node = fixture.node;
     private final AckSender ackSender = fixture.newAckSender(Integer.MAX_VALUE);
-    private final StartPositions positions = new StartPositions(node.env, node.store, node.peers, ackSender);
+    private final StartPositions positions = new StartPositions(node.env, node.store, node.peers, ackSender, true);
     private final Origin origin = node.store.origins().add(9, fixture.nowNs());
 
     @BeforeEach
@@ -80,7 +83,7 @@ class StartPositionsTest
     @Test
     void shouldStartUnknownStreamAtFirstMessageAfterRestore()
     {
-        positions.onRestored();
+        positions.onRestored(0);
 
         status(BEFORE_NS, 50, 40, BEFORE_NS);
 
@@ -218,6 +221,44 @@ class StartPositionsTest
         status(BEFORE_NS, 5, NO_START, fixture.nowNs());
 
         assertFalse(origin.window.isStarted());
+    }
+
+    @Test
+    void shouldTreatOldBatchAsReplayAfterThirdNodeHasSuggestedLowPosition()
+    {
+        final long startedMs = node.clock.nowMs();
+        suggest(1, fixture.nowNs());
+        fixture.advance(HOUR_NS);
+        suggest(1, fixture.nowNs());
+        assertStart(1);
+        positions.onPublisherStatus(origin, 40);
+
+        assertTrue(positions.isReplay(origin, startedMs - 61_000));
+        assertFalse(positions.isReplay(origin, startedMs - 59_000));
+        positions.onPublisherStatus(origin, 1);
+        assertFalse(positions.isReplay(origin, 0));
+    }
+
+    @Test
+    void shouldAcceptBatchesSinceJournalWasInUseAndOlderBatchesOnlyWithPublisher()
+    {
+        final long sinceMs = node.clock.nowMs() - 3_600_000;
+        positions.onRestored(sinceMs);
+        status(BEFORE_NS, 50, NO_START, BEFORE_NS);
+
+        assertFalse(positions.isReplay(origin, sinceMs - 59_000));
+        assertTrue(positions.isReplay(origin, sinceMs - 61_000));
+        positions.onPublisherStatus(origin, NO_START);
+        assertFalse(positions.isReplay(origin, 0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldTrustRestoredPositionOnlyIfJournalHasHadBatch(final boolean hasBatch)
+    {
+        origin.restore(new MessageJournal.StreamPosition(9, 1, 0, 0, hasBatch ? 1 : Long.MAX_VALUE, 0), 1);
+
+        assertEquals(!hasBatch, positions.isReplay(origin, 0));
     }
 
     private void status(final long createdNs, final long highest, final long start, final long latestNs)
