@@ -79,7 +79,7 @@ public final class NodeComponents
             tableClock,
             env.budget());
         tableHealth = new TableHealth(table, counters, errorHandler);
-        authorization = new Authorization(env, credentials);
+        authorization = new Authorization(env, credentials, table);
 
         peers = new PeerTable(context.transport(), settings, random, counters);
         isolation = new Isolation(env, peers, table);

@@ -1,6 +1,5 @@
 package io.hearsay.internal.core.security;
 
-import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Objects;
 
@@ -9,12 +8,12 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.spi.AuthorizationRules;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.Permissions;
 import io.hearsay.internal.core.spi.Warning;
-import io.hearsay.internal.core.table.EntryFlyweight;
-import io.hearsay.internal.core.table.TableLimits;
+import io.hearsay.internal.core.table.TableReplica;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.core.wire.TopicPrefix;
@@ -32,11 +31,11 @@ public final class Authorization
 {
     private static final int MAX_REPORTS = 256;
     private static final long REPORT_PERIOD_NS = 3_600_000 * CycleClock.MS_NS;
-    private static final byte[] RATES_TABLE = TableLimits.RATES_TABLE.getBytes(StandardCharsets.UTF_8);
 
     private final CycleClock clock;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
+    private final RateEntries rates;
 
     /** Is null unless the cluster uses certificates. */
     private final Credentials credentials;
@@ -45,12 +44,13 @@ public final class Authorization
     private final LongHashSet reported = new LongHashSet();
     private long periodStartNs;
 
-    public Authorization(final Env env, final Credentials credentials)
+    public Authorization(final Env env, final Credentials credentials, final TableReplica table)
     {
         clock = env.clock();
         counters = env.counters();
         errorHandler = env.errorHandler();
         this.credentials = credentials;
+        rates = new RateEntries(credentials, table, env.settings().getInt(EngineOption.TABLE_LENGTH));
     }
 
     /** Returns true if a node may broadcast table entries and be the source of a sync session. */
@@ -85,7 +85,7 @@ public final class Authorization
             {
                 checkMessage(stream, permissions, buffer, BatchFlyweight.entryTopic(buffer, batch, entry), entry);
             }
-            else if (!permissions.writesTables() && !isRate(buffer, entry))
+            else if (!permissions.writesTables() && !isRate(stream, buffer, entry))
             {
                 BatchFlyweight.markDenied(buffer, entry);
                 stream.window.onRefused(first + i);
@@ -148,7 +148,7 @@ public final class Authorization
         final int offset = entry + BatchFlyweight.ENTRY_HEADER_LENGTH + headerLength;
         final int length = BatchFlyweight.entryLength(buffer, entry) - headerLength;
         final boolean mayHideName =
-            isFragment && topic >= TopicPrefix.FIRST_NUMBER && length <= TopicPrefix.MAX_NAME_LENGTH;
+            isFragment && topic >= TopicPrefix.FIRST_NUMBER && length < TopicPrefix.MAX_LENGTH;
         if (stream.isPointToPoint() && BatchFlyweight.isRequestOrResponse(topic) ||
             !mayHideName && permissions.mayPublish(topic, buffer, offset, length))
         {
@@ -170,13 +170,10 @@ public final class Authorization
             FragmentFlyweight.offsetInMessage(buffer, entry + BatchFlyweight.ENTRY_HEADER_LENGTH) == 0;
     }
 
-    /** Every member may advertise the rates of its listeners, because back pressure depends on them. */
-    private static boolean isRate(final DirectBuffer buffer, final int entry)
+    private boolean isRate(final Origin stream, final DirectBuffer buffer, final int entry)
     {
-        final int offset = entry + BatchFlyweight.ENTRY_HEADER_LENGTH;
-        return !BatchFlyweight.isFragment(buffer, entry) &&
-            EntryFlyweight.hasName(buffer, offset, BatchFlyweight.entryLength(buffer, entry), RATES_TABLE) &&
-            EntryFlyweight.hasFlag(buffer, offset, EntryFlyweight.EPHEMERAL | EntryFlyweight.REMOVED);
+        return !BatchFlyweight.isFragment(buffer, entry) && rates.admit(stream.publisher(), buffer,
+            entry + BatchFlyweight.ENTRY_HEADER_LENGTH, BatchFlyweight.entryLength(buffer, entry));
     }
 
     /** Returns true if a node's identity is known. The cluster must use certificates. */

@@ -151,6 +151,13 @@ public final class TableReplica
         return vector.writerCount();
     }
 
+    /** Returns the number of a writer's ephemeral values, including hidden values. */
+    public int ephemeralCount(final long writer)
+    {
+        final WriterState state = vector.find(writer);
+        return state == null ? 0 : state.ephemeralCount();
+    }
+
     /** Returns the number of bytes that the values can occupy before the writes of local clients fail. */
     int capacity()
     {
@@ -439,7 +446,7 @@ public final class TableReplica
     }
 
     /** Returns true if the replica has a visible value for an entry's key. */
-    boolean hasValue(final DirectBuffer buffer, final int offset)
+    public boolean hasValue(final DirectBuffer buffer, final int offset)
     {
         final int record = store.find(buffer, offset);
         return record != TableRecord.NONE && !TableRecord.isHidden(memory, record) &&

@@ -159,6 +159,11 @@ final class WriterState
         return ephemeralCount > 0;
     }
 
+    int ephemeralCount()
+    {
+        return ephemeralCount;
+    }
+
     /** Returns the counter up to which a node has discarded the ephemeral entries because the writer was absent. */
     long evictedCounter()
     {

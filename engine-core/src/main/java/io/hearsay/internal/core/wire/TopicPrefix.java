@@ -12,6 +12,9 @@ public final class TopicPrefix
     public static final byte HEADERS_MARKER = (byte)255;
     public static final int MAX_NAME_LENGTH = 200;
 
+    /** The length of the longest prefix, which has the marker, the length and the name. */
+    public static final int MAX_LENGTH = 2 * Byte.BYTES + MAX_NAME_LENGTH;
+
     /** The start of the names of the topics that carry the invalidations of caches. */
     public static final String CACHE_PREFIX = "hearsay.cache.";
 
