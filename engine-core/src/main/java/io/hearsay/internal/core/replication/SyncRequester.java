@@ -20,7 +20,7 @@ final class SyncRequester
     static final long TIMEOUT_NS = 5_000 * CycleClock.MS_NS;
 
     /** The time that each byte of progress earns, which demands at least 1 kB/s. */
-    private static final long NS_PER_BYTE = CycleClock.MS_NS;
+    static final long NS_PER_BYTE = CycleClock.MS_NS;
     private static final int MAX_BACKOFF = 8;
     private static final int UNKNOWN = -1;
 

@@ -12,6 +12,7 @@ import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.publish.Outbox;
 import io.hearsay.internal.core.publish.Publisher;
 import io.hearsay.internal.core.table.DifferenceScan;
+import io.hearsay.internal.core.table.TableHealth;
 import io.hearsay.internal.core.table.TableReplica;
 import io.hearsay.internal.core.table.TableSummary;
 import io.hearsay.internal.core.wire.TableSyncFlyweight;
@@ -24,6 +25,7 @@ final class SyncResponder
     private static final int NO_COMPARISON = -1;
     private static final int MAX_SESSIONS = 8;
     private static final int MAX_REFUSALS = 1_024;
+    private static final long REPORT_INTERVAL_NS = 10_000 * CycleClock.MS_NS;
 
     /** The limit for the summaries of all sessions, which the two longest possible summaries just reach. */
     private static final int MAX_SUMMARIES_LENGTH = 2 * TableSummary.MAX_LENGTH;
@@ -37,6 +39,7 @@ final class SyncResponder
     private final EngineCounters counters;
     private final SyncChannel refusals;
     private final LongPredicate hasReleased;
+    private final TableHealth health;
 
     /** Pairs of a session number and a peer ID that await a refusal. A requester that gets none times out. */
     private final LongArrayList refused = new LongArrayList();
@@ -45,6 +48,7 @@ final class SyncResponder
     private final ArrayList<Session> sessions = new ArrayList<>();
     private int activeCount;
     private int next;
+    private long reportedNs;
 
     private enum State
     {
@@ -58,6 +62,9 @@ final class SyncResponder
         private State state;
         private long activeNs;
 
+        /** The time up to which the session's progress has paid. A new session number does not reset it. */
+        private long progressNs;
+
         /** The bucket bits if the peer has requested only a summary, and otherwise {@link #NO_COMPARISON}. */
         private int comparisonBits;
 
@@ -70,7 +77,8 @@ final class SyncResponder
         final Topology topology,
         final TableReplica replica,
         final Publisher publisher,
-        final LongPredicate hasReleased)
+        final LongPredicate hasReleased,
+        final TableHealth health)
     {
         clock = env.clock();
         budget = env.budget();
@@ -80,6 +88,7 @@ final class SyncResponder
         counters = env.counters();
         refusals = new SyncChannel(publisher);
         this.hasReleased = hasReleased;
+        this.health = health;
     }
 
     /** Handles a COMPARE or one part of a REQUEST. Either replaces an earlier session with the same peer. */
@@ -87,6 +96,7 @@ final class SyncResponder
     {
         final int number = TableSyncFlyweight.session(buffer, offset);
         final boolean isComparison = TableSyncFlyweight.type(buffer, offset) == TableSyncFlyweight.COMPARE;
+        displaceSlowSessions(peerId);
         final Session session = findOrOpen(peerId, number);
         if (session == null)
         {
@@ -94,6 +104,7 @@ final class SyncResponder
             if (isComparison || TableSyncFlyweight.partOffset(buffer, offset) == 0)
             {
                 counters.increment(CounterDescriptor.REQUESTS_REJECTED);
+                reportBusy(peerId);
                 if (refused.size() < 2 * MAX_REFUSALS)
                 {
                     refused.addLong(number);
@@ -104,15 +115,55 @@ final class SyncResponder
         else if (session.channel.session() == number && session.state == State.RECEIVING)
         {
             session.activeNs = clock.nowNs();
+            final long earnedNs = Math.max(0, length - TableSyncFlyweight.PART_OFFSET) * SyncRequester.NS_PER_BYTE;
+            session.progressNs = Math.min(clock.nowNs(), session.progressNs + earnedNs);
             if (isComparison)
             {
                 onCompare(session, TableSyncFlyweight.bits(buffer, offset));
             }
-            else if (!reserve(session, TableSyncFlyweight.summaryLength(buffer, offset)) ||
-                !session.scan.remote().addPart(buffer, offset, length))
+            else if (!reserve(session, TableSyncFlyweight.summaryLength(buffer, offset)))
+            {
+                reportBusy(peerId);
+                refuse(session);
+            }
+            else if (!session.scan.remote().addPart(buffer, offset, length))
             {
                 refuse(session);
             }
+        }
+    }
+
+    /**
+     * Ends the slow sessions if a peer needs a new session. A session that ended at a timeout instead could be opened
+     * again before the next attempt of any other peer.
+     */
+    private void displaceSlowSessions(final long peerId)
+    {
+        for (int i = activeCount - 1; i >= 0; i--)
+        {
+            if (clock.nowNs() - sessions.get(i).progressNs > SyncRequester.TIMEOUT_NS && !isServing(peerId))
+            {
+                close(i);
+            }
+        }
+    }
+
+    private void close(final int index)
+    {
+        final Session session = sessions.get(index);
+        sessions.set(index, sessions.set(--activeCount, session));
+        if (session.reservedLength > MAX_REUSED_LENGTH)
+        {
+            sessions.remove(activeCount);
+        }
+    }
+
+    private void reportBusy(final long peerId)
+    {
+        if (clock.nowNs() - reportedNs >= REPORT_INTERVAL_NS)
+        {
+            reportedNs = clock.nowNs();
+            health.onSyncRefused(peerId, sessions.stream().limit(activeCount).mapToLong(each -> each.channel.peerId()));
         }
     }
 
@@ -157,6 +208,7 @@ final class SyncResponder
         final Session session = sessions.get(index);
         if (index == activeCount || number - session.channel.session() > 0)
         {
+            session.progressNs = index == activeCount ? clock.nowNs() : session.progressNs;
             activeCount = Math.max(activeCount, index + 1);
             session.channel.open(peerId, number);
             session.scan.remote().clear();
@@ -188,15 +240,12 @@ final class SyncResponder
         final boolean isAbsent = topology.isAbsent(outbox.peerId()) || hasReleased.test(outbox.peerId());
         final int work = isAbsent || outbox.isBroken() ? 0 : serve(session);
         session.activeNs = work > 0 ? clock.nowNs() : session.activeNs;
+        session.progressNs = work > 0 ? clock.nowNs() : session.progressNs;
         if (session.state == State.FLUSHING && session.channel.isEmpty() || outbox.isBroken() ||
             isAbsent && session.state != State.RECEIVING ||
             clock.nowNs() - session.activeNs >= SyncRequester.TIMEOUT_NS)
         {
-            sessions.set(next, sessions.set(--activeCount, session));
-            if (session.reservedLength > MAX_REUSED_LENGTH)
-            {
-                sessions.remove(activeCount);
-            }
+            close(next);
         }
         return refusedCount + work;
     }

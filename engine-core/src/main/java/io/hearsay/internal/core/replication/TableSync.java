@@ -142,7 +142,7 @@ public final class TableSync
         final SyncChannel channel = new SyncChannel(publisher);
         comparison = new ComparisonRequester(clock, timer, channel, new ReplicaComparison(table));
         requester = new SyncRequester(env, channel, reconciliation, health, isLive);
-        responder = new SyncResponder(env, topology, table, publisher, this::hasReleased);
+        responder = new SyncResponder(env, topology, table, publisher, this::hasReleased, health);
         reader = new BatchReader(
             TableSyncFlyweight.BODY_OFFSET + EntryFlyweight.MAX_LENGTH,
             env.clock()::nowNs,

@@ -2,6 +2,8 @@ package io.hearsay.internal.core.table;
 
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -88,6 +90,14 @@ public final class TableHealth
     public void onMalformed()
     {
         counters.increment(CounterDescriptor.RECORDS_REJECTED);
+    }
+
+    /** Logs a request that this node had no capacity to serve, with the members that hold the sessions. */
+    public void onSyncRefused(final long peerId, final LongStream holderIds)
+    {
+        EventLog.log(errorHandler, "Refused a table sync of member " + describer.apply(peerId) + ", which will " +
+            "retry, because the sessions of these members have used up the capacity: " +
+            holderIds.mapToObj(describer).collect(Collectors.joining(", ")) + ". If this persists, investigate them.");
     }
 
     void onLocalWriteRejected(final MergeResult result)

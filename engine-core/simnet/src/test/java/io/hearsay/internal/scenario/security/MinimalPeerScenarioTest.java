@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.table.TableSummary;
@@ -18,6 +19,8 @@ import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import io.hearsay.internal.simnet.cluster.TableClient;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -156,6 +159,30 @@ class MinimalPeerScenarioTest
         cluster.run(100 * MS_NS);
 
         assertEquals(7, responses.stream().filter(type -> type == TableSyncFlyweight.REFUSED).count());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "true, false", "false, true"})
+    void shouldNameAndDisplaceRequestersThatOnlyTrickle(final boolean restartsSession, final boolean holdsMemory)
+    {
+        final List<MinimalPeer> requesters = IntStream.range(0, holdsMemory ? 2 : 8).mapToObj(
+            i -> new MinimalPeer(cluster, "10.9.1." + i + ":7400", 100 + i).describe("m" + i, false).join(node))
+            .toList();
+        final int total = holdsMemory ? TableSummary.MAX_LENGTH - node.agent().state().table.maxSummaryLength() : 1_000;
+        cluster.run(SECOND_NS);
+        for (int i = 0; i < 80; i++)
+        {
+            final byte[] part = part(TableSyncFlyweight.REQUEST, restartsSession ? i : 1, total, i, new byte[1]);
+            requesters.forEach(requester -> send(requester, node, part));
+            cluster.run(100 * MS_NS);
+            if (i == 0)
+            {
+                cluster.add().discover(node.address());
+            }
+        }
+
+        assertEquals(VALUES, TableClient.values(cluster.node(1)));
+        assertTrue(node.events().stream().anyMatch(event -> event.matches("Refused a table sync.*m1 at 10.9.1.1.*")));
     }
 
     /** Makes the node start a session, and responds with a summary that is derived from the node's, and no entries. */
