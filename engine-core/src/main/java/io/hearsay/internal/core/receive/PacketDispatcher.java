@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.receive;
 
+import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.security.SecurityPolicy;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -41,6 +42,14 @@ public final class PacketDispatcher
         if (packet.peer != null)
         {
             leases.onPacket(packet.peer);
+        }
+        else if (security.usesSessions())
+        {
+            // The sender has been neither logged nor listed. Its messages are pulled once it has become a peer.
+            for (int i = 0; i < packet.batchCount; i++)
+            {
+                packet.reject(i, CounterDescriptor.MESSAGES_REJECTED);
+            }
         }
         switch (packet.type)
         {

@@ -134,6 +134,11 @@ public final class PacketReceiver implements PacketHandler
             }
             counters.histogram(LatencyDescriptor.HOP).record(clock.nowUs() - packet.sentAtUs);
             dispatcher.onPacket(packet);
+            if (packet.peer == null && security.usesSessions() && peers.find(packet.sender) != null)
+            {
+                // The ACK of a probe has made the sender a peer, and it may never send another packet.
+                onHeader(peers.find(packet.sender), PacketFlyweight.isNew(buffer, offset));
+            }
         }
     }
 

@@ -36,6 +36,12 @@ public final class EntryReceiver
     /** Applies the next batch of a stream. If a write is not stored, the stream's ACKs fail its receipt. */
     public void onBatch(final Origin stream, final DirectBuffer buffer, final int batch)
     {
+        if (stream.isPointToPoint())
+        {
+            health.onMalformed();
+            return;
+        }
+
         publisherId = stream.publisher();
         publisherUs = clocks.nowUs(publisherId, buffer, batch);
         isClockUnknown = clocks.isUnknown(publisherId, buffer, batch);
