@@ -2,12 +2,14 @@ package io.hearsay.internal.client;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongSupplier;
 
 import io.hearsay.Member;
 import io.hearsay.NotAuthorizedException;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.ResponseHandler;
+import io.hearsay.engine.TopicName;
 import io.hearsay.internal.core.spi.Permissions;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
@@ -76,6 +78,20 @@ public final class RequestClient extends ClientView
     {
         final Permissions permissions = attachment().current().permissionsOf(identity);
         return permissions == null || permissions.mayServe(endpoint);
+    }
+
+    /** Returns the identity of a member whose join has been polled, or an empty string if it is unknown. */
+    public String identityOf(final long nodeId)
+    {
+        return Objects.requireNonNullElse(attachment().members().identityOf(nodeId), "");
+    }
+
+    /** Returns false if the rules forbid an identity to publish to a topic, which may be that of a cache. */
+    public boolean mayPublish(final String identity, final TopicName topic)
+    {
+        final Permissions permissions = attachment().current().permissionsOf(identity);
+        final UnsafeBuffer prefix = new UnsafeBuffer(new byte[topic.prefixLength()]);
+        return permissions == null || permissions.mayPublish(topic.number(), prefix, 0, topic.putPrefix(prefix, 0));
     }
 
     /** Lets the engine count and log a member that advertises an endpoint which it may not serve. */

@@ -46,6 +46,7 @@ public final class Invalidations implements Component
 {
     private static final long FIRST_REPEAT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int MAX_FAILED = 4_096;
+    private static final String ANY_IDENTITY = "";
 
     /** Runs the work of the caches that involves application code. It may start only at the conductor's next cycle. */
     public final Executor executor;
@@ -62,13 +63,11 @@ public final class Invalidations implements Component
     /** The caches by topic number. The lists are immutable, and can contain caches of different names. */
     private final Map<Integer, List<Receiver>> caches = new ConcurrentHashMap<>();
 
-    /** The addresses of the members that may still be writing on the other side of a partition, by node ID. */
-    private final Map<Long, String> failed = new HashMap<>();
+    /** The members that may still be writing on the other side of a partition, by node ID. */
+    private final Map<Long, Failure> failed = new HashMap<>();
 
     /** Makes {@link #latestReceipt} that of the last invalidation in the ring. */
     private final Object publishing = new Object();
-    private long repeatIntervalNs;
-    private long repeatNs;
     private long lateStartCount;
     private Member self;
     private volatile boolean hasContactedMember;
@@ -77,6 +76,20 @@ public final class Invalidations implements Component
     private boolean wasUsedBeforeStart;
     private volatile boolean isUsable;
     private volatile CompletableFuture<Receipt> latestReceipt = CompletableFuture.completedFuture(null);
+
+    /** The failures of one identity share a schedule for clearing its caches, which no other identity can restart. */
+    private record Failure(String address, String identity, long clearedNs, long intervalNs)
+    {
+        boolean isDue(final long nowNs)
+        {
+            return nowNs - clearedNs >= intervalNs;
+        }
+
+        Failure cleared(final long nowNs, final long nextIntervalNs)
+        {
+            return new Failure(address, identity, nowNs, nextIntervalNs);
+        }
+    }
 
     /** A cache. Its methods must neither block nor run application code. */
     public interface Receiver
@@ -270,9 +283,24 @@ public final class Invalidations implements Component
         }
     }
 
-    void onMissed(final ClearCause cause)
+    /** Handles a gap in the messages of a node, or of any node if the ID is 0. */
+    void onGap(final long nodeId)
     {
-        caches.values().forEach(list -> list.forEach(cache -> cache.onMissed(cause)));
+        onMissed(ClearCause.GAP, List.of(client.requests().identityOf(nodeId)));
+    }
+
+    private void onMissed(final ClearCause cause)
+    {
+        onMissed(cause, List.of(ANY_IDENTITY));
+    }
+
+    /** Clears the caches that at least one of the identities may invalidate. */
+    private void onMissed(final ClearCause cause, final List<String> identities)
+    {
+        caches.values().stream().flatMap(List::stream)
+            .filter(cache -> identities.stream().anyMatch(
+                identity -> identity.equals(ANY_IDENTITY) || client.requests().mayPublish(identity, cache.topic())))
+            .forEach(cache -> cache.onMissed(cause));
     }
 
     synchronized void onMember(final Member.Event event, final Member member)
@@ -285,10 +313,13 @@ public final class Invalidations implements Component
         else if (event == Member.Event.FAILED)
         {
             final boolean isFull = failed.size() >= MAX_FAILED; // One entry that is never removed stands for the rest.
-            failed.put(isFull ? 0 : member.nodeId(), isFull ? "" : member.address());
-            repeatIntervalNs = FIRST_REPEAT_NS;
-            repeatNs = host.nanoTime() + repeatIntervalNs;
-            onMissed(ClearCause.MEMBER_FAILURE);
+            final String identity = isFull ? ANY_IDENTITY : member.identity();
+            final long nowNs = host.nanoTime();
+            failed.replaceAll((id, other) ->
+                other.identity.equals(identity) ? other.cleared(nowNs, FIRST_REPEAT_NS) : other);
+            final Failure failure = new Failure(isFull ? "" : member.address(), identity, nowNs, FIRST_REPEAT_NS);
+            failed.put(isFull ? 0 : member.nodeId(), failure);
+            onFailures(List.of(failure));
         }
         else if (event != Member.Event.LEFT)
         {
@@ -298,10 +329,17 @@ public final class Invalidations implements Component
 
     private void removeReplaced(final Member successor)
     {
-        if (!successor.address().isEmpty() && failed.values().removeIf(successor.address()::equals))
+        final List<Failure> replaced =
+            failed.values().stream().filter(failure -> failure.address.equals(successor.address())).toList();
+        if (!successor.address().isEmpty() && failed.values().removeAll(replaced))
         {
-            onMissed(ClearCause.MEMBER_FAILURE);
+            onFailures(replaced);
         }
+    }
+
+    private void onFailures(final List<Failure> failures)
+    {
+        onMissed(ClearCause.MEMBER_FAILURE, failures.stream().map(Failure::identity).distinct().toList());
     }
 
     private void onPresent(final Member member)
@@ -332,11 +370,11 @@ public final class Invalidations implements Component
     public synchronized boolean onTimer(final long nowNs)
     {
         doWork(nowNs);
-        if (!failed.isEmpty() && operations.isAccepting() && nowNs - repeatNs >= 0)
+        if (!failed.isEmpty() && operations.isAccepting())
         {
-            repeatIntervalNs *= 2;
-            repeatNs = nowNs + repeatIntervalNs;
-            onMissed(ClearCause.MEMBER_FAILURE);
+            onFailures(failed.values().stream().filter(failure -> failure.isDue(nowNs)).toList());
+            failed.replaceAll((id, failure) ->
+                failure.isDue(nowNs) ? failure.cleared(nowNs, 2 * failure.intervalNs) : failure);
         }
         if (operations.isAccepting())
         {

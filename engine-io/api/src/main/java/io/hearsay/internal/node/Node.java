@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-import io.hearsay.ClearCause;
 import io.hearsay.Codec;
 import io.hearsay.DurableSubscriptionStatus;
 import io.hearsay.Endpoint;
@@ -176,7 +175,7 @@ public final class Node implements Hearsay
 
     private void onMessageGap(final MessageGap gap)
     {
-        invalidations.onMissed(ClearCause.GAP);
+        invalidations.onGap(gap.nodeId());
         subscriptions.onGap(gap);
     }
 
