@@ -1,5 +1,6 @@
 package io.hearsay.internal.crypto.identity;
 
+import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,23 +13,33 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.hearsay.internal.core.agent.NodeComponents;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.publish.Outbox;
+import io.hearsay.internal.core.spi.AuthorizationRules;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.PacketProtection;
+import io.hearsay.internal.core.spi.Permissions;
 import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.core.testing.TestCa;
 import io.hearsay.internal.core.testing.TestMembers;
 import io.hearsay.internal.core.wire.AuthenticatorDescriptor;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.ControlFlyweight;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.core.wire.MemberRecordFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.RouteFlyweight;
+import io.hearsay.internal.core.wire.StatusFlyweight;
+import io.hearsay.internal.core.wire.TopicPrefix;
 import io.hearsay.internal.crypto.cipher.Sha256;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import io.hearsay.internal.simnet.cluster.TableClient;
 import org.agrona.collections.MutableLong;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -43,6 +54,7 @@ import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The attacks of the security review. Nodes 0 and 1 are honest, and node 2 is a compromised member. */
@@ -354,6 +366,291 @@ class AttackScenarioTest
         assertTrue(outcome.rejection().startsWith("it admits several identities"));
         assertTrue(several.<Credentials.Outcome>await(callback -> initiation.finish(outcome.response(), callback))
             .rejection().startsWith("it admits only one identity"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void shouldWaitForHonestSeedIfTwoRevokedSeedsRespondFirst(final int discoverySeconds)
+    {
+        cluster.add(cluster.certificates.get(M), cluster.ca);
+        cluster.nodes.awaitMembers();
+        revokeAttacker();
+        cluster.nodes.crash(1);
+        final SimulatedNode joiner = cluster.add(cluster.ca.issue("joiner"), cluster.ca);
+        joiner.discover(cluster.node(1).address());
+        List.of(0, M, 3).forEach(node -> cluster.node(node).discover());
+        cluster.nodes.run(discoverySeconds * SECOND_NS);
+
+        joiner.discover(cluster.node(0).address(), cluster.node(M).address(), cluster.node(3).address());
+        cluster.node(0).pause(500 * MS_NS);
+        cluster.nodes.run(3 * SECOND_NS);
+
+        assertEquals(List.of("id-0"), admitted(joiner));
+    }
+
+    @Test
+    void shouldNotRelyOnSeedThatIsStillWaitingForCrl()
+    {
+        revokeAttacker();
+        cluster.nodes.crash(1);
+        final SimulatedNode seed = cluster.add(cluster.ca.issue("seed"), cluster.ca);
+        final SimulatedNode joiner = cluster.add(cluster.ca.issue("joiner"), cluster.ca);
+        seed.discover(cluster.node(0).address());
+        joiner.discover(seed.address());
+        cluster.node(0).pause(SECOND_NS);
+        cluster.nodes.run(4 * SECOND_NS);
+
+        assertEquals(List.of("id-0", "seed"), admitted(joiner));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReportGapInsteadOfDeliveringOldStreamWithFalseAge(final boolean isPublisherLive) throws Exception
+    {
+        cluster.node(0).client().offer("old order");
+        new TableClient(cluster.nodes, 0).unchecked().put("old key", "1");
+        cluster.nodes.run(70 * SECOND_NS);
+        cluster.nodes.crash(1);
+        cluster.node(0).pause(isPublisherLive ? 3 * SECOND_NS : 100 * SECOND_NS);
+        final Field createdNs = Origin.class.getDeclaredField("createdNs");
+        createdNs.setAccessible(true);
+        final NodeComponents attacker = cluster.node(M).agent().state();
+
+        final SimulatedNode joiner = cluster.add(cluster.ca.issue("joiner"), cluster.ca);
+        restrictAttacker(3);
+        joiner.discover(cluster.node(M).address());
+        for (int i = 0; i < 2_000; i++)
+        {
+            createdNs.setLong(attacker.store.origins().find(id(0)), attacker.clock.readNs());
+            cluster.nodes.run(MS_NS / 2);
+        }
+        cluster.nodes.run(7 * SECOND_NS);
+        cluster.node(0).client().offer("new order");
+        cluster.nodes.run(SECOND_NS);
+
+        assertEquals(isPublisherLive ? List.of("new order") : List.of(), joiner.client().texts());
+        assertEquals(isPublisherLive, TableClient.values(joiner).containsKey("old key"));
+        assertFalse(joiner.client().gaps().isEmpty());
+    }
+
+    @Test
+    void shouldNotMistakeCatchUpAfterLongPartitionForReplay()
+    {
+        final String isolated = cluster.node(1).address();
+        cluster.nodes.network().filter((from, to, packet) -> !from.equals(isolated) && !to.equals(isolated));
+        cluster.add(cluster.ca.issue("publisher"), cluster.ca).client().offer("missed");
+        cluster.nodes.run(3 * SECOND_NS);
+        cluster.nodes.crash(3);
+        cluster.nodes.run(70 * SECOND_NS);
+        cluster.nodes.network().filter(null);
+        cluster.nodes.run(10 * SECOND_NS);
+
+        assertEquals(List.of("missed"), cluster.node(1).client().texts());
+        assertEquals(List.of(), cluster.node(1).client().gaps());
+    }
+
+    @Test
+    void shouldAcceptOnlyWellFormedRatesOfPublishersIdentity()
+    {
+        restrictAttacker(0);
+        sendRate(id(M), 0, EntryFlyweight.EPHEMERAL, Long.BYTES);
+        sendRate(id(M), 0, EntryFlyweight.REMOVED, 0);
+        assertEquals(0, cluster.node(0).since(CounterDescriptor.UNAUTHORIZED));
+
+        sendRate(id(1), 0, EntryFlyweight.EPHEMERAL, Long.BYTES);
+        sendRate(id(1), 1, EntryFlyweight.REMOVED, 0);
+        sendRate(42, 0, EntryFlyweight.EPHEMERAL, Long.BYTES);
+        sendRate(id(M), 1, EntryFlyweight.EPHEMERAL, 500);
+
+        assertEquals(4, cluster.node(0).since(CounterDescriptor.UNAUTHORIZED));
+        assertTrue(cluster.node(0).errors().get(0).getMessage().startsWith("The identity id-2"));
+    }
+
+    @Test
+    void shouldLimitRatesOfAllNodesOfOneIdentity()
+    {
+        cluster.add(cluster.certificates.get(M), cluster.ca);
+        cluster.nodes.set(EngineOption.TABLE_LENGTH, 1 << 20);
+        final SimulatedNode victim = cluster.add(cluster.ca.issue("victim"), cluster.ca);
+        cluster.nodes.awaitMembers().run(3 * SECOND_NS);
+        restrictAttacker(4);
+        for (final int member : List.of(3, M))
+        {
+            final long first = cluster.node(member).agent().state().localNode.origin().window.highest() + 1;
+            for (int i = 0; i <= 100; i++)
+            {
+                final byte[] rate = rate(id(member), id(member), i % 100, EntryFlyweight.EPHEMERAL, Long.BYTES);
+                cluster.forge(member, id(member), 4, PacketFlyweight.PUSH_MESSAGE, 0,
+                    batch(id(member), first + i, BatchFlyweight.TABLE_TOPIC, rate));
+                cluster.nodes.run(MS_NS);
+            }
+        }
+
+        assertEquals(128, victim.agent().state().table.valueCount());
+        assertEquals(200 - 128, victim.counter(CounterDescriptor.UNAUTHORIZED));
+    }
+
+    @Test
+    void shouldIgnoreWriteOfNodeThatIsNotPeer()
+    {
+        final int hidden = connectHiddenNode();
+        final UnsafeBuffer entry = new UnsafeBuffer(tableEntry("key", 1));
+        EntryFlyweight.stamp(entry, 0, 1, id(hidden), 1);
+        sendFromAttackersAddress(
+            hidden, PacketFlyweight.PUSH_MESSAGE, batch(id(hidden), 1, BatchFlyweight.TABLE_TOPIC, entry.byteArray()));
+
+        assertEquals(1, cluster.node(0).since(CounterDescriptor.PEERS_CONTESTED));
+        assertEquals(0, cluster.node(0).agent().state().table.valueCount());
+    }
+
+    @Test
+    void shouldLogNodeThatBecomesPeerByAcknowledgingProbe()
+    {
+        final int hidden = connectHiddenNode();
+        final List<byte[]> probes = cluster.capture((from, to, packet) -> from.equals(cluster.node(0).address()) &&
+            to.equals(cluster.node(M).address()) && packet[0] == PacketFlyweight.PUSH_MESSAGE);
+        cluster.nodes.crash(M);
+        sendFromAttackersAddress(hidden, PacketFlyweight.PUSH_MESSAGE, new byte[0]);
+        sendFromAttackersAddress(hidden, PacketFlyweight.PUSH_ACK, ByteBuffer.allocate(16).putLong(id(0))
+            .putLong(PacketFlyweight.packetNumber(new UnsafeBuffer(probes.get(0)), 0)).array());
+
+        assertNotNull(cluster.node(0).agent().state().peers.find(id(hidden)));
+        assertEquals(List.of("hidden", "id-1", "id-2"), admitted(cluster.node(0)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 200, 201, 202})
+    void shouldDenyCacheNameWhereverFirstFragmentEnds(final int length)
+    {
+        cluster.node(0).client().detach(); // This client cannot read denied messages.
+        cluster.nodes.run(10 * MS_NS);
+        restrictAttacker(0);
+        final byte[] name = (TopicPrefix.CACHE_PREFIX + "c".repeat(186)).getBytes(ISO_8859_1);
+        final byte[] fragment = ByteBuffer.allocate(300).putLong(0).putInt(250)
+            .put(TopicPrefix.HEADERS_MARKER).put((byte)name.length).put(name).array();
+        final byte[] batch = batch(id(M), forgedSequence, TopicPrefix.number(new UnsafeBuffer(name), 0, name.length),
+            Arrays.copyOf(fragment, FragmentFlyweight.HEADER_LENGTH + length));
+        batch[BatchFlyweight.HEADER_LENGTH] |= (byte)0x80;
+        cluster.forge(M, id(M), 0, PacketFlyweight.PUSH_MESSAGE, 0, batch);
+        cluster.nodes.run(10 * MS_NS);
+
+        assertEquals(1, cluster.node(0).since(CounterDescriptor.UNAUTHORIZED));
+    }
+
+    @Test
+    void shouldRejectPointToPointTableEntry()
+    {
+        cluster.forge(M, id(M), 0, PacketFlyweight.PUSH_MESSAGE, 0,
+            batch(id(0), nextPointToPointSequence(), BatchFlyweight.TABLE_TOPIC, tableEntry("key", 1)));
+        cluster.nodes.run(10 * MS_NS);
+
+        assertEquals(0, cluster.node(0).agent().state().table.valueCount());
+        assertEquals(1, cluster.node(0).since(CounterDescriptor.RECORDS_REJECTED));
+    }
+
+    @ParameterizedTest
+    @ValueSource(bytes = {PacketFlyweight.PUSH_ACK, PacketFlyweight.PULL_SYNC, PacketFlyweight.PULL_REQUEST})
+    void shouldRejectControlPacketUnderAnotherMembersId(final byte type)
+    {
+        cluster.forge(M, id(1), 0, type, 0, new byte[64]);
+
+        assertHonestNodesWork();
+        assertEquals(1, cluster.node(0).since(CounterDescriptor.REJECTED_UNKNOWN_KEY));
+    }
+
+    @Test
+    void shouldNotSkipMessagesThatOnlyThirdMemberHasAdvertised()
+    {
+        final UnsafeBuffer sync = new UnsafeBuffer(new byte[1 + StatusFlyweight.LENGTH]);
+        StatusFlyweight.put(sync, 1, id(1), 1_001, 1_000, 1_000);
+        cluster.forge(M, id(M), 0, PacketFlyweight.PULL_SYNC, 0, sync.byteArray());
+        cluster.nodes.run(15 * SECOND_NS);
+
+        assertHonestNodesWork();
+    }
+
+    @Test
+    void shouldRejectBroadcastOfRevokedNodeThatAnotherMemberSupplies()
+    {
+        cluster.nodes.network().filter((from, to, packet) -> packet[0] != PacketFlyweight.CREDENTIALS);
+        revokeAttacker();
+        cluster.node(M).client().offer("revoked");
+        cluster.nodes.run(3 * SECOND_NS);
+
+        assertEquals(List.of("revoked"), cluster.node(1).client().texts());
+        assertTrue(cluster.node(0).since(CounterDescriptor.MESSAGES_REJECTED) > 0);
+        assertEquals(List.of(), cluster.node(0).client().texts());
+    }
+
+    private long nextPointToPointSequence()
+    {
+        final Origin stream = cluster.node(0).agent().state().store.origins().findPointToPoint(id(M), id(0));
+        return (stream == null ? Origin.MAX_SEQUENCE : stream.window.highest()) + 1;
+    }
+
+    /** Adds a node that completes a handshake with node 0 and sends nothing else, and returns its index. */
+    private int connectHiddenNode()
+    {
+        final SimulatedNode hidden = cluster.add(cluster.ca.issue("hidden"), cluster.ca);
+        cluster.nodes.network().filter(
+            (from, to, packet) -> !from.equals(hidden.address()) || packet[0] == PacketFlyweight.KEY_EXCHANGE);
+        cluster.nodes.run(SECOND_NS);
+        return hidden.index();
+    }
+
+    private void sendFromAttackersAddress(final int member, final byte type, final byte[] body)
+    {
+        cluster.nodes.network().inject(
+            cluster.node(M).address(), cluster.node(0).address(), cluster.seal(member, id(member), 0, type, 0, body));
+        cluster.nodes.run(10 * MS_NS);
+    }
+
+    private void revokeAttacker()
+    {
+        cluster.members.get(0).installCrl(cluster.ca.crl(1, cluster.certificates.get(M)));
+        cluster.node(0).wake();
+        cluster.nodes.run(SECOND_NS);
+    }
+
+    /** Installs rules on a node that let every identity publish, and only id-0 write tables. */
+    private void restrictAttacker(final int node)
+    {
+        cluster.members.get(node).credentials.rules(new AuthorizationRules()
+        {
+            @Override
+            public Permissions permissionsOf(final String identity)
+            {
+                return new Permissions(List.of("*"), List.of(), List.of(), "id-0".equals(identity));
+            }
+
+            @Override
+            public boolean hasTableWriters()
+            {
+                return true;
+            }
+        });
+    }
+
+    private static List<String> admitted(final SimulatedNode node)
+    {
+        return node.events().stream().filter(event -> event.startsWith("Admitted")).map(event -> event.split(" ")[1])
+            .sorted().toList();
+    }
+
+    private void sendRate(final long owner, final long listener, final int flags, final int valueLength)
+    {
+        sendAsOwn(BatchFlyweight.TABLE_TOPIC, rate(id(M), owner, listener, flags, valueLength));
+        cluster.nodes.run(MS_NS);
+    }
+
+    private byte[] rate(final long writer, final long owner, final long listener, final int flags, final int length)
+    {
+        final UnsafeBuffer key = new UnsafeBuffer("%016x%016xorders".formatted(owner, listener).getBytes(ISO_8859_1));
+        final UnsafeBuffer entry = new UnsafeBuffer(new byte[BatchFlyweight.MAX_PAYLOAD_LENGTH]);
+        final int value =
+            EntryFlyweight.put(entry, 0, flags, TableLimits.RATES_TABLE.getBytes(ISO_8859_1), key, 0, key.capacity());
+        EntryFlyweight.stamp(entry, 0, cluster.nowMs() * 1_000, writer, cluster.nowMs());
+        return Arrays.copyOf(entry.byteArray(), value + length);
     }
 
     private void assertHonestNodesWork()

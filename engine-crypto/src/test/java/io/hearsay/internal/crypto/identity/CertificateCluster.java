@@ -119,10 +119,16 @@ final class CertificateCluster implements AutoCloseable
     /** Sends any body with the session keys of a compromised member, under any sender ID. */
     void forge(final int member, final long sender, final int to, final byte type, final int flags, final byte[] body)
     {
+        nodes.network().inject(node(member).address(), node(to).address(), seal(member, sender, to, type, flags, body));
+    }
+
+    /** Returns the datagram that {@link #forge} would send. */
+    byte[] seal(final int member, final long sender, final int to, final byte type, final int flags, final byte[] body)
+    {
         final UnsafeBuffer packet = newPacket(type, sender, body);
         PacketFlyweight.flags(packet, 0, (byte)flags);
         final int length = members.get(member).protection.sealFor(members.get(to).id(), packet, body.length);
-        nodes.network().inject(node(member).address(), node(to).address(), Arrays.copyOf(packet.byteArray(), length));
+        return Arrays.copyOf(packet.byteArray(), length);
     }
 
     /** Sends a handshake message, which needs no secret. */

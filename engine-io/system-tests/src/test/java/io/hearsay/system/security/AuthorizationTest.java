@@ -1,5 +1,6 @@
 package io.hearsay.system.security;
 
+import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,13 +19,17 @@ import io.hearsay.cache.NearCache;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.MessageClaim;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.testing.TestCa;
+import io.hearsay.internal.node.Node;
 import io.hearsay.system.fixture.SimulatedFixture;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -216,6 +221,53 @@ class AuthorizationTest extends SimulatedFixture
         reader.endpoint("quote").serveSync(request -> "");
 
         assertDenied("serve endpoint \"quote\"", reader::start);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"reader, true", "reader, false", "writer, true", "writer, false"})
+    void shouldClearOnlyCachesThatTheMissedMemberMayInvalidate(final String name, final boolean isGap) throws Exception
+    {
+        final Hearsay node = start("observer");
+        final Hearsay member = start(name);
+        final NearCache<String, String> users = NearCache.create(node, "users", Caffeine.newBuilder());
+        final NearCache<String, String> orders = NearCache.create(node, "orders", Caffeine.newBuilder());
+        node.onGap(gap -> events.add("gap"));
+        simulation.run(Duration.ofSeconds(1));
+        users.get("key", key -> "cached");
+        orders.get("key", key -> "cached");
+
+        if (isGap)
+        {
+            final Field client = Node.class.getDeclaredField("client");
+            client.setAccessible(true);
+            ((NodeClient)client.get(member)).rings().announceAbandoned(1);
+            assertEquals("gap", take(events));
+        }
+        else
+        {
+            simulation.network().partition(List.of(host("observer").address()), List.of(host(name).address()));
+        }
+        simulation.run(Duration.ofSeconds(20));
+
+        assertEquals(name.equals("writer") ? null : "cached", users.getIfPresent("key"));
+        assertEquals("cached", orders.getIfPresent("key"));
+    }
+
+    @Test
+    void shouldAcceptRateOfSlowListenerOfMemberWithoutPermissions()
+    {
+        final Hearsay writer = start("writer");
+        start("reader").topic("prices").subscribe(message -> block());
+        for (int i = 0; i < 200 && GossipEngine.of(writer).counter("table-writers") == 0; i++)
+        {
+            writer.topic("prices").tryPublish("x".repeat(50_000));
+            simulation.run(Duration.ofMillis(20));
+        }
+        release();
+        simulation.run(Duration.ofSeconds(5));
+
+        assertEquals(1, GossipEngine.of(writer).counter("table-writers"));
+        assertEquals(0, GossipEngine.of(writer).counter("unauthorized"));
     }
 
     private static void assertDenied(final String text, final Executable operation)
