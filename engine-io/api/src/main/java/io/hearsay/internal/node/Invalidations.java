@@ -77,7 +77,7 @@ public final class Invalidations implements Component
     private volatile boolean isUsable;
     private volatile CompletableFuture<Receipt> latestReceipt = CompletableFuture.completedFuture(null);
 
-    /** The failures of one identity share a schedule for clearing its caches, which no other identity can restart. */
+    /** A later failure restarts the schedule of this failure only if it has cleared the same caches. */
     private record Failure(String address, String identity, long clearedNs, long intervalNs)
     {
         boolean isDue(final long nowNs)
@@ -298,9 +298,20 @@ public final class Invalidations implements Component
     private void onMissed(final ClearCause cause, final List<String> identities)
     {
         caches.values().stream().flatMap(List::stream)
-            .filter(cache -> identities.stream().anyMatch(
-                identity -> identity.equals(ANY_IDENTITY) || client.requests().mayPublish(identity, cache.topic())))
+            .filter(cache -> identities.stream().anyMatch(identity -> mayInvalidate(identity, cache)))
             .forEach(cache -> cache.onMissed(cause));
+    }
+
+    private boolean mayInvalidate(final String identity, final Receiver cache)
+    {
+        return identity.equals(ANY_IDENTITY) || client.requests().mayPublish(identity, cache.topic());
+    }
+
+    /** Returns true if an identity may invalidate every cache that another identity may invalidate. */
+    private boolean covers(final String identity, final String other)
+    {
+        return caches.values().stream().flatMap(List::stream)
+            .allMatch(cache -> mayInvalidate(identity, cache) || !mayInvalidate(other, cache));
     }
 
     synchronized void onMember(final Member.Event event, final Member member)
@@ -316,7 +327,7 @@ public final class Invalidations implements Component
             final String identity = isFull ? ANY_IDENTITY : member.identity();
             final long nowNs = host.nanoTime();
             failed.replaceAll((id, other) ->
-                other.identity.equals(identity) ? other.cleared(nowNs, FIRST_REPEAT_NS) : other);
+                covers(identity, other.identity) ? other.cleared(nowNs, FIRST_REPEAT_NS) : other);
             final Failure failure = new Failure(isFull ? "" : member.address(), identity, nowNs, FIRST_REPEAT_NS);
             failed.put(isFull ? 0 : member.nodeId(), failure);
             onFailures(List.of(failure));
