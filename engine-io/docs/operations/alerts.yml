@@ -148,6 +148,15 @@ groups:
           summary: "The journal of {{ $labels.instance }} cannot be written."
           description: "Correct the I/O error that the node's status page and log report."
 
+      - alert: HearsaySubscriptionBehind
+        expr: hearsay_subscription_lag_seconds > 60
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Subscription {{ $labels.subscription }} to {{ $labels.topic }} on {{ $labels.instance }} is behind."
+          description: "The status page and the log name the cause. Fix the listener, or set maxAttempts."
+
       - alert: HearsayDirectoryLost
         expr: hearsay_directory_lost > 0
         labels:

@@ -181,5 +181,10 @@
             <type>${hearsay.fixtures.type}</type>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>net.openhft</groupId>
+            <artifactId>chronicle-bytes</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 </project>

@@ -253,8 +253,8 @@ public interface HearsayBuilder
     }
 
     /**
-     * Stores messages and tables on disk, so that a restarted node resumes where it stopped. Requires Chronicle
-     * Bytes.
+     * Stores messages and tables on disk, so that a restarted node keeps its tables and resumes its
+     * {@linkplain SubscriptionOptions#durable(String) durable subscriptions}. Requires Chronicle Bytes.
      *
      * @param directory a directory that is used only for this journal.
      * @return this builder.

@@ -119,7 +119,8 @@ class NodeStateTest extends HearsayFixture
         for (int i = 0; i < 4; i++)
         {
             final Hearsay b = build("b", context -> context.journal(journal));
-            b.topic("x").subscribe(message -> received.add(Integer.valueOf(message.value())));
+            b.topic("x").subscribe(
+                message -> received.add(Integer.valueOf(message.value())), SubscriptionOptions.defaults().durable("b"));
             assertTrue(b.start().awaitMembers(2, LONG) && nodes.get(0).awaitMembers(2, LONG));
             get(topic.publish("" + published.getAndIncrement()));
             Await.until(() -> received.contains(published.get() - 1), "the messages since the restart");

@@ -16,6 +16,7 @@ import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.core.wire.MemberTags;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.launch.DurableView;
 import io.hearsay.internal.launch.EngineInputs;
 import io.hearsay.internal.launch.EngineLauncher;
 import io.hearsay.internal.node.Node;
@@ -49,7 +50,7 @@ public interface GossipEngine extends AutoCloseable
     static GossipEngine launch(final Context context)
     {
         WarmUp.preload(context.inputs);
-        return new EngineLauncher(context.inputs, null, (resources, engine) -> {}).launch();
+        return new EngineLauncher(context.inputs, null, DurableView.NONE, (resources, engine) -> {}).launch();
     }
 
     /**

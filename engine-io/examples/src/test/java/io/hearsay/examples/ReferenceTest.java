@@ -104,6 +104,9 @@ class ReferenceTest
             row("`hearsay_info`", "", "Current node ID and bind address, in the labels `node` and `address`."),
             row("`hearsay_publish_limited`", "", "1 while publishing is limited, with the labels `member`, `topic` " +
                 "and `cause`. Otherwise absent."),
+            row("`hearsay_subscription_lag_seconds`", "", "Age of the message that a durable subscription is " +
+                "processing, or 0, with the labels `topic` and `subscription`. The diagnostic metric " +
+                "hearsay_subscription_retries_total counts its repeated calls."),
             row("`hearsay_start_timestamp_seconds`", "", "Unix time at which the engine started.")));
         for (final CounterDescriptor counter : CounterDescriptor.values())
         {

@@ -62,6 +62,7 @@ public final class EngineLauncher
     private final Deque<AutoCloseable> undo = new ArrayDeque<>();
     private final EngineInputs inputs;
     private final ErrorHandler errorQueue;
+    private final DurableView durables;
     private final BiConsumer<EngineResources, LocalEngine> beforeFirstCycle;
 
     /** The selector of the sockets, or null if the network is simulated. */
@@ -78,10 +79,12 @@ public final class EngineLauncher
     public EngineLauncher(
         final EngineInputs inputs,
         final ErrorHandler errorQueue,
+        final DurableView durables,
         final BiConsumer<EngineResources, LocalEngine> beforeFirstCycle)
     {
         this.inputs = inputs;
         this.errorQueue = errorQueue;
+        this.durables = durables;
         this.beforeFirstCycle = beforeFirstCycle;
     }
 
@@ -233,7 +236,9 @@ public final class EngineLauncher
             .orElseThrow(() -> new IllegalStateException(EngineProperty.METRICS.key() +
                 " requires io.hearsay:hearsay-monitoring. Add that dependency, and keep its file in " +
                 "META-INF/services if you repackage it."))
-            .start(LocalAddress.parseBind(address), resources.directory().path(), inputs.host, resources.errors());
+            .start(
+                LocalAddress.parseBind(address), resources.directory().path(), inputs.host, resources.errors(),
+                durables);
     }
 
     private static <T> Consumer<T> thenWake(final Consumer<T> input, final Wakeups wakeups)

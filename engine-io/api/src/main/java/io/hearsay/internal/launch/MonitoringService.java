@@ -10,5 +10,6 @@ import org.agrona.concurrent.EpochClock;
 public interface MonitoringService
 {
     /** Serves the metrics, health probes and status page of the engine in a directory until the result is closed. */
-    AutoCloseable start(InetSocketAddress bind, Path directory, EpochClock clock, ErrorHandler errorHandler);
+    AutoCloseable start(
+        InetSocketAddress bind, Path directory, EpochClock clock, ErrorHandler errorHandler, DurableView durables);
 }

@@ -34,6 +34,7 @@ import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.launch.DurableView;
 import io.hearsay.internal.member.MemberSnapshot;
 import io.hearsay.internal.node.callback.CallbackPool;
 import io.hearsay.internal.node.callback.Callbacks;
@@ -207,7 +208,8 @@ public final class Node implements Hearsay
         {
             final ClientContext context = new ClientContext().reattach(true).deliverLocal(true)
                 .errorHandler(callbacks.errors).gapHandler(gaps).requestHandler(responders);
-            durables.start(engine.connect(context, memberMap));
+            durables.start(engine.connect(context, memberMap, durableView()));
+            subscriptions.onDurablesChanged();
             responders.requireAuthorized();
             conductor.start(engine.owned() != null, this::abort);
         }
@@ -404,6 +406,17 @@ public final class Node implements Hearsay
     {
         client.requireNotClosed();
         return invalidations;
+    }
+
+    public DurableView durableView()
+    {
+        return new DurableView(durables::statuses, durables::notices);
+    }
+
+    /** Calls an observer now, and on any thread that adds to or removes from {@link #durableSubscriptions()}. */
+    public void observeDurables(final Runnable observer)
+    {
+        subscriptions.observeDurables(observer);
     }
 
     /** Wraps the messages that are sent and processed from now on, on all topics and endpoints. */

@@ -11,6 +11,7 @@ import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.engine.EngineResources;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.journal.Journal;
+import io.hearsay.internal.launch.DurableView;
 import io.hearsay.internal.launch.EmbeddedEngine;
 import io.hearsay.internal.launch.EngineLauncher;
 import io.hearsay.internal.node.callback.Callbacks;
@@ -57,7 +58,7 @@ final class NodeEngine implements Component
      *
      * @return the journal of the node's own engine, or null.
      */
-    Journal connect(final ClientContext context, final MemberMap members)
+    Journal connect(final ClientContext context, final MemberMap members, final DurableView durables)
     {
         final Host host = options.host();
         if (options.engine() == null)
@@ -71,7 +72,7 @@ final class NodeEngine implements Component
         final EngineResources[] launched = new EngineResources[1];
         try
         {
-            owned = new EngineLauncher(options.engine(), errors, (resources, local) ->
+            owned = new EngineLauncher(options.engine(), errors, durables, (resources, local) ->
             {
                 resources.counterReader().set(EngineField.NODE_STATE, NodeState.SYNCING.ordinal());
                 attachment[0] = new Attachment(

@@ -10,6 +10,7 @@ import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.cache.CacheSettings;
+import io.hearsay.internal.launch.DurableView;
 import io.hearsay.internal.metrics.StatusPage;
 import io.hearsay.internal.node.Node;
 import io.hearsay.internal.spring.Boot3HealthIndicator;
@@ -244,9 +245,11 @@ public final class HearsayAutoConfiguration
         @Bean
         HearsayEndpoint hearsayEndpoint(final Hearsay node)
         {
-            return new HearsayEndpoint(
-                SingletonSupplier.of(() ->
-                    new StatusPage(GossipEngine.of(node).directory(), System::currentTimeMillis)));
+            return new HearsayEndpoint(SingletonSupplier.of(() ->
+            {
+                final DurableView durables = Node.of(node).durableView();
+                return new StatusPage(GossipEngine.of(node).directory(), System::currentTimeMillis, durables);
+            }));
         }
     }
 }

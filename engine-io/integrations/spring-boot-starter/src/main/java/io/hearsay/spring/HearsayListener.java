@@ -11,7 +11,9 @@ import java.lang.annotation.Target;
  * parameter of type <code>T</code> or <code>Message&lt;T&gt;</code>. The listener is active from the start of the node
  * until shutdown begins, and follows the threading rules of {@link io.hearsay.Hearsay}.
  * <p>
- * The result of the method is ignored. A reactive return type such as <code>Mono</code> is therefore rejected.
+ * A method that returns a <code>CompletionStage</code> has succeeded when the stage has, and receives the next message
+ * only after the stage has completed. Other results are ignored. Reactive return types such as <code>Mono</code> and
+ * Kotlin's suspending functions are rejected at startup.
  * <p>
  * If the application has a bean of type <code>Codec&lt;T&gt;</code>, that codec decodes the payload. Otherwise, types
  * other than <code>String</code> and <code>byte[]</code> are decoded with {@link io.hearsay.Codec#json(Class)}.
@@ -34,4 +36,21 @@ public @interface HearsayListener
      * @return the name of an <code>Executor</code> bean, or an empty string for the node's own threads.
      */
     String executor() default "";
+
+    /**
+     * Returns the name that makes the subscription {@linkplain io.hearsay.SubscriptionOptions#durable(String) durable},
+     * which requires <code>hearsay.journal</code>. A durable method with <code>&#64;Async</code> must return a
+     * <code>CompletableFuture</code>.
+     *
+     * @return the name, which may contain property placeholders, or an empty string for an ordinary subscription.
+     */
+    String durable() default "";
+
+    /**
+     * Returns the {@linkplain io.hearsay.SubscriptionOptions#maxAttempts(int) number of failed calls} after which a
+     * durable listener skips a message.
+     *
+     * @return a positive number or a property placeholder, or an empty string for no limit.
+     */
+    String maxAttempts() default "";
 }

@@ -14,6 +14,8 @@ import io.hearsay.internal.core.counters.CounterKind;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.metrics.MetricName;
+import io.hearsay.internal.node.Node;
+import io.hearsay.internal.spring.DurableMeters;
 import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.LatencySnapshot;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -22,9 +24,9 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
 /**
- * Exposes an engine's counters and latency histograms to Micrometer. In a Prometheus registry, the counters have the
- * same names as in {@code hearsay metrics}. Micrometer cannot import a precomputed histogram, so each bucket is a
- * counter named {@code *.latency.histogram} with an {@code le} tag. Thread-safe.
+ * Exposes a node's counters, latency histograms and durable subscriptions to Micrometer. In a Prometheus registry, the
+ * counters have the same names as in {@code hearsay metrics}. Micrometer cannot import a precomputed histogram, so each
+ * bucket is a counter named {@code *.latency.histogram} with an {@code le} tag. Thread-safe.
  */
 public final class HearsayMetrics implements MeterBinder
 {
@@ -79,6 +81,10 @@ public final class HearsayMetrics implements MeterBinder
                 bind(registry, latency, us, Double.toString(us / US_PER_S));
             }
             bind(registry, latency, Long.MAX_VALUE, "+Inf");
+        }
+        if (node instanceof Node real) // A test may have replaced the node with a mock.
+        {
+            real.observeDurables(new DurableMeters(node, registry)::update);
         }
     }
 

@@ -77,7 +77,8 @@ class HearsayMetricsTest
                 names(QUERIED, Files.readString(Path.of("../../docs/operations/alerts.yml")));
             assertTrue(alerted.size() > 10, alerted::toString);
             alerted.removeAll(served);
-            assertEquals(Set.of("hearsay_publish_limited", "hearsay_peer_lagging"), alerted);
+            assertEquals(
+                Set.of("hearsay_publish_limited", "hearsay_peer_lagging", "hearsay_subscription_lag_seconds"), alerted);
         }
     }
 

@@ -26,7 +26,7 @@ public final class Lifecycle
         CREATED,
         /** The node launches its engine or attaches to one. */
         STARTING,
-        /** The node copies the tables, and durable listeners catch up. */
+        /** The node copies the tables, and fetches the messages that it has missed. */
         SYNCING,
         RUNNING,
         /** Accepted requests and the calls of durable listeners finish. They can still use the node. */

@@ -19,7 +19,7 @@ public interface Interceptor
     /**
      * Calls a listener or a handler.
      *
-     * @param action makes the call, and returns the handler's stage or null.
+     * @param action makes the call, and returns the stage of the listener or the handler, or null.
      */
     <T> T receive(boolean isRequest, Message<?> message, Supplier<T> action);
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 
 import io.hearsay.Subscription;
@@ -32,6 +33,7 @@ public final class Subscriptions implements MessageHandler
     /** The subscribers by topic number. The lists are immutable, and can contain subscribers to different names. */
     private final Map<Integer, List<TopicSubscription>> subscribers = new ConcurrentHashMap<>();
     private final List<TopicSubscription> backlogged = new ArrayList<>();
+    private final List<Runnable> durableObservers = new CopyOnWriteArrayList<>();
 
     public Subscriptions(
         final Registrations registrations, final TopicSubscription.Context context, final DurableSubscriptions journal)
@@ -50,6 +52,10 @@ public final class Subscriptions implements MessageHandler
         final TopicSubscription subscriber = new TopicSubscription(name, registration, options, handler, context);
         journal.add(subscriber, () -> subscribers.merge(
             name.number(), List.of(subscriber), (old, added) -> Stream.concat(old.stream(), added.stream()).toList()));
+        if (options.durableName() != null)
+        {
+            onDurablesChanged();
+        }
         return registration.onClose(() -> subscribers.computeIfPresent(name.number(), (number, old) ->
             old.equals(List.of(subscriber)) ? null : old.stream().filter(other -> other != subscriber).toList()));
     }
@@ -87,7 +93,22 @@ public final class Subscriptions implements MessageHandler
 
     boolean deleteDurable(final TopicName topic, final String name)
     {
-        return journal.delete(new StoredPosition.Key(topic.toString(), name));
+        final boolean existed = journal.delete(new StoredPosition.Key(topic.toString(), name));
+        onDurablesChanged();
+        return existed;
+    }
+
+    /** Adds an observer of the set of durable subscriptions, and calls it. Thread-safe. */
+    public void observeDurables(final Runnable observer)
+    {
+        durableObservers.add(observer);
+        observer.run();
+    }
+
+    /** Calls the observers. Thread-safe. */
+    public void onDurablesChanged()
+    {
+        durableObservers.forEach(Runnable::run);
     }
 
     public boolean hasBacklog()

@@ -3,6 +3,7 @@ package io.hearsay.internal.metrics;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 
+import io.hearsay.internal.launch.DurableView;
 import io.hearsay.internal.launch.MonitoringService;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
@@ -12,8 +13,12 @@ public final class HttpMonitoring implements MonitoringService
 {
     @Override
     public AutoCloseable start(
-        final InetSocketAddress bind, final Path directory, final EpochClock clock, final ErrorHandler errorHandler)
+        final InetSocketAddress bind,
+        final Path directory,
+        final EpochClock clock,
+        final ErrorHandler errorHandler,
+        final DurableView durables)
     {
-        return MetricsServer.start(bind, directory, clock, errorHandler);
+        return MetricsServer.start(bind, directory, clock, errorHandler, durables);
     }
 }

@@ -6,9 +6,11 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
+import io.hearsay.internal.launch.DurableView;
 import io.hearsay.internal.net.LocalAddress;
 import io.prometheus.metrics.config.PrometheusProperties;
 import io.prometheus.metrics.exporter.common.PrometheusScrapeHandler;
+import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
@@ -30,10 +32,21 @@ public final class MetricsServer implements AutoCloseable
     public static MetricsServer start(
         final InetSocketAddress bind, final Path directory, final EpochClock clock, final ErrorHandler errorHandler)
     {
+        return start(bind, directory, clock, errorHandler, DurableView.NONE);
+    }
+
+    static MetricsServer start(
+        final InetSocketAddress bind,
+        final Path directory,
+        final EpochClock clock,
+        final ErrorHandler errorHandler,
+        final DurableView durables)
+    {
         final PrometheusRegistry registry = new PrometheusRegistry();
         registry.register(new EngineCollector(directory, clock, errorHandler));
+        registry.register((MultiCollector)() -> DurableMetrics.of(durables));
         final PrometheusScrapeHandler scrapes = new PrometheusScrapeHandler(properties(), registry);
-        final StatusPage page = new StatusPage(directory, clock);
+        final StatusPage page = new StatusPage(directory, clock, durables);
         final HttpListener.Handler handler = request ->
         {
             if (!isHostAllowed(bind, request))

@@ -7,9 +7,11 @@ import java.net.HttpURLConnection;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.function.Predicate;
 
 import io.hearsay.internal.core.counters.NodeState;
+import io.hearsay.internal.launch.DurableView;
 import io.hearsay.internal.status.EngineHeadline;
 import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.ErrorEntry;
@@ -29,12 +31,19 @@ public final class StatusPage
 {
     private final Path directory;
     private final EpochClock clock;
+    private final DurableView durables;
     private final Inventory inventory;
 
     public StatusPage(final Path directory, final EpochClock clock)
     {
+        this(directory, clock, DurableView.NONE);
+    }
+
+    public StatusPage(final Path directory, final EpochClock clock, final DurableView durables)
+    {
         this.directory = directory;
         this.clock = clock;
+        this.durables = durables;
         inventory = new Inventory(directory);
     }
 
@@ -85,7 +94,9 @@ public final class StatusPage
         try (EngineStatus status = EngineStatus.open(directory))
         {
             final ByteArrayOutputStream text = new ByteArrayOutputStream();
-            PrometheusTextFormatWriter.create().write(text, EngineMetrics.of(status, clock.time()));
+            final PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
+            writer.write(text, EngineMetrics.of(status, clock.time()));
+            writer.write(text, DurableMetrics.of(durables));
             return text.toString(UTF_8);
         }
     }
@@ -108,7 +119,9 @@ public final class StatusPage
             isLive = headline.isRunning();
             if (isLive)
             {
-                lines.add(HealthLine.of(status, nowMs));
+                final StringJoiner health = new StringJoiner("; ").add(HealthLine.of(status, nowMs));
+                durables.notices().get().forEach(health::add);
+                lines.add(health.toString());
                 isReady = HealthLine.state(status) == NodeState.RUNNING;
             }
             headline.text().lines().forEach(lines::add);

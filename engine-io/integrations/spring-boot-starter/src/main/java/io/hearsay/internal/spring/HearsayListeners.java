@@ -2,14 +2,18 @@ package io.hearsay.internal.spring;
 
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
+import java.lang.reflect.UndeclaredThrowableException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 import io.hearsay.Codec;
@@ -18,17 +22,21 @@ import io.hearsay.Hearsay;
 import io.hearsay.Message;
 import io.hearsay.Subscription;
 import io.hearsay.SubscriptionOptions;
+import io.hearsay.Topic;
+import org.agrona.LangUtil;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.core.KotlinDetector;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.env.Environment;
+import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -39,6 +47,8 @@ import org.springframework.util.ReflectionUtils;
  */
 public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
 {
+    private static final CompletionStage<?> COMPLETED = CompletableFuture.completedStage(null);
+
     private final ObjectProvider<Hearsay> node;
     private final BeanFactory beans;
     private final Environment environment;
@@ -70,10 +80,7 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
         {
             MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<Annotation>)method ->
                     AnnotatedElementUtils.findMergedAnnotation(method, annotations.message()))
-                .forEach((method, listener) -> add(
-                    bean, AopUtils.selectInvocableMethod(method, bean.getClass()),
-                    environment.resolveRequiredPlaceholders((String)AnnotationUtils.getValue(listener)),
-                    environment.resolveRequiredPlaceholders((String)AnnotationUtils.getValue(listener, "executor"))));
+                .forEach((method, listener) -> add(bean, method, listener));
             MethodIntrospector.selectMethods(type, (ReflectionUtils.MethodFilter)method ->
                     AnnotatedElementUtils.findMergedAnnotation(method, annotations.gap()) != null)
                 .forEach(method -> addGapListener(bean, AopUtils.selectInvocableMethod(method, bean.getClass())));
@@ -85,8 +92,10 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
         return bean;
     }
 
-    private void add(final Object bean, final Method method, final String topic, final String executor)
+    private void add(final Object bean, final Method declared, final Annotation listener)
     {
+        requireEager(declared);
+        final Method method = AopUtils.selectInvocableMethod(declared, bean.getClass());
         final ResolvableType parameter = method.getParameterCount() == 1 ?
             ResolvableType.forMethodParameter(method, 0, bean.getClass()) : ResolvableType.NONE;
         final boolean isMessage = parameter.resolve() == Message.class;
@@ -97,12 +106,64 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
                 "T or Message<T>, where T is String, byte[] or a class without type parameters, such as a record.");
         }
 
-        requireEager(method);
+        final String name = attribute(listener, "value");
+        final String executor = attribute(listener, "executor");
+        final SubscriptionOptions durability = durability(declared, listener);
+        requireObservableResult(AopUtils.getTargetClass(bean), declared, durability.durableName() != null);
         ReflectionUtils.makeAccessible(method);
-        subscribers.add(() -> node.getObject().topic(topic, codec(payload.toClass())).subscribe(
-            message -> call(bean, method, isMessage ? message : message.value()),
-            executor.isEmpty() ? SubscriptionOptions.defaults() :
-            SubscriptionOptions.defaults().executor(beans.getBean(executor, Executor.class))));
+        final Function<Message<?>, CompletionStage<?>> handler =
+            message -> call(bean, method, isMessage ? message : message.value());
+        subscribers.add(() ->
+        {
+            final Topic<?> topic = node.getObject().topic(name, codec(payload.toClass()));
+            final SubscriptionOptions options =
+                executor.isEmpty() ? durability : durability.executor(beans.getBean(executor, Executor.class));
+            return method.getReturnType() == void.class ?
+                topic.subscribe(handler::apply, options) : topic.subscribeAsync(handler, options);
+        });
+    }
+
+    private String attribute(final Annotation listener, final String name)
+    {
+        return environment.resolveRequiredPlaceholders((String)AnnotationUtils.getValue(listener, name));
+    }
+
+    /** A name that resolves to an empty string is invalid, so that an empty variable cannot disable durability. */
+    private SubscriptionOptions durability(final Method method, final Annotation listener)
+    {
+        final String name = attribute(listener, "durable");
+        final String attempts = attribute(listener, "maxAttempts").strip();
+        if (attempts.isEmpty() && "".equals(AnnotationUtils.getValue(listener, "durable")))
+        {
+            return SubscriptionOptions.defaults();
+        }
+
+        try
+        {
+            final SubscriptionOptions options = SubscriptionOptions.defaults().durable(name);
+            return attempts.isEmpty() ? options : options.maxAttempts(Integer.parseInt(attempts));
+        }
+        catch (final IllegalArgumentException ex)
+        {
+            throw new IllegalStateException("Cannot register the listener " + method + " with durable='" + name +
+                "' and maxAttempts='" + attempts + "'. Set durable to a name, and maxAttempts, which is optional, " +
+                "to a positive number.", ex);
+        }
+    }
+
+    private static void requireObservableResult(final Class<?> owner, final Method method, final boolean isDurable)
+    {
+        final Class<?> type = method.getReturnType();
+        final boolean isStage = CompletionStage.class.isAssignableFrom(type);
+        final boolean isFuture = Future.class.isAssignableFrom(type);
+        final boolean isAsync = AnnotatedElementUtils.hasAnnotation(method, Async.class) ||
+            AnnotatedElementUtils.hasAnnotation(owner, Async.class);
+        // Spring fails each call of an @Async method whose declared stage is not also a future.
+        if (isStage ? isAsync && !isFuture : isDurable && (isAsync || isFuture))
+        {
+            throw new IllegalStateException("The listener " + method + " finishes asynchronously, but its return " +
+                "type cannot report when it has succeeded. Return a CompletableFuture.");
+        }
     }
 
     private static void requireEager(final Method method)
@@ -112,7 +173,12 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
             ReactiveAdapterRegistry.getSharedInstance().getAdapter(type) != null))
         {
             throw new IllegalStateException("The listener " + method + " returns a reactive type, to which nothing " +
-                "would subscribe. Return void, and block on the result so that messages are processed in order.");
+                "would subscribe. Return a CompletionStage instead, for example with then().toFuture().");
+        }
+        if (KotlinDetector.isSuspendingFunction(method))
+        {
+            throw new IllegalStateException("The listener " + method + " is a suspending function, which Hearsay " +
+                "cannot call. Remove the modifier, and return a CompletionStage from CoroutineScope.future.");
         }
     }
 
@@ -139,22 +205,42 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
 
         requireEager(method);
         ReflectionUtils.makeAccessible(method);
-        subscribers.add(() -> node.getObject().onGap(gap -> call(bean, method, gap)));
+        subscribers.add(() -> node.getObject().onGap(gap -> call(bean, method, gap).exceptionally(failure ->
+        {
+            System.getLogger("io.hearsay")
+                .log(System.Logger.Level.ERROR, "The gap listener " + method + " has failed.", failure);
+            return null;
+        })));
     }
 
     /** Invokes a listener without holding a lock, so that a blocked listener does not block other listeners. */
-    private void call(final Object bean, final Method method, final Object argument)
+    private CompletionStage<?> call(final Object bean, final Method method, final Object argument)
     {
         activeCalls.incrementAndGet();
         try
         {
-            ReflectionUtils.invokeMethod(method, bean, argument);
+            if (ReflectionUtils.invokeMethod(method, bean, argument) instanceof CompletionStage<?> stage)
+            {
+                activeCalls.incrementAndGet();
+                return stage.whenComplete((result, failure) -> onCallEnded());
+            }
+        }
+        catch (final UndeclaredThrowableException ex)
+        {
+            // The wrapper of a checked exception has no message for the log and the health notice.
+            LangUtil.rethrowUnchecked(ex.getCause());
         }
         finally
         {
-            activeCalls.decrementAndGet();
-            notifyIfStopped();
+            onCallEnded();
         }
+        return COMPLETED;
+    }
+
+    private void onCallEnded()
+    {
+        activeCalls.decrementAndGet();
+        notifyIfStopped();
     }
 
     private void notifyIfStopped()
@@ -193,7 +279,7 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
         return false;
     }
 
-    /** Closes the subscriptions, so that a node with a journal keeps their remaining messages for its next start. */
+    /** Closes the subscriptions, so that durable listeners leave their remaining messages to the next start. */
     @Override
     public synchronized void stop()
     {
@@ -203,7 +289,7 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
     }
 
     /**
-     * Stops the listeners, and runs the callback once all listener calls in progress have returned. Spring waits for
+     * Stops the listeners, and runs the callback once all calls and their stages have completed. Spring waits for
      * the callback no longer than its shutdown phase timeout.
      */
     @Override

@@ -3,6 +3,7 @@ package io.hearsay.internal.spring;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -66,8 +67,13 @@ public record ObservingInterceptor(ObservationRegistry registry) implements Inte
         }
 
         completionOf(result).whenComplete((value, failure) ->
-            (failure == null ? observation : observation.error(failure)).stop());
+            (failure == null ? observation : observation.error(unwrap(failure))).stop());
         return result;
+    }
+
+    private static Throwable unwrap(final Throwable failure)
+    {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     private static CompletionStage<?> completionOf(final Object result)
