@@ -236,7 +236,7 @@ public final class NodeHistory
         return Stream.iterate(this, Objects::nonNull, NodeHistory::journalPredecessor);
     }
 
-    boolean hasJournal()
+    public boolean hasJournal()
     {
         return setup.hasJournal;
     }

@@ -70,6 +70,12 @@ record SilenceChecker(History history, Consumer<Violation> report)
         return switch (warning.code())
         {
             case OPERATIONS_FAILED -> excuses.add(Excuse.WARNING_OPERATION_FAILED, hasFailedOperation(node, period));
+            case LISTENER_FAILED -> excuses
+                .add(Excuse.WARNING_CALLBACK_THREW,
+                    Responder.isInjected(warning.getCause()) && faults.has(node, Fault.Kind.THROWING_CALLBACK, period));
+            case CRASH_LOOP -> excuses
+                .add(Excuse.WARNING_REPEATED_CRASHES, node.lineage().skip(1).limit(2)
+                    .filter(earlier -> earlier.closedNs() == History.NEVER).count() == 2);
             case CLIENT_STALLED -> excuses.add(Excuse.WARNING_CLIENT_STALLED, faults.hasStalledReader(node, period));
             case CALLBACK_STALLED, SLOW_LISTENER, ERRORS_DISCARDED -> excuses
                 .add(Excuse.WARNING_READER_SLOW, faults.has(node, Fault.SLOW_READERS, period))

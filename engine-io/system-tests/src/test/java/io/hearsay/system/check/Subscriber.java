@@ -128,13 +128,24 @@ public final class Subscriber
         return deliveryById.containsKey(message.id());
     }
 
-    /** Runs the part of a listener that takes time. The message counts as processed only if that part ends. */
+    /**
+     * Runs the part of a listener that takes time. The message counts as processed only if that part ends. If a durable
+     * listener throws, the delivery does not count, because it has to be repeated.
+     */
     public void process(final Operation message, final Runnable work, final BooleanSupplier isAlive)
     {
         inProgress.add(message);
         try
         {
             work.run();
+        }
+        catch (final Throwable ex)
+        {
+            if (node.hasJournal() && isAlive.getAsBoolean())
+            {
+                events.remove(deliveryById.remove(message.id()));
+            }
+            throw ex;
         }
         finally
         {

@@ -97,6 +97,7 @@ class RestartCheck
     void shouldDeliverAtLeastOnceAcrossKills() throws IOException
     {
         cluster.enableJournals();
+        cluster.enableListenerFailures();
         final long endNs = restartInTurn(true);
 
         assertDelivered(endNs, true);

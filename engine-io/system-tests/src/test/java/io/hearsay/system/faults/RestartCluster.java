@@ -40,6 +40,7 @@ final class RestartCluster implements AutoCloseable
     private final Path directory;
     private final Duration publishInterval;
     private boolean hasJournals;
+    private boolean hasFailingListeners;
     private int startCount;
 
     RestartCluster(final Path directory, final Duration publishInterval) throws IOException
@@ -68,6 +69,11 @@ final class RestartCluster implements AutoCloseable
     void enableJournals()
     {
         hasJournals = true;
+    }
+
+    void enableListenerFailures()
+    {
+        hasFailingListeners = true;
     }
 
     void startAll(final String classPath) throws IOException
@@ -166,6 +172,7 @@ final class RestartCluster implements AutoCloseable
         if (hasJournals)
         {
             options.add("-Dhearsay.journal=" + directory.resolve("disk-" + slot).resolve("journal"));
+            options.add("-D" + RestartWorkload.FAILURES_PROPERTY + "=" + hasFailingListeners);
         }
         return options;
     }

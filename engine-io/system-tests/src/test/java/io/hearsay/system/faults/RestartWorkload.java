@@ -8,11 +8,13 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.hearsay.Endpoint;
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
+import io.hearsay.SubscriptionOptions;
 import io.hearsay.Table;
 import io.hearsay.Topic;
 import io.hearsay.internal.core.spi.Warning;
@@ -30,6 +32,7 @@ final class RestartWorkload
 {
     /** The system property that names the directory of an engine to attach to. */
     static final String ATTACH_PROPERTY = "workload.attach";
+    static final String FAILURES_PROPERTY = "workload.failures";
 
     private static final int LARGE_LENGTH = 20_000;
 
@@ -54,11 +57,17 @@ final class RestartWorkload
         topic = node.topic("events");
         table = node.table("values");
         echo = node.endpoint("echo");
+        final SubscriptionOptions options = SubscriptionOptions.defaults();
+        final boolean failsAtRandom = Boolean.getBoolean(FAILURES_PROPERTY);
         topic.subscribe(message ->
         {
             RealTime.pass(ofMillis(1));
+            if (failsAtRandom && ThreadLocalRandom.current().nextInt(50) == 0)
+            {
+                throw new IllegalStateException("The listener fails at random.");
+            }
             log("DELIVERED", message.value().strip(), message.isRedelivered(), name);
-        });
+        }, engine != null || System.getProperty("hearsay.journal") == null ? options : options.durable("listener"));
         echo.serve(request -> CompletableFuture.supplyAsync(() ->
         {
             RealTime.pass(ofMillis(5));

@@ -79,12 +79,13 @@ final class Workload
         table = hearsay.table("values");
 
         hearsay.onMember((event, member) -> log.add(EventLog.Type.MEMBER, event, member.nodeId()));
+        final SubscriptionOptions options = SubscriptionOptions.defaults()
+            .onGap(gap -> log.add(EventLog.Type.GAP, gap.nodeId(), gap.count(), gap.cause()));
         topic.subscribe(
             message -> log.add(
                 EventLog.Type.DELIVERY, Payloads.nameOf(message.value()), message.sender().nodeId(),
                 !hasCertificates || !message.sender().identity().isEmpty(), message.isRedelivered()),
-            SubscriptionOptions.defaults()
-                .onGap(gap -> log.add(EventLog.Type.GAP, gap.nodeId(), gap.count(), gap.cause())));
+            System.getProperty("hearsay.journal") == null ? options : options.durable("listener"));
         table.watch(change -> watched.compute(
             change.key(), (key, previous) -> change.newValue() == null ? null : Payloads.nameOf(change.newValue())));
         hearsay.endpoint(Responder.ECHO.name()).serveSync(request ->

@@ -14,6 +14,7 @@ import java.util.stream.IntStream;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hearsay.Hearsay;
 import io.hearsay.NotConfirmedException;
+import io.hearsay.SubscriptionOptions;
 import io.hearsay.cache.NearCache;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
@@ -202,11 +203,12 @@ class IsolationTest extends SimulatedFixture
     }
 
     @Test
-    void shouldNotBeReadyWhileADurableListenerCatchesUp()
+    void shouldBeReadyWhileADurableListenerCatchesUp()
     {
         final SimulatedHost host = simulation.newHost(
             "a", addressA, "", Map.of("hearsay.journal", simulation.directory().resolve("journal").toString()));
-        final Consumer<Hearsay> subscribe = node -> node.topic("orders").subscribe(message -> host.pause(20_000_000));
+        final Consumer<Hearsay> subscribe = node -> node.topic("orders")
+            .subscribe(message -> host.pause(20_000_000), SubscriptionOptions.defaults().durable("billing"));
         final Hearsay first = start(host, subscribe);
         IntStream.range(0, 500).forEach(i -> first.topic("orders").publish("order"));
         first.close();
@@ -214,9 +216,9 @@ class IsolationTest extends SimulatedFixture
         final Hearsay second = start(host, subscribe);
         assertTrue(second.awaitInitialSync(LONG));
 
-        assertState(Hearsay.State.SYNCING, second);
-        await(() -> status(second).isReady(), "the listener to catch up");
+        await(() -> status(second).isReady(), "the node to be ready");
         assertState(Hearsay.State.RUNNING, second);
+        assertFalse(second.durableSubscriptions().get(0).lag().isZero());
     }
 
     @Test

@@ -306,6 +306,6 @@ class NodeLifecycleTest extends SimulatedFixture
 
         a.close();
 
-        awaitError("subscribe before calling start()");
+        awaitError("name the subscription with durable");
     }
 }

@@ -18,13 +18,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hearsay.BackPressureException;
 import io.hearsay.Change;
+import io.hearsay.Health;
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
 import io.hearsay.Member;
@@ -48,6 +51,8 @@ import io.hearsay.system.check.Responder;
 import io.hearsay.system.check.Subscriber;
 import io.hearsay.system.workload.ClientObserver;
 import org.agrona.LangUtil;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** The service on each simulated node. It uses only the public API and records everything that it observes. */
 final class Application
@@ -164,7 +169,8 @@ final class Application
         hearsay.topic(Subscriber.BULK)
             .subscribe(message -> onMessage(message, () -> {}), recordingGaps(Subscriber.BULK));
         hearsay.topic(OneWayMessage.TOPIC).subscribe(message -> node.oneWayArrivals.add(new OneWayMessage.Arrival(
-            history.oneWayMessages.get(Integer.parseInt(message.value().strip())), message.sender().nodeId())));
+            history.oneWayMessages.get(Integer.parseInt(message.value().strip())), message.sender().nodeId())),
+            named("listener"));
         table.watch(change ->
         {
             watchedTable.compute(change.key(), (ignore, previous) -> change.newValue());
@@ -174,7 +180,7 @@ final class Application
                 change.cause() == Change.Cause.EXPIRED ? change.oldValue() : null);
             enter(Callback.WATCHER);
         });
-        hearsay.topic(Subscriber.EVENTS).subscribe(message -> enter(Callback.SECOND_LISTENER));
+        hearsay.topic(Subscriber.EVENTS).subscribe(message -> enter(Callback.SECOND_LISTENER), named("second"));
         hearsay.onMember((event, member) -> enter(Callback.MEMBER_LISTENER));
         if (host.property(EngineProperty.AUTHORIZATION_FILE.key()) != null)
         {
@@ -198,9 +204,14 @@ final class Application
         submit(() -> hearsay.topic(RESTRICTED).tryPublish("x".repeat(length)));
     }
 
+    private SubscriptionOptions named(final String name)
+    {
+        return node.hasJournal() ? SubscriptionOptions.defaults().durable(name) : SubscriptionOptions.defaults();
+    }
+
     private SubscriptionOptions recordingGaps(final String topic)
     {
-        return SubscriptionOptions.defaults().onGap(gap ->
+        return named("listener").onGap(gap ->
             node.listener().add(new Subscriber.GapNotice(nowNs(), gap.nodeId(), gap.count(), gap.cause(), topic)));
     }
 
@@ -575,7 +586,7 @@ final class Application
                 hearsay.members().stream().map(Member::nodeId).collect(Collectors.toSet()),
                 values(),
                 watchedTable,
-                hearsay.health().problems()));
+                findings()));
             if (clientObserver != null)
             {
                 clientObserver.recordOwnership(history.clients.stream().map(Object::toString).toList());
@@ -656,12 +667,21 @@ final class Application
         return run(tasks);
     }
 
+    /** Returns the health problems, and the notices that replace them for durable subscriptions. */
+    private List<String> findings()
+    {
+        final Health health = hearsay.health();
+        final Predicate<String> isDurable = finding -> finding.contains("durable subscription");
+        assertTrue(health.problems().stream().noneMatch(isDurable), health::toString);
+        return Stream.concat(health.problems().stream(), health.notices().stream().filter(isDurable)).toList();
+    }
+
     private void sample()
     {
         node.addNodeId(GossipEngine.of(hearsay).nodeId());
         if (nowNs() < blockedUntilNs)
         {
-            node.health.add(new NodeHistory.HealthSample(nowNs(), hearsay.health().problems()));
+            node.health.add(new NodeHistory.HealthSample(nowNs(), findings()));
         }
 
         for (final String key : List.copyOf(expiringKeys))
