@@ -25,7 +25,7 @@ record DeliveryChecker(History history, Consumer<Violation> report)
         }
     }
 
-    private void checkDeliveries(final Subscriber subscriber)
+    void checkDeliveries(final Subscriber subscriber)
     {
         final Set<Operation> seen = new HashSet<>();
         final Map<List<Object>, Operation> lastByFlow = new HashMap<>();

@@ -2,10 +2,12 @@ package io.hearsay.system.check;
 
 import java.util.function.Consumer;
 
+import io.hearsay.GapCause;
+
 /**
- * Checks what the listeners of a node with a journal have processed across its restarts. They process each message at
- * least once, or get a gap. Only a crash, or a shutdown that exceeds <code>closeTimeout</code>, may repeat a message,
- * which is then marked. {@link TableChecker} checks the writes that journals have to keep.
+ * Checks what the listeners of a node with a journal have processed across its restarts. Each message has at least one
+ * successful call, or a gap. Only a crash, or a disk fault during the shutdown, may repeat a successful call, which is
+ * then marked. {@link TableChecker} checks the writes that journals have to keep.
  */
 record DurabilityChecker(History history, Consumer<Violation> report)
 {
@@ -15,29 +17,62 @@ record DurabilityChecker(History history, Consumer<Violation> report)
         {
             if (node.journalPredecessor() != null)
             {
-                checkRedeliveries(node);
-                if (history.nodes.stream().noneMatch(other -> other.journalPredecessor() == node))
-                {
-                    checkLosses(node);
-                }
+                check(node.listener());
+            }
+            if (node.consumer() != null)
+            {
+                check(node.consumer());
+                checkGaps(node.consumer());
+                new DeliveryChecker(history, report).checkDeliveries(node.consumer());
             }
         }
     }
 
-    private void checkRedeliveries(final NodeHistory node)
+    private void check(final Subscriber subscriber)
     {
-        node.listener().messages().filter(message -> !node.listener().isMarkedAsRedelivered(message))
-            .forEach(message -> node.lineage().skip(1).filter(earlier -> earlier.listener().hasProcessed(message))
-            .findFirst().ifPresent(earlier -> report.accept(new Violation(
+        final NodeHistory node = subscriber.node();
+        subscriber.messages().forEach(message -> node.lineage().skip(1)
+            .filter(earlier -> subscriber.in(earlier).hasProcessed(message)).findFirst()
+            .ifPresent(earlier -> checkRepeat(subscriber, earlier, message)));
+        if (history.nodes.stream().noneMatch(other -> other.journalPredecessor() == node))
+        {
+            checkLosses(subscriber);
+        }
+    }
+
+    private void checkRepeat(final Subscriber subscriber, final NodeHistory earlier, final Operation message)
+    {
+        final NodeHistory node = subscriber.node();
+        final boolean isMarked = subscriber.isMarkedAsRedelivered(message);
+        // A later crash cannot undo the position that the earlier process has stored for this name.
+        if (!isMarked || !mayHaveLostPosition(earlier))
+        {
+            report.accept(new Violation(
                 Rule.JOURNAL_REDELIVERY, node, earlier, message, new Interval(earlier.stopNs(), node.startNs()),
-                "was already processed by " + earlier + ", but is not marked as redelivered"))));
-        node.listener().messages().forEach(message -> node.lineage().skip(1)
-            .filter(earlier -> earlier.listener().hasProcessed(message)).findFirst()
-            .filter(earlier -> node.lineage().takeWhile(process -> process != earlier)
-            .map(NodeHistory::journalPredecessor).noneMatch(this::mayHaveLostPosition))
-            .ifPresent(earlier -> report.accept(new Violation(
-                Rule.JOURNAL_REDELIVERY, node, earlier, message, new Interval(earlier.stopNs(), node.startNs()),
-                "was already processed by " + earlier + ", which closed gracefully"))));
+                "was already processed by " + subscriber + " of " + earlier +
+                (isMarked ? ", which closed gracefully" : ", but is not marked as redelivered")));
+        }
+    }
+
+    /** Only a disk fault lets a consumer lose more than the listener, whose gaps {@link GapChecker} judges. */
+    private void checkGaps(final Subscriber consumer)
+    {
+        final NodeHistory node = consumer.node();
+        for (final Subscriber.GapNotice gap : consumer.events(Subscriber.GapNotice.class))
+        {
+            final Interval past = new Interval(0, gap.timeNs());
+            if (!history.excuses()
+                .add(Excuse.CONSUMER_SHARES_GAP, gap.cause() == GapCause.LOST && history.nodes.stream()
+                    .filter(other -> other.lineage().anyMatch(node.lineage().toList()::contains))
+                    .flatMap(other -> other.listener().gaps().stream())
+                    .anyMatch(other -> other.cause() == GapCause.LOST && other.nodeId() == gap.nodeId()))
+                .add(Excuse.CONSUMER_BEHIND_DISK_FAULT, gap.cause() == GapCause.NOT_IN_JOURNAL &&
+                    node.lineage().anyMatch(process -> history.faults.has(process, Fault.DISK_FAULTS, past)))
+                .accept())
+            {
+                report.accept(new Violation(Rule.NEEDLESS_GAP, node, null, consumer + " got " + gap));
+            }
+        }
     }
 
     private boolean mayHaveLostPosition(final NodeHistory node)
@@ -50,9 +85,10 @@ record DurabilityChecker(History history, Consumer<Violation> report)
             .accept();
     }
 
-    private void checkLosses(final NodeHistory last)
+    private void checkLosses(final Subscriber subscriber)
     {
-        for (final StreamView stream : history.streamsOf(history.acrossRestarts(last.listener())))
+        final NodeHistory last = subscriber.node();
+        for (final StreamView stream : history.streamsOf(subscriber.withPredecessors()))
         {
             // A journal fixes the start of a stream, unless a crash comes before that position is on the disk.
             final long startNs = last.lineage()
@@ -63,7 +99,8 @@ record DurabilityChecker(History history, Consumer<Violation> report)
             stream.silentLosses(message -> stream.hasStartedBefore(message) || message.startNs() > knownNs &&
                 !history.excuses().add(Excuse.START_POSITION_NOT_ON_DISK, message.startNs() <= startNs).accept())
                 .forEach(message -> report.accept(new Violation(
-                    Rule.LOST_AT_RESTART, last, message, "was processed by none of " + last.lineage().toList())));
+                    Rule.LOST_AT_RESTART, last, message,
+                    "was processed by " + subscriber + " in none of " + last.lineage().toList())));
         }
     }
 

@@ -48,6 +48,10 @@ public enum Excuse
     // A subscriber started after its start position.
     START_POSITION_NOT_ON_DISK,
 
+    // An unreliable durable consumer got a gap.
+    CONSUMER_SHARES_GAP,
+    CONSUMER_BEHIND_DISK_FAULT,
+
     // A durable subscription repeated a message.
     REPEAT_AFTER_CRASH,
     REPEAT_DISK_FAULT,
@@ -170,6 +174,8 @@ public enum Excuse
     WARNING_OPERATION_REJECTED,
     WARNING_CALLBACK_THREW,
     WARNING_HANDLER_THREW,
+    WARNING_CONSUMER_FAILED,
+    WARNING_CONSUMER_BEHIND,
     WARNING_REPEATED_CRASHES,
     WARNING_OPERATION_FAILED,
     WARNING_CLIENT_STALLED,

@@ -63,6 +63,8 @@ public record Fault(Kind kind, Set<NodeHistory> nodes, Interval period, long amo
         /** A callback waits for a response. */
         WAITING_CALLBACK,
         THROWING_CALLBACK,
+        /** Some or all calls of a durable consumer fail, which must not affect anything else. */
+        FAILING_CONSUMER,
 
         FULL_DISK,
         HUNG_DISK,

@@ -105,6 +105,7 @@ public final class NodeHistory
     private long killedNs = History.NEVER;
     private int leakedThreads;
     private Snapshot snapshot;
+    private Subscriber consumer;
 
     NodeHistory(final Faults faults, final String name, final long startNs, final Setup setup)
     {
@@ -125,6 +126,19 @@ public final class NodeHistory
     public Subscriber listener()
     {
         return subscribers.get(0);
+    }
+
+    /** Adds a durable subscriber that records only successful calls, and may be any distance behind. */
+    public Subscriber addConsumer()
+    {
+        consumer = new Subscriber(this, "the consumer", Subscriber.Mode.LISTENERS, startNs);
+        return consumer;
+    }
+
+    /** Returns the consumer, or null. Either all processes of a journal have a consumer, or none has. */
+    Subscriber consumer()
+    {
+        return consumer;
     }
 
     /** Records a node ID of this process. A process gets a new node ID when its wall clock jumps. */

@@ -51,7 +51,10 @@ record SilenceChecker(History history, Consumer<Violation> report)
         // Gaps and rejected operations repeat an event that another checker judges.
         final boolean isRejection = error instanceof BackPressureException || error instanceof TableFullException;
         return history.excuses()
-            .add(Excuse.WARNING_GAP, error instanceof GapException && hasGap(node.listener(), period))
+            .add(Excuse.WARNING_GAP, error instanceof GapException &&
+                (hasGap(node.listener(), period) || node.consumer() != null && node.consumer()
+                .events(Subscriber.GapNotice.class).stream()
+                .anyMatch(gap -> period.covers(gap.timeNs(), gap.timeNs()))))
             .add(Excuse.WARNING_GAP_OF_STALLED_READER, error instanceof GapException lost &&
                 lost.gap().cause() == GapCause.SLOW_CONSUMER && (history.faults.hasStalledReader(node, period) ||
                 history.lag().overrunReaders(node, period).findAny().isPresent()))
@@ -71,13 +74,18 @@ record SilenceChecker(History history, Consumer<Violation> report)
         {
             case OPERATIONS_FAILED -> excuses.add(Excuse.WARNING_OPERATION_FAILED, hasFailedOperation(node, period));
             case LISTENER_FAILED -> excuses
+                .add(Excuse.WARNING_CONSUMER_FAILED,
+                    Responder.isInjected(warning.getCause()) && faults.has(node, Fault.Kind.FAILING_CONSUMER, period))
                 .add(Excuse.WARNING_CALLBACK_THREW,
                     Responder.isInjected(warning.getCause()) && faults.has(node, Fault.Kind.THROWING_CALLBACK, period));
             case CRASH_LOOP -> excuses
-                .add(Excuse.WARNING_REPEATED_CRASHES, node.lineage().skip(1).limit(2)
-                    .filter(earlier -> earlier.closedNs() == History.NEVER).count() == 2);
+                .add(Excuse.WARNING_REPEATED_CRASHES, node.lineage().skip(1)
+                    .filter(earlier -> earlier.closedNs() == History.NEVER).count() >= 2);
             case CLIENT_STALLED -> excuses.add(Excuse.WARNING_CLIENT_STALLED, faults.hasStalledReader(node, period));
             case CALLBACK_STALLED, SLOW_LISTENER, ERRORS_DISCARDED -> excuses
+                .add(Excuse.WARNING_CONSUMER_BEHIND, warning.code() == Warning.Code.CALLBACK_STALLED &&
+                    warning.getMessage().contains("\"consumer\"") &&
+                    faults.has(node, EnumSet.range(Fault.Kind.FAILING_CONSUMER, Fault.Kind.HUNG_DISK), period))
                 .add(Excuse.WARNING_READER_SLOW, faults.has(node, Fault.SLOW_READERS, period))
                 .add(Excuse.WARNING_STAGE_BLOCKED, faults.has(node, Fault.Kind.BLOCKED_STAGE, period));
             case LIMITED_BY_LISTENER, LIMITED_BY_READER, LIMITED_BY_LINK, LIMITED_BY_CPU, LIMITED_BY_SILENCE ->

@@ -185,11 +185,17 @@ public final class Subscriber
         final List<NodeHistory> processes = new ArrayList<>(node.lineage().toList());
         Collections.reverse(processes);
         final Subscriber all = new Subscriber(node, name, mode, processes.get(0).startNs());
-        processes.stream().map(NodeHistory::listener).forEach(listener -> listener.events.stream()
+        processes.stream().map(this::in).forEach(listener -> listener.events.stream()
             .filter(event -> listener == this ||
             !(event instanceof Delivery delivery && listener.inProgress.contains(delivery.message())))
             .forEach(all::add));
         return all;
+    }
+
+    /** Returns the durable subscriber with the same name in another process of the journal. */
+    Subscriber in(final NodeHistory process)
+    {
+        return this == node.consumer() ? process.consumer() : process.listener();
     }
 
     boolean isSubscribedTo(final String topic)

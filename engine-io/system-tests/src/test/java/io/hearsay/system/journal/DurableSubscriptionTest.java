@@ -1,11 +1,13 @@
 package io.hearsay.system.journal;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -15,15 +17,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
+import io.hearsay.Codec;
+import io.hearsay.Gap;
 import io.hearsay.Hearsay;
 import io.hearsay.Message;
 import io.hearsay.Subscription;
 import io.hearsay.SubscriptionOptions;
 import io.hearsay.Topic;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.sim.SimulatedDisk;
 import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.system.fixture.SimulatedFixture;
+import io.hearsay.system.swarm.LogCapture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +57,7 @@ class DurableSubscriptionTest extends SimulatedFixture
     private SimulatedHost process;
     private Hearsay node;
     private Duration listenerTime = Duration.ZERO;
+    private Duration journalAge = Duration.ZERO;
     private boolean isQueueSmall;
 
     private Hearsay startPublisher()
@@ -64,7 +72,7 @@ class DurableSubscriptionTest extends SimulatedFixture
     {
         process = simulation.newHost("journaled", simulation.newAddress(), seedAddress, Map.of());
         process.mount(disk);
-        node = process.call(() -> Hearsay.builder().journal(disk.directory()).onError(errors::add)
+        node = process.call(() -> Hearsay.builder().journal(disk.directory()).journalAge(journalAge).onError(errors::add)
             .option("hearsay.deliveryRingLength", isQueueSmall ? "64k" : "4m").build());
         beforeStart.accept(node);
         node.start();
@@ -506,6 +514,189 @@ class DurableSubscriptionTest extends SimulatedFixture
         assertEquals(List.of("1"), List.copyOf(events));
         assertEquals(range(1, 4), numbers());
         assertTrue(processed.get(0).isRedelivered());
+    }
+
+    @Test
+    void shouldRejectANameOnAnAttachedNode()
+    {
+        startListening();
+        try (Hearsay owner = node;
+            Hearsay attached = process.call(() -> Hearsay.builder().attach(GossipEngine.of(owner).directory()).build()))
+        {
+            final Topic<String> topic = attached.start().topic(TOPIC);
+
+            assertTrue(assertThrows(IllegalStateException.class, () -> topic.subscribe(this::process, DURABLE))
+                .getMessage().contains("on an attached node"));
+        }
+    }
+
+    @Test
+    void shouldLogThePositionAfterConsecutiveCrashesUntilItAdvances()
+    {
+        final Hearsay publisher = startPublisher();
+        startListening();
+        node.close();
+        publish(publisher, 1, 2);
+        final List<Integer> logCounts = new ArrayList<>();
+        try (LogCapture log = new LogCapture())
+        {
+            for (final boolean isDown : List.of(true, true, false, false))
+            {
+                start(created ->
+                {
+                    log.add(process, error -> events.add(error.getMessage()));
+                    created.topic(TOPIC).subscribe(message -> failIf(isDown, message), DURABLE);
+                    process.call(created::start);
+                });
+                simulation.run(ofSeconds(2));
+                process.kill();
+                logCounts.add(events.size());
+            }
+        }
+
+        assertEquals(List.of(0, 0, 1, 1), logCounts);
+        assertTrue(take(events).matches(".*crashed 2 times.*billing.*orders.* from position \\d+.*"));
+    }
+
+    @Test
+    void shouldReportAGapIfRetentionHasPassedThePosition()
+    {
+        final Hearsay publisher = startPublisher();
+        journalAge = ofSeconds(5);
+        startListening();
+        node.close();
+        startReady(created -> {});
+        publish(publisher, 0, 2_000);
+        simulation.run(ofSeconds(30));
+        publish(publisher, 2_000, 2_001);
+        node.close();
+
+        startReady(created -> created.topic(TOPIC).subscribe(this::process, recordingGaps()));
+        await(() -> numbers().contains(2_000), "the retained messages");
+        node.close();
+
+        assertEquals(List.of("NOT_IN_JOURNAL after 0"), List.copyOf(events));
+        assertEquals(range(Math.max(1, numbers().get(0)), 2_001), numbers());
+    }
+
+    private SubscriptionOptions recordingGaps()
+    {
+        return DURABLE.onGap(gap -> events.add(gap.cause() + " after " + processed.size()));
+    }
+
+    @Test
+    void shouldRetryWithTheOriginalBytesIfTheCodecThrows()
+    {
+        final Hearsay publisher = startPublisher();
+        final Codec<String> codec = Codec.of(text -> text.getBytes(StandardCharsets.UTF_8), bytes ->
+        {
+            final String text = new String(bytes, StandardCharsets.UTF_8);
+            Arrays.fill(bytes, (byte)0);
+            events.add(text);
+            if (events.size() < 3)
+            {
+                throw new IOException("the schema registry is down");
+            }
+            return text;
+        });
+        startReady(created -> created.topic(TOPIC, codec).subscribe(this::process, DURABLE));
+        publish(publisher, 1, 3);
+        await(() -> processed.size() == 2, "both messages");
+        node.close();
+
+        assertEquals(List.of("1", "1", "1", "2"), List.copyOf(events));
+    }
+
+    @Test
+    void shouldReportAFailureThatCannotDescribeItself()
+    {
+        startReady(created -> created.topic(TOPIC).subscribe(message ->
+        {
+            throw new IllegalStateException()
+            {
+                private static final long serialVersionUID = 1;
+
+                @Override
+                public String getMessage()
+                {
+                    throw new UnsupportedOperationException();
+                }
+            };
+        }, DURABLE));
+        publish(node, 1, 2);
+
+        awaitWarning(Warning.Code.LISTENER_FAILED);
+        node.close();
+    }
+
+    @Test
+    void shouldNotRetryAOneWayMessage()
+    {
+        final Hearsay publisher = startPublisher();
+        startReady(created -> created.topic(TOPIC).subscribe(message ->
+        {
+            events.add(message.value());
+            failIf(message.value().equals("1"), message);
+        }, DURABLE));
+        await(() -> publisher.member("journaled").isPresent(), "the member");
+        publisher.topic(TOPIC).send(publisher.member("journaled").orElseThrow(), "1");
+        awaitError("the database is down");
+        publish(publisher, 2, 3);
+        node.close();
+        startListening();
+        node.close();
+
+        assertEquals(List.of("1", "2"), List.copyOf(events));
+        assertEquals(List.of(2), numbers());
+    }
+
+    @Test
+    void shouldContinueAfterAGapIfTheDiskHangsWhileItIsBehind()
+    {
+        final Hearsay publisher = startPublisher();
+        final AtomicBoolean isDown = new AtomicBoolean(true);
+        isQueueSmall = true;
+        startReady(created ->
+            created.topic(TOPIC).subscribe(message -> failIf(isDown.get(), message), recordingGaps()));
+        publish(publisher, 0, 1_000);
+        simulation.run(ofSeconds(1));
+        disk.hang(ofSeconds(60));
+        publish(publisher, 1_000, 3_000);
+        isDown.set(false);
+
+        final String gap = take(events);
+        final int count = processed.size();
+        publish(publisher, 3_000, 3_001);
+        await(() -> numbers().contains(3_000), "a live message");
+        simulation.run(ofSeconds(60));
+        node.close();
+
+        assertEquals("NOT_IN_JOURNAL after " + count, gap);
+        assertEquals(range(0, Math.max(1_000, count)), numbers().subList(0, processed.size() - 1));
+    }
+
+    @Test
+    void shouldReportALossOnceWhileItIsBehind()
+    {
+        final Hearsay publisher = join("publisher", context -> context.option("hearsay.logLength", "1m"));
+        seedAddress = host("publisher").address();
+        final AtomicBoolean isDown = new AtomicBoolean(true);
+        final List<Gap> losses = new ArrayList<>();
+        isQueueSmall = true;
+        startReady(created ->
+            created.topic(TOPIC).subscribe(message -> failIf(isDown.get(), message), recordingGaps()));
+        node.onGap(losses::add);
+        publish(publisher, 0, 1_000);
+        simulation.network().partition(List.of(process.address()), List.of(seedAddress));
+        simulation.run(ofSeconds(10));
+        publish(publisher, 1_000, 3_000);
+        simulation.network().heal();
+        await(() -> !losses.isEmpty(), "the loss");
+        isDown.set(false);
+        await(() -> numbers().contains(2_999), "the backlog");
+        node.close();
+
+        assertEquals(Collections.nCopies(losses.size(), "LOST after 1000"), List.copyOf(events));
     }
 
     @Test

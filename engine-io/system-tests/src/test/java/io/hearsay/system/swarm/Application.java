@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -112,7 +113,7 @@ final class Application
     /** Starts a node. The values are those that its seed has now. The directory is null in a run without clients. */
     Application(
         final History history, final NodeHistory node, final SimulatedHost host, final LongSupplier clock,
-        final Map<String, String> seedValues, final Path sharedDirectory)
+        final Map<String, String> seedValues, final Path sharedDirectory, final Consumer<Application> beforeStart)
     {
         this.history = history;
         this.node = node;
@@ -126,6 +127,7 @@ final class Application
         hearsay.onState(state -> onState(state, seedValues));
         registerListeners(node.listener());
         registerResponders();
+        beforeStart.accept(this);
         hearsay.start();
         node.addNodeId(GossipEngine.of(hearsay).nodeId());
         host.start(this::doWork, () -> tasks.isEmpty() && !isClosed ? sampleNs - nowNs() : 0, tasks::clear);
@@ -279,6 +281,11 @@ final class Application
     long blockedUntilNs()
     {
         return blockedUntilNs;
+    }
+
+    void onBlocked(final long untilNs)
+    {
+        blockedUntilNs = Math.max(blockedUntilNs, untilNs);
     }
 
     boolean hasMoved()
@@ -503,7 +510,7 @@ final class Application
         injected.put(callback, () ->
         {
             final Interval period = new Interval(nowNs(), nowNs() + duration.toNanos());
-            blockedUntilNs = Math.max(blockedUntilNs, period.endNs());
+            onBlocked(period.endNs());
             addFault(callback.isReader() ? Fault.Kind.BLOCKED_READER : Fault.Kind.BLOCKED_STAGE, period, callback);
             host.pause(duration.toNanos());
         });

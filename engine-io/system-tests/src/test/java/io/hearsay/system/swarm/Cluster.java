@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import io.hearsay.engine.GossipEngine;
@@ -78,6 +79,7 @@ final class Cluster implements AutoCloseable
     private final List<String> log = new ArrayList<>();
     private final LogCapture logCapture = new LogCapture();
     private Certificates certificates;
+    private Consumer<Application> beforeStart = process -> {};
     private long faultsEndNs;
     private int probeDeliveries = PerformanceProbe.DELIVERIES;
     private int zoneCount;
@@ -151,6 +153,11 @@ final class Cluster implements AutoCloseable
     {
         hasClients = true;
         return this;
+    }
+
+    void beforeEachStart(final Consumer<Application> action)
+    {
+        beforeStart = action;
     }
 
     Cluster useJournal(final int slot)
@@ -685,7 +692,7 @@ final class Cluster implements AutoCloseable
         }
         final Path directory = hasClients ? machine(slot).directory() : null;
         final Application process =
-            host.call(() -> new Application(history, node, host, this::nowNs, seedValues, directory));
+            host.call(() -> new Application(history, node, host, this::nowNs, seedValues, directory, beforeStart));
         seedByProcess.put(process, seedAddress);
         return process;
     }

@@ -11,7 +11,7 @@ import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 
 /** Redirects the log of simulated hosts, which a node uses while its error handler is blocked or throws. */
-final class LogCapture implements AutoCloseable
+public final class LogCapture implements AutoCloseable
 {
     private static final Logger LOGGER = Logger.getLogger(ErrorLogger.NAME);
     /** Several simulations can run concurrently, so each record goes only to the target of its host. */
@@ -32,7 +32,7 @@ final class LogCapture implements AutoCloseable
 
     private final List<Host> hosts = new ArrayList<>();
 
-    void add(final Host host, final Consumer<Throwable> target)
+    public void add(final Host host, final Consumer<Throwable> target)
     {
         hosts.add(host);
         TARGETS.put(host, target);

@@ -49,6 +49,7 @@ final class RandomScenario
     {
         configure(size);
         final RandomClients clients = new RandomClients(cluster, seed);
+        final DurabilityFaults durability = new DurabilityFaults(cluster, seed);
         cluster.start(size);
         for (int i = dice.below(3); i > 0; i--)
         {
@@ -77,6 +78,7 @@ final class RandomScenario
             {
                 dice.oneOf(faults).accept(slot);
             }
+            durability.inject();
             generateTraffic();
             cluster.run(dice.duration(1, 5_000));
         }

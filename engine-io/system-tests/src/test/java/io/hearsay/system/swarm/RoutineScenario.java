@@ -27,6 +27,7 @@ final class RoutineScenario
     /** Chooses how the cluster is used, without changing the faults that the seed selects. */
     private final Dice usage;
     private final RandomClients clients;
+    private final DurabilityFaults durability;
     private boolean hasJournals;
 
     RoutineScenario(final Cluster cluster, final long seed)
@@ -35,6 +36,7 @@ final class RoutineScenario
         dice = new Dice(~seed);
         usage = new Dice(seed * 37);
         clients = new RandomClients(cluster, seed);
+        durability = new DurabilityFaults(cluster, seed);
     }
 
     void run(final int size)
@@ -70,6 +72,7 @@ final class RoutineScenario
             final Optional<Traffic> bulk = hasBulkTopic && dice.chance(0.5) ? Optional.of(Traffic.bulk(
                 cluster, runningSlot(), dice.logUniform(50_000, 3_000_000), dice.logUniform(2_000, 100_000))) :
                 Optional.empty();
+            durability.inject();
             cluster.run(dice.duration(10, 1_000));
             dice.oneOf(events).accept(runningSlot());
             cluster.run(dice.duration(100, 6_000));
