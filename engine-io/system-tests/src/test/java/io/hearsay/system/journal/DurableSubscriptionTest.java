@@ -72,10 +72,10 @@ class DurableSubscriptionTest extends SimulatedFixture
     {
         process = simulation.newHost("journaled", simulation.newAddress(), seedAddress, Map.of());
         process.mount(disk);
-        node = process.call(() -> Hearsay.builder().journal(disk.directory()).journalAge(journalAge).onError(errors::add)
-            .option("hearsay.deliveryRingLength", isQueueSmall ? "64k" : "4m").build());
+        node = process.call(() -> Hearsay.builder().journal(disk.directory()).onError(errors::add)
+            .journalAge(journalAge).option("hearsay.deliveryRingLength", isQueueSmall ? "64k" : "4m").build());
         beforeStart.accept(node);
-        node.start();
+        process.call(node::start);
     }
 
     private void startListening()
@@ -546,7 +546,6 @@ class DurableSubscriptionTest extends SimulatedFixture
                 {
                     log.add(process, error -> events.add(error.getMessage()));
                     created.topic(TOPIC).subscribe(message -> failIf(isDown, message), DURABLE);
-                    process.call(created::start);
                 });
                 simulation.run(ofSeconds(2));
                 process.kill();

@@ -8,6 +8,7 @@ import io.hearsay.DurableSubscriptionStatus;
 import io.hearsay.GapCause;
 import io.hearsay.internal.client.JournalMark;
 import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.journal.StoredPosition;
 import io.hearsay.internal.node.callback.Mailbox;
 import io.hearsay.internal.node.callback.MessageGap;
@@ -143,7 +144,7 @@ final class DurableSubscription
         final ReceivedMessage<byte[]> message = broadcast.message();
         final String description = key + " has failed in attempt " + attempt + " to process message " +
             broadcast.sequence() + " from " + message.sender() + ", published at " + message.publishedAt() + ": " +
-            error;
+            ErrorLogger.describe(error);
         if (endWithFailure(description) || isLast)
         {
             source.errors.onError(new Warning(Warning.Code.LISTENER_FAILED, "The " + description + (isLast ?

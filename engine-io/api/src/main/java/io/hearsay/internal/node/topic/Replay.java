@@ -1,7 +1,6 @@
 package io.hearsay.internal.node.topic;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -135,7 +134,7 @@ final class Replay implements Mailbox.BlockingCall, AutoCloseable
                 await(Signal.POLL_INTERVAL_NS, null);
             }
         }
-        catch (final IOException | UncheckedIOException ex)
+        catch (final IOException | RuntimeException | InternalError ex) // A mapped file fails with an error.
         {
             closeReader();
             await(REOPEN_DELAY_NS, ex);
@@ -186,7 +185,7 @@ final class Replay implements Mailbox.BlockingCall, AutoCloseable
             time.isAfter(Instant.ofEpochMilli(Long.MAX_VALUE)) ? Long.MAX_VALUE : time.toEpochMilli();
     }
 
-    private void await(final long durationNs, final Exception failure)
+    private void await(final long durationNs, final Throwable failure)
     {
         source.host.pause(durationNs);
         waitedNs = durationNs + (waitedPosition == furthestPosition ? waitedNs : 0);

@@ -100,12 +100,17 @@ public final class TopicSubscription
         }
     }
 
-    private record GapCall(TopicSubscription subscription, MessageGap gap) implements Runnable
+    /** The position is that of the last mark before the gap, if the subscription is durable. */
+    private record GapCall(TopicSubscription subscription, MessageGap gap, long position) implements Runnable
     {
         @Override
         public void run()
         {
-            subscription.callGapListener(gap);
+            // A replay ends at a mark, so it has reported this gap if it has passed the position.
+            if (subscription.durable == null || !gap.isReplayable() || subscription.cursor.position() <= position)
+            {
+                subscription.callGapListener(gap);
+            }
         }
     }
 
@@ -335,9 +340,12 @@ public final class TopicSubscription
     private void fallBehind()
     {
         hasQueuedBroadcast = false;
-        mailbox.removeIf(
+        final List<Runnable> removed = mailbox.removeIf(
             call -> call instanceof BroadcastCall || call instanceof GapCall gapCall && gapCall.gap.isReplayable());
         replayUpTo(JournalMark.UNKNOWN);
+        // The replay may end at the current mark, and would then miss the gaps after it.
+        removed.stream().filter(call -> call instanceof GapCall gapCall && gapCall.position >= source.mark())
+            .forEach(call -> mailbox.submit(0, call));
     }
 
     /** Queues a gap. While the mailbox is full, adjacent gaps are merged. */
@@ -346,7 +354,9 @@ public final class TopicSubscription
         if (options.gapListener() != null)
         {
             final Runnable last = mailbox.isFull() ? mailbox.removeLastIf(GapCall.class::isInstance) : null;
-            mailbox.submit(0, new GapCall(this, last == null ? gap : ((GapCall)last).gap.merge(gap)));
+            final long position = durable == null || !gap.isReplayable() ? JournalMark.UNKNOWN :
+                Math.max(source.mark(), source.currentMark().position());
+            mailbox.submit(0, new GapCall(this, last == null ? gap : ((GapCall)last).gap.merge(gap), position));
         }
     }
 
