@@ -94,6 +94,16 @@ record ReadinessChecker(History history, Consumer<Violation> report)
             history.faults.has(other.node(), Fault.Kind.WRONG_CLOCK, other.period())));
     }
 
+    /** Returns true if no process had a message when a period began, and a journal that may have it then opened. */
+    private boolean wasOnlyInClosedJournal(final Operation message, final Interval period)
+    {
+        final long timeNs = period.startNs();
+        return message.node().endNs() < timeNs && history.nodes.stream().noneMatch(other ->
+            other.startNs() <= timeNs && timeNs < other.endNs() && history.storedNs(other, message) <= timeNs) &&
+            history.nodes.stream().filter(other -> period.covers(other.startNs(), other.startNs()))
+            .flatMap(other -> other.lineage().skip(1)).anyMatch(earlier -> earlier.listener().hasReceived(message));
+    }
+
     /** The messages from before the start must not still be arriving from a reachable publisher a second later. */
     private void checkCatchUp(final NodeHistory node)
     {
@@ -104,7 +114,10 @@ record ReadinessChecker(History history, Consumer<Violation> report)
             final Operation message = delivery.message();
             final Interval period = new Interval(node.startNs(), delivery.timeNs());
             if (node.journalPredecessor() != null && delivery.timeNs() > dueNs && message != null &&
-                message.period().endNs() < node.startNs())
+                message.period().endNs() < node.startNs() && !history.excuses()
+                .add(Excuse.READY_BEFORE_HOLDER_RESTARTED,
+                    wasOnlyInClosedJournal(message, new Interval(node.readyNs(), delivery.timeNs())))
+                .accept())
             {
                 report.accept(new Violation(Rule.READY_BEFORE_CATCH_UP, node, message.node(), message, period,
                     "arrived at " + History.format(delivery.timeNs()) + ", but the node was RUNNING at " +
