@@ -7,6 +7,7 @@ import io.hearsay.internal.core.pull.PullRequester;
 import io.hearsay.internal.core.pull.PullResponder;
 import io.hearsay.internal.core.pull.StartPositions;
 import io.hearsay.internal.core.pull.SyncWriter;
+import io.hearsay.internal.core.pull.UnverifiedGaps;
 import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.spi.PacketTransport;
 
@@ -17,6 +18,7 @@ final class PullWiring
 {
     final AckSender ackSender;
     final OriginLifecycle lifecycle;
+    final UnverifiedGaps unverifiedGaps;
     final StartPositions startPositions;
     final PullRequester requester;
     final SyncWriter syncWriter;
@@ -30,11 +32,13 @@ final class PullWiring
             node.env, node.localNode, node.topology, node.store, node.peers, node.sender,
             transport::receiveBufferLength);
         lifecycle = new OriginLifecycle(node.env, node.localNode, node.store);
-        startPositions = new StartPositions(node.env, node.store, node.peers, ackSender, node.authenticator != null);
+        unverifiedGaps = new UnverifiedGaps(node.env, node.credentials != null);
+        startPositions = new StartPositions(
+            node.env, node.store, node.peers, ackSender, unverifiedGaps, node.authenticator != null);
         syncWriter = new SyncWriter(node.env, node.localNode, node.store, node.peers, node.sender, node.table);
         advertiser = new Advertiser(node.env, node.rtt, node.store.origins(), node.peers, node.sender, syncWriter);
         requester = new PullRequester(
-            node.env, node.topology, node.store, node.peers, node.sender, ackSender, advertiser);
+            node.env, node.topology, node.store, node.peers, node.sender, ackSender, advertiser, unverifiedGaps);
         lifecycle.addHandler(startPositions);
         lifecycle.addHandler(requester);
         suspicions = new Suspicions(node.env, node.localNode, node.peers, node.sender, syncWriter);

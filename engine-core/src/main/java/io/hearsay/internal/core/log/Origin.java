@@ -81,6 +81,7 @@ public final class Origin
     private boolean isPublisherListed;
     private boolean isRestored;
     private boolean isStartVerified;
+    private long startAdvertiserId;
     private long rereadFrom;
 
     Origin(final int index, final RetainedIndex retainedIndex, final boolean isJournaled)
@@ -114,6 +115,7 @@ public final class Origin
         isPublisherListed = false;
         isRestored = false;
         isStartVerified = false;
+        startAdvertiserId = 0;
         rereadFrom = 0;
         gapCount = 0;
         reportedMessage = 0;
@@ -404,6 +406,17 @@ public final class Origin
     public void onStartVerified()
     {
         isStartVerified = true;
+    }
+
+    /** Returns the ID of the peer whose status has determined the start position, or 0. */
+    public long startAdvertiserId()
+    {
+        return startAdvertiserId;
+    }
+
+    public void startAdvertiserId(final long peerId)
+    {
+        startAdvertiserId = peerId;
     }
 
     /**

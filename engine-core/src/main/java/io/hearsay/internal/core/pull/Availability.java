@@ -9,6 +9,7 @@ final class Availability
 {
     private long unavailableUpTo;
     private long advertisedUpTo;
+    private long highestAdvertiserId;
 
     /** The peer that most recently advertised missing messages, or null. */
     private Peer advertiser;
@@ -24,6 +25,7 @@ final class Availability
     {
         unavailableUpTo = 0;
         advertisedUpTo = 0;
+        highestAdvertiserId = 0;
         dropAdvertiser();
     }
 
@@ -39,6 +41,7 @@ final class Availability
     /** Applies a status from any other peer. The parameter {@code next} is the first missing sequence number. */
     void onPeerStatus(final Peer peer, final long first, final long highest, final long next)
     {
+        highestAdvertiserId = highest > advertisedUpTo ? peer.id() : highestAdvertiserId;
         advertisedUpTo = Math.max(advertisedUpTo, highest);
         final boolean isUseful = first <= highest && highest >= next;
         if (peer == advertiser || isUseful && (!hasAdvertiser(next) || first <= Math.max(next, advertiserFirst)))
@@ -85,6 +88,12 @@ final class Availability
     {
         return Math.max(advertisedUpTo > reportedUpTo ? advertisedUpTo : 0, hasAdvertiser(next) ?
             advertiserHighest : 0);
+    }
+
+    /** Returns the ID of the peer that first advertised the highest sequence number, even if it offered no message. */
+    long highestAdvertiserId()
+    {
+        return highestAdvertiserId;
     }
 
     boolean hasAdvertiser(final long next)

@@ -39,6 +39,7 @@ final class LossDetector
     private final PeerTable peers;
     private final EngineCounters counters;
     private final Availability availability;
+    private final UnverifiedGaps unverifiedGaps;
 
     /**
      * The grace period. It lets every peer re-establish contact after a partition and advertise its messages. Half of
@@ -60,13 +61,19 @@ final class LossDetector
     /** True if an advertised hole has timed out, so that advertisements do not delay the other overdue holes. */
     private boolean isAdvertisingFutile;
 
-    LossDetector(final Env env, final MessageStore store, final PeerTable peers, final Availability availability)
+    LossDetector(
+        final Env env,
+        final MessageStore store,
+        final PeerTable peers,
+        final Availability availability,
+        final UnverifiedGaps unverifiedGaps)
     {
         clock = env.clock();
         this.store = store;
         this.peers = peers;
         counters = env.counters();
         this.availability = availability;
+        this.unverifiedGaps = unverifiedGaps;
         graceNs = Math.min(GAP_TIMEOUT_NS, env.settings().get(EngineOption.PROBE_INTERVAL));
     }
 
@@ -196,6 +203,7 @@ final class LossDetector
         counters.add(CounterDescriptor.GAPS_DECLARED, Math.max(0, last - first + 1));
         origin.sync.onGapReported(origin.window.contiguous(), last, store.log().head());
         restartTimeout();
+        unverifiedGaps.report(availability.highestAdvertiserId(), origin, first, last);
         return true;
     }
 }

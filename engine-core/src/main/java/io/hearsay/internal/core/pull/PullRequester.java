@@ -45,7 +45,8 @@ public final class PullRequester implements OriginHandler
         final PeerTable peers,
         final PacketSender sender,
         final AckSender ackSender,
-        final Advertiser advertiser)
+        final Advertiser advertiser,
+        final UnverifiedGaps unverifiedGaps)
     {
         budget = env.budget();
         clock = env.clock();
@@ -54,7 +55,7 @@ public final class PullRequester implements OriginHandler
         this.peers = peers;
         this.advertiser = advertiser;
         final RequestWriter writer = new RequestWriter(env, peers, sender);
-        factory = () -> new StreamRepair(env, topology, store, peers, writer, ackSender);
+        factory = () -> new StreamRepair(env, topology, store, peers, writer, ackSender, unverifiedGaps);
     }
 
     @Override

@@ -44,6 +44,7 @@ public final class StartPositions implements OriginHandler
     private final PeerTable peers;
     private final EngineCounters counters;
     private final AckSender ackSender;
+    private final UnverifiedGaps unverifiedGaps;
     private final long peerTimeoutNs;
     private final boolean isSigned;
 
@@ -59,6 +60,7 @@ public final class StartPositions implements OriginHandler
         final MessageStore store,
         final PeerTable peers,
         final AckSender ackSender,
+        final UnverifiedGaps unverifiedGaps,
         final boolean isSigned)
     {
         clock = env.clock();
@@ -66,6 +68,7 @@ public final class StartPositions implements OriginHandler
         this.peers = peers;
         counters = env.counters();
         this.ackSender = ackSender;
+        this.unverifiedGaps = unverifiedGaps;
         peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
         this.isSigned = isSigned;
     }
@@ -103,8 +106,10 @@ public final class StartPositions implements OriginHandler
      * @param latestNs the estimated publication time of the message {@code highest}.
      */
     public void onStatus(
-        final Origin origin, final boolean isFromPublisher, final long highest, final long start, final long latestNs)
+        final Origin origin, final long peerId, final long highest, final long start, final long latestNs)
     {
+        final boolean isFromPublisher = peerId == origin.publisher();
+        origin.startAdvertiserId(peerId);
         final long nowNs = clock.nowNs();
         final long tombstoneEvictedNs = store.origins().tombstoneEvictedNs();
         final long joinedNs = Math.max(tombstoneEvictedNs, isRestored ? Long.MIN_VALUE : peers.firstContactNs());
@@ -134,20 +139,20 @@ public final class StartPositions implements OriginHandler
         {
             if (pending == null)
             {
-                pending = new Pending(highest, nowNs - peers.firstContactNs() <= peerTimeoutNs);
+                pending = new Pending(peerId, highest, nowNs - peers.firstContactNs() <= peerTimeoutNs);
                 pendingByIndex.put(origin.index(), pending);
                 journal(origin, highest);
             }
             if (!pending.isCurrent)
             {
                 pending.isCurrent = start != StatusFlyweight.NO_START;
-                pending.position = Math.max(pending.position, highest);
+                pending.advance(peerId, highest);
             }
             final long wantedSinceNs = hasBegunSinceStartup(origin) ? tombstoneEvictedNs : joinedNs;
             if (latestNs < Math.max(wantedSinceNs, CycleClock.START_NS) && highest > pending.predating)
             {
                 pending.predating = highest;
-                pending.position = Math.max(pending.position, highest);
+                pending.advance(peerId, highest);
             }
             pending.newerSinceNs = highest <= pending.predating ?
                 Long.MAX_VALUE : Math.min(pending.newerSinceNs, nowNs);
@@ -157,6 +162,7 @@ public final class StartPositions implements OriginHandler
             final long waitNs = isAssigned && pending.isCurrent ? 0 : peerTimeoutNs;
             if (nowNs - waitNs >= pending.newerSinceNs)
             {
+                origin.startAdvertiserId(pending.advertiserId);
                 start(origin, pending.position, isAssigned ? pending.position : pending.predating);
             }
         }
@@ -208,6 +214,7 @@ public final class StartPositions implements OriginHandler
             {
                 counters.add(CounterDescriptor.GAPS_DECLARED, end > origin.sync.reportedUpTo() ? end - first + 1 : 0);
                 ackSender.onProgress(origin);
+                reportAdvertiser(origin, Math.max(first, origin.sync.reportedUpTo() + 1), end);
             }
         }
     }
@@ -238,6 +245,15 @@ public final class StartPositions implements OriginHandler
         // A provisional position in the journal must be replaced. The journal cannot store 0.
         journal(origin, pendingByIndex.remove(origin.index()) != null ? Math.max(1, position) : position);
         ackSender.onProgress(origin);
+        if (isGap)
+        {
+            reportAdvertiser(origin, predating + 1, position);
+        }
+    }
+
+    private void reportAdvertiser(final Origin origin, final long first, final long last)
+    {
+        unverifiedGaps.report(origin.startAdvertiserId(), origin, first, last);
     }
 
     /** Returns true if no message of a stream was confirmed before this node started, or has been received since. */
@@ -263,6 +279,7 @@ public final class StartPositions implements OriginHandler
     {
         /** The position to use if the publisher does not assign one. */
         private long position;
+        private long advertiserId;
 
         /** True if the position is from a peer that was in contact with the publisher. */
         private boolean isCurrent;
@@ -274,9 +291,16 @@ public final class StartPositions implements OriginHandler
         /** True if this node learned of the stream within {@code peerTimeout} of joining. */
         private final boolean isFromJoining;
 
-        private Pending(final long position, final boolean isFromJoining)
+        private Pending(final long advertiserId, final long position, final boolean isFromJoining)
         {
             this.isFromJoining = isFromJoining;
+        }
+
+        private void advance(final long peerId, final long highest)
+        {
+            advertiserId = highest > position ? peerId : advertiserId;
+            position = Math.max(position, highest);
+            this.advertiserId = advertiserId;
             this.position = position;
         }
     }

@@ -88,6 +88,7 @@ public final class Warning extends IllegalStateException
         // Security
         KEY_FILE_REFUSED(Level.ERROR),
         CERTIFICATE_PROBLEM(Level.ERROR),
+        UNVERIFIED_GAP(Level.WARNING),
         UNAUTHORIZED_PUBLISHER(Level.ERROR),
         UNAUTHORIZED_WRITER(Level.ERROR),
         UNAUTHORIZED_SERVER(Level.ERROR);

@@ -37,7 +37,8 @@ class StartPositionsTest
     private final ComponentFixture fixture = new ComponentFixture(new Settings(), new StartJournal());
     private final NodeComponents node = fixture.node;
     private final AckSender ackSender = fixture.newAckSender(Integer.MAX_VALUE);
-    private final StartPositions positions = new StartPositions(node.env, node.store, node.peers, ackSender, true);
+    private final StartPositions positions =
+        new StartPositions(node.env, node.store, node.peers, ackSender, new UnverifiedGaps(node.env, false), true);
     private final Origin origin = node.store.origins().add(9, fixture.nowNs());
 
     @BeforeEach
@@ -264,13 +265,13 @@ class StartPositionsTest
     private void status(final long createdNs, final long highest, final long start, final long latestNs)
     {
         origin.onStatus(highest, createdNs, latestNs);
-        positions.onStatus(origin, start != NO_START, highest, start, latestNs);
+        positions.onStatus(origin, start != NO_START ? origin.publisher() : 1, highest, start, latestNs);
     }
 
     private void suggest(final long highest, final long latestNs)
     {
         origin.onStatus(highest, BEFORE_NS, latestNs);
-        positions.onStatus(origin, false, highest, highest, latestNs);
+        positions.onStatus(origin, 1, highest, highest, latestNs);
     }
 
     private void assertStart(final long base, final String... gaps)

@@ -22,6 +22,7 @@ import io.hearsay.internal.core.spi.AuthorizationRules;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.spi.Permissions;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.core.testing.TestCa;
@@ -47,6 +48,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
@@ -431,6 +433,7 @@ class AttackScenarioTest
         assertEquals(isPublisherLive ? List.of("new order") : List.of(), joiner.client().texts());
         assertEquals(isPublisherLive, TableClient.values(joiner).containsKey("old key"));
         assertFalse(joiner.client().gaps().isEmpty());
+        assertEquals(List.of(id(M)), gapWarnings(joiner).stream().map(Warning::memberId).toList());
     }
 
     @Test
@@ -569,6 +572,27 @@ class AttackScenarioTest
         assertHonestNodesWork();
     }
 
+    /** A young stream is requested in vain, whereas an old stream starts after the advertised messages. */
+    @ParameterizedTest
+    @CsvSource({"1, 0", "1001, 0", "1, 3600"})
+    void shouldNameMemberThatCausesFalseGapsOncePerMinute(final long first, final long streamAgeSeconds)
+    {
+        cluster.nodes.run(15 * SECOND_NS);
+        final UnsafeBuffer sync = new UnsafeBuffer(new byte[1 + StatusFlyweight.LENGTH]);
+        for (int second = 0; second < 100; second++)
+        {
+            StatusFlyweight.put(sync, 1, 77 + second / 15, first, 1_000, 1_000);
+            StatusFlyweight.putAges(sync, 1, streamAgeSeconds * SECOND_NS, 0);
+            cluster.forge(M, id(M), 0, PacketFlyweight.PULL_SYNC, 0, sync.byteArray());
+            cluster.nodes.run(SECOND_NS);
+        }
+
+        final List<Warning> warnings = gapWarnings(cluster.node(0));
+        assertTrue(cluster.node(0).client().gaps().size() > 2);
+        assertEquals(List.of(id(M), id(M)), warnings.stream().map(Warning::memberId).toList());
+        assertTrue(warnings.get(0).getMessage().startsWith("Member node-2@id-2 at "), warnings::toString);
+    }
+
     @Test
     void shouldRejectBroadcastOfRevokedNodeThatAnotherMemberSupplies()
     {
@@ -580,6 +604,12 @@ class AttackScenarioTest
         assertEquals(List.of("revoked"), cluster.node(1).client().texts());
         assertTrue(cluster.node(0).since(CounterDescriptor.MESSAGES_REJECTED) > 0);
         assertEquals(List.of(), cluster.node(0).client().texts());
+    }
+
+    private static List<Warning> gapWarnings(final SimulatedNode node)
+    {
+        return node.errors().stream().filter(Warning.class::isInstance).map(Warning.class::cast)
+            .filter(warning -> warning.code() == Warning.Code.UNVERIFIED_GAP).toList();
     }
 
     private long nextPointToPointSequence()
