@@ -69,6 +69,7 @@ record ReadinessChecker(History history, Consumer<Violation> report)
                 error -> error.error() instanceof Warning warning && warning.code() == Warning.Code.SYNC_INCOMPLETE))
             .add(Excuse.READY_SOURCES_LEFT_WITHOUT_CONTACT, hasNoOtherSource && hasLeftWithoutServing(seed, node) &&
                 node.errors.stream().anyMatch(error -> error.timeNs() <= node.readyNs() + Timeouts.EVENT_DELAY_NS))
+            .add(Excuse.READY_ONLY_MEMBER_RESTARTED, hasNoOtherSource && hasRestartedAsOnlyMember(seed, node))
             .add(Excuse.READY_SOURCE_MISSED_WRITE, others.stream().anyMatch(member ->
                 member.writesMissingWhenReady.contains(write) || history.faults
                 .outages(member, seed, startup).stream().anyMatch(outage -> outage.startNs() <= write.endNs())))
@@ -84,6 +85,18 @@ record ReadinessChecker(History history, Consumer<Violation> report)
     private boolean hasLeftWithoutServing(final NodeHistory source, final NodeHistory node)
     {
         return source.stopNs() <= node.readyNs() && !history.hadToServe(source, node);
+    }
+
+    /**
+     * "If all nodes stop, the tables are lost unless the nodes have journals" (GUARANTEES.md). The joining node has no
+     * silent seed to report, because a new process responds at that address.
+     */
+    private boolean hasRestartedAsOnlyMember(final NodeHistory seed, final NodeHistory node)
+    {
+        return !seed.hasJournal() && node.presenceOf(seed).isEmpty() &&
+            history.nodes.stream().allMatch(other -> other == seed || seed.presenceOf(other).isEmpty()) &&
+            history.nodes.stream().anyMatch(successor -> successor != seed && seed.stopNs() <= successor.startNs() &&
+            successor.startNs() < node.readyNs() && successor.addresses.stream().anyMatch(seed.addresses::contains));
     }
 
     private boolean mayBeReplaced(final Operation write, final long untilNs)

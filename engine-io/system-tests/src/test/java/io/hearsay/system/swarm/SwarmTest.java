@@ -76,6 +76,7 @@ class SwarmTest
         "881473, a joining node waited for a publisher that had left and released its only source",
         "882120, two paused clients stalled one after the other",
         "891266, the checker rejected a receipt that failed in a group with too few members",
+        "891781, the checker expected the tables of an only member that had restarted without a journal",
         "604823, advertisements flooded a starved member",
         "500474, a restart repeated messages for the faster of two listeners",
         "500607, a loss failed the receipts of later evicted messages",
