@@ -59,7 +59,8 @@ public final class UnverifiedGaps
                 "Member " + describer.apply(advertiserId) + " (node " + HexFormat.of().toHexDigits(advertiserId) +
                 ") advertised messages that this node could not obtain or verify: " + first + " to " + last + " of " +
                 describer.apply(origin.publisher()) + ". They were reported as a gap. If no crash or partition " +
-                "explains this, investigate the advertising member, and revoke its certificate if it is compromised."));
+                "explains this, investigate the advertising member. Check its log for this warning before revoking " +
+                "it, because it may have passed on another member's false status."));
         }
     }
 }
