@@ -3,6 +3,7 @@ package io.hearsay.system.journal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -33,6 +34,8 @@ import io.hearsay.system.fixture.SimulatedFixture;
 import io.hearsay.system.swarm.LogCapture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -420,6 +423,27 @@ class DurableSubscriptionTest extends SimulatedFixture
         node.close();
 
         assertEquals(range(0, 6), numbers());
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void shouldKeepItsBacklogWhileTheJournalIsUnreadable() throws IOException
+    {
+        final Hearsay publisher = startPublisher();
+        startReady(created -> {});
+        node.topic(TOPIC).subscribe(this::process, DURABLE).close();
+        publish(publisher, 0, 5);
+        simulation.run(ofSeconds(2));
+        final Path moved = Files.move(disk.directory(), disk.directory().resolveSibling("moved"));
+
+        node.topic(TOPIC).subscribe(this::process, DURABLE);
+        awaitError("Cannot replay the journal");
+        simulation.run(ofSeconds(10));
+        Files.move(moved, disk.directory());
+
+        await(() -> processed.size() >= 5, "the backlog");
+        node.close();
+        assertEquals(range(0, 5), numbers());
     }
 
     @Test

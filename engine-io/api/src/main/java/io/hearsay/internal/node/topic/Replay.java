@@ -197,7 +197,13 @@ final class Replay implements Mailbox.BlockingCall, AutoCloseable
         if (failure != null)
         {
             source.errors.onError(new Warning(Warning.Code.REPLAY_FAILED,
-                "Cannot replay the journal for " + subscription.mailbox + ": " + failure.getMessage(), failure));
+                "Cannot replay the journal for " + subscription.mailbox + ": " + failure + ". Correct this error.",
+                failure));
+            if (subscription.key() != null)
+            {
+                waitedNs = 0; // The backlog is still on the disk, so a durable subscription keeps trying.
+                return;
+            }
         }
         onGap(0, 1, 0, GapCause.NOT_IN_JOURNAL);
         calls.add(() ->
