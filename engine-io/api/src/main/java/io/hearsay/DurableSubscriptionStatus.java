@@ -33,7 +33,7 @@ public interface DurableSubscriptionStatus
     /**
      * Returns the age of the message that the listener is processing. It includes any offset of the publisher's clock.
      *
-     * @return the age, which is zero if there is no backlog or no listener.
+     * @return the age, zero if there is no backlog, or the time for which this process has had no listener.
      */
     Duration lag();
 

@@ -113,7 +113,8 @@ public final class SubscriptionOptions
      * <p>
      * The position passes a broadcast only when the listener has succeeded. If the listener or the codec throws, the
      * message is retried immediately, and then with a delay that doubles from 50 ms to 10 s. Later messages wait in the
-     * journal. One-way messages are not retried.
+     * journal. One-way messages are not retried. A listener that returns a future must use
+     * {@link Topic#subscribeAsync}, because any other listener has succeeded when it returns.
      * <p>
      * Subscribing, or starting the node, throws an {@link IllegalStateException} if the node has no journal, is
      * attached to another engine, or already has a listener with this topic and name.

@@ -42,6 +42,11 @@ public final class JournalCursor
     private boolean isSuspended;
     private long skippedCount;
 
+    /** The log positions that the journal has written, and that it will have written at a journal position. */
+    private long writtenLogPosition;
+    private long writingLogPosition;
+    private long writingPosition;
+
     public JournalCursor(final Env env, final MessageStore store)
     {
         budget = env.budget();
@@ -54,6 +59,7 @@ public final class JournalCursor
         stall = new StallDetector(log.capacity());
         skippedStreams = new SkippedStreams(journal, ORIGIN_TOMBSTONES);
         log.add(cursor, log.head());
+        store.journaledPosition(this::pollWritten);
     }
 
     /** Returns the log position up to which the records have been journaled or skipped. */
@@ -107,6 +113,17 @@ public final class JournalCursor
         {
             timer.retry();
         }
+    }
+
+    private long pollWritten()
+    {
+        if (journal.writtenPosition() >= writingPosition)
+        {
+            writtenLogPosition = writingLogPosition;
+            writingLogPosition = cursor.position();
+            writingPosition = journal.position();
+        }
+        return journal.writtenPosition() >= writingPosition ? writingLogPosition : writtenLogPosition;
     }
 
     /** Returns the number of log bytes that are waiting to be journaled. */

@@ -2,6 +2,7 @@ package io.hearsay.internal.core.log;
 
 import java.util.Arrays;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -43,6 +44,7 @@ public final class MessageStore implements EvictionHandler
     private final RetainedIndex index;
     private final RetainedRanges ranges;
     private final LogBudget budget;
+    private LongSupplier journaledPosition = () -> Long.MAX_VALUE;
 
     /** The indexes of the streams that have held-back messages which no hole precedes. */
     private final IntHashSet releasable = new IntHashSet();
@@ -98,6 +100,17 @@ public final class MessageStore implements EvictionHandler
     public MessageJournal journal()
     {
         return journal;
+    }
+
+    /** Returns a log position before which the journal has written or skipped every record. */
+    public long journaledPosition()
+    {
+        return journaledPosition.getAsLong();
+    }
+
+    public void journaledPosition(final LongSupplier supplier)
+    {
+        journaledPosition = supplier;
     }
 
     /**

@@ -59,6 +59,11 @@ public final class BroadcastStream extends OutboundStream
     /** The position up to which the log had released the stream when no further member was expected. */
     private long releasedWithoutNewcomer;
 
+    /** The receipt numbers that the journal has written, and that it will have written at a log position. */
+    private long storedNumber;
+    private long storingNumber;
+    private long storingLogPosition;
+
     BroadcastStream(final Env env, final MessageStore store, final PeerTable peers, final PacketSender sender)
     {
         super(env, store);
@@ -225,6 +230,33 @@ public final class BroadcastStream extends OutboundStream
     boolean expectsMember()
     {
         return !peers.expected().isEmpty();
+    }
+
+    /** The journal has the only copy that survives a crash, so receipts wait for it while its disk works. */
+    @Override
+    long stored(final long sent)
+    {
+        if (!hasWorkingJournal())
+        {
+            return sent;
+        }
+        if (store.journaledPosition() >= storingLogPosition)
+        {
+            storedNumber = storingNumber;
+            storingNumber = numberOf(sent);
+            storingLogPosition = store.log().head();
+        }
+        return storedNumber - formerCount;
+    }
+
+    boolean awaitsJournal()
+    {
+        return members().isEmpty() && hasUnsettled() && hasWorkingJournal() && vacancy() == Vacancy.ALONE;
+    }
+
+    private boolean hasWorkingJournal()
+    {
+        return store.journal() != null && !store.journal().isDiskUnavailable();
     }
 
     @Override

@@ -259,7 +259,7 @@ public final class OutboundStreams implements PeerHandler
         {
             // Without members, any change of the known addresses can settle the messages.
             timer.armDeferrable(broadcast.members().isEmpty() ? 0 : CycleClock.MS_NS);
-            timer.arm(clock.nowNs() + TIMEOUT_PRECISION_NS);
+            timer.arm(broadcast.awaitsJournal() ? clock.retryNs() : clock.nowNs() + TIMEOUT_PRECISION_NS);
         }
         return work;
     }

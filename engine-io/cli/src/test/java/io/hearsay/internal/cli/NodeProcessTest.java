@@ -167,7 +167,8 @@ class NodeProcessTest
             "node", "--insecure", "--bind", "127.0.0.1:0", "--dir", directory.resolve("b").toString(), "--journal"};
         assertEquals(
             "hearsay: Cannot open journal " + journal + ": " + journal + " is already locked by this process. " +
-            "Each engine needs a separate journal directory.\n", processes.run(1, append(node, journal)));
+            "After a restart, wait until the previous node has stopped. Other nodes need separate directories.\n",
+            processes.run(1, append(node, journal)));
         final Path file = Files.createFile(directory.resolve("file"));
         final String line = processes.run(1, append(node, file.toString()));
         assertTrue(line.startsWith("hearsay: Cannot open journal " + file + ": ") && line.lines().count() == 1, line);

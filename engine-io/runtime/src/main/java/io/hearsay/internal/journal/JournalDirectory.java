@@ -46,7 +46,7 @@ final class JournalDirectory
         {
             throw new FileSystemException(path.toString(), null, (DirectoryLock.isHeldByThisProcess(path) ?
                 "is already locked by this process" : "is locked by another process") +
-                ". Each engine needs a separate journal directory.");
+                ". After a restart, wait until the previous node has stopped. Other nodes need separate directories.");
         }
 
         try

@@ -378,7 +378,10 @@ class DurableSubscriptionTest extends SimulatedFixture
         node.close();
         startReady(created -> created.topic("ordres").subscribe(this::process, DURABLE));
         publish(publisher, 10, 50);
+        simulation.run(ofSeconds(61));
         assertFalse(node.durableSubscriptions().get(0).isSubscribed());
+        assertEquals(1, node.durableSubscriptions().get(0).lag().toMinutes());
+        assertTrue(node.health().notices().get(0).contains("\"orders\" has no listener"));
         node.close();
 
         if (subscribesAfterStart)
@@ -423,6 +426,42 @@ class DurableSubscriptionTest extends SimulatedFixture
         node.close();
 
         assertEquals(range(0, 6), numbers());
+    }
+
+    @Test
+    void shouldWaitForTheLastCallOfAClosedListener()
+    {
+        final Hearsay publisher = startPublisher();
+        startReady(created -> {});
+        final CompletableFuture<Void> saved = new CompletableFuture<>();
+        final Subscription first =
+            node.topic(TOPIC).subscribeAsync(message -> saved.thenRun(() -> process(message)), DURABLE);
+        publish(publisher, 0, 3);
+        simulation.run(ofSeconds(1));
+        first.close();
+        node.topic(TOPIC).subscribe(this::process, DURABLE).close();
+        node.topic(TOPIC).subscribe(this::process, DURABLE);
+        simulation.run(ofSeconds(1));
+        assertEquals(List.of(), numbers());
+
+        process.call(() -> saved.complete(null));
+        await(() -> numbers().contains(2), "the last message");
+        node.close();
+
+        assertEquals(range(0, 3), numbers());
+    }
+
+    @Test
+    void shouldKeepTheConfirmedMessagesOfTheOnlyMemberAcrossACrash()
+    {
+        startReady(created -> created.topic(TOPIC).subscribe(message -> failIf(true, message), DURABLE));
+        IntStream.range(0, 20).forEach(i -> publish(node, i, i + 1));
+        process.kill();
+
+        startListening();
+        node.close();
+
+        assertEquals(range(0, 20), numbers());
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.hearsay.internal.node.topic;
 
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.DurableSubscriptionStatus;
@@ -38,12 +39,14 @@ final class DurableSubscription
     private final long redeliveryEndMs;
 
     private volatile boolean isStopped;
+    private volatile long subscribedMs;
 
     /** The description of the current message's latest failure, or null. */
     private volatile String failure;
 
     /** The thread that began the call that has not completed, or null. */
     private Thread caller;
+    private CompletableFuture<Void> lastCall;
     private long publishedMs = Long.MAX_VALUE;
     private long retryCount;
     private long nextReportNs;
@@ -52,20 +55,50 @@ final class DurableSubscription
     /** Only the conductor uses this field. */
     private boolean isStallReported;
 
+    /** Creates a subscription. The predecessor is the closed one with the same key in this process, or null. */
     DurableSubscription(
         final StoredPosition.Key key,
         final StoredPosition restored,
+        final DurableSubscription predecessor,
         final TopicSubscription subscription,
         final JournalSource source)
     {
         this.key = key;
         this.subscription = subscription;
         this.source = source;
-        cursor = new Cursor(restored.position(), restored.sequences());
+        cursor = predecessor != null ? predecessor.cursor : new Cursor(restored.position(), restored.sequences());
         redeliveryEnd = new NextMark(restored.isExact() ? 0 : JournalMark.UNKNOWN);
         redeliveryEndMs = restored.isExact() ? Long.MIN_VALUE : source.host.time();
         crashCount = restored.crashCount() + 1; // This process counts as crashed until it proves otherwise.
         nextReportNs = source.host.nanoTime();
+        subscribedMs = source.host.time();
+        final CompletableFuture<Void> previous = predecessor == null ? null : predecessor.lastCall();
+        lastCall = previous;
+        if (previous != null)
+        {
+            subscription.mailbox.submit(0, () ->
+            {
+                subscription.mailbox.suspend();
+                previous.thenRun(subscription.mailbox::resume);
+            });
+        }
+    }
+
+    /** Returns the end of the last call of a closed subscription or its predecessors, or null if it has ended. */
+    private synchronized CompletableFuture<Void> lastCall()
+    {
+        lastCall = caller != null ? new CompletableFuture<>() : lastCall;
+        return lastCall;
+    }
+
+    private void endCall()
+    {
+        caller = null;
+        if (lastCall != null)
+        {
+            lastCall.complete(null);
+            lastCall = null;
+        }
     }
 
     /** Returns true if the message that the conductor is receiving may be one that a crash kept out of the journal. */
@@ -113,7 +146,7 @@ final class DurableSubscription
     private synchronized void onProcessed(final Broadcast broadcast)
     {
         cursor.onProcessed(broadcast);
-        caller = null;
+        endCall();
         crashCount = 0;
         if (failure != null)
         {
@@ -163,7 +196,7 @@ final class DurableSubscription
     private synchronized boolean endWithFailure(final String description)
     {
         failure = description;
-        caller = null;
+        endCall();
         final long nowNs = source.host.nanoTime();
         final boolean isDue = nowNs - nextReportNs >= 0;
         nextReportNs = isDue ? nowNs + REPORT_INTERVAL_NS : nextReportNs;
@@ -195,6 +228,7 @@ final class DurableSubscription
      */
     void onTimer(final boolean hasCaughtUp)
     {
+        subscribedMs = isSubscribed() ? source.host.time() : subscribedMs;
         final boolean isRecovered = hasCaughtUp && redeliveryEnd.search(source.currentMark());
         // The mailbox of a closed subscription is empty too, so the order of these checks matters.
         if (!subscription.mailbox.isBusy() && !subscription.isStopped())
@@ -261,7 +295,8 @@ final class DurableSubscription
         final long queuedMs = TimeUnit.NANOSECONDS.toMillis(subscription.mailbox.delayNs());
         synchronized (this)
         {
-            final long lagMs = isBusy ? Math.max(queuedMs, source.host.time() - publishedMs) : 0;
+            final long lagMs = isBusy ? Math.max(queuedMs, source.host.time() - publishedMs) :
+                isSubscribed() ? 0 : Math.max(0, source.host.time() - subscribedMs);
             return new DurableStatus(key.topic(), key.name(), isSubscribed(), Duration.ofMillis(lagMs), retryCount);
         }
     }

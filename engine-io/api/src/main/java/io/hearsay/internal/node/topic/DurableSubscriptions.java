@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 import io.hearsay.DurableSubscriptionStatus;
 import io.hearsay.GapCause;
@@ -31,6 +32,7 @@ public final class DurableSubscriptions
 {
     private static final long STORE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long STORE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final Duration NOTICEABLE_ABSENCE = Duration.ofMinutes(1);
     private static final int SUSPICIOUS_CRASH_COUNT = 2;
 
     private final JournalSource source;
@@ -44,6 +46,7 @@ public final class DurableSubscriptions
     private State state = State.CREATED;
     private Map<StoredPosition.Key, StoredPosition> stored;
     private boolean arePositionsLost;
+    private long startNs;
     private long storeNs;
 
     private enum State
@@ -119,7 +122,8 @@ public final class DurableSubscriptions
         if (isAttached)
         {
             throw new IllegalStateException("Cannot create the " + key + " on an attached node, which cannot store " +
-                "positions. Subscribe on the node that owns the engine, or use replaySince.");
+                "positions. Use a node with an embedded engine, or a polling client that saves its " +
+                "replayedPosition() and resumes with History.inJournalFrom.");
         }
         if (state == State.STOPPED)
         {
@@ -146,7 +150,8 @@ public final class DurableSubscriptions
     public synchronized void start(final Journal ownJournal)
     {
         source.start(ownJournal);
-        storeNs = source.host.nanoTime();
+        startNs = source.host.nanoTime();
+        storeNs = startNs;
         stored = ownJournal == null ? Map.of() : ownJournal.restorePositions();
         arePositionsLost = stored == null;
         unused.putAll(arePositionsLost ? Map.of() : stored);
@@ -191,7 +196,7 @@ public final class DurableSubscriptions
         final StoredPosition restored = used.containsKey(key) ? used.get(key).snapshot() : unused.remove(key);
         final DurableSubscription durable = new DurableSubscription(
             key, restored != null ? restored : new StoredPosition(source.mark(), Map.of(), !arePositionsLost, 0),
-            subscription, source);
+            used.get(key), subscription, source);
         subscription.connect(source, durable.cursor, durable);
         used.put(key, durable);
         if (restored != null)
@@ -244,17 +249,27 @@ public final class DurableSubscriptions
     public synchronized List<DurableSubscriptionStatus> statuses()
     {
         final Map<StoredPosition.Key, DurableSubscriptionStatus> all = new TreeMap<>();
-        unused.keySet().forEach(
-            key -> all.put(key, new DurableStatus(key.topic(), key.name(), false, Duration.ZERO, 0)));
+        final Duration uptime = Duration.ofNanos(source.host.nanoTime() - startNs);
+        unused.keySet().forEach(key -> all.put(key, new DurableStatus(key.topic(), key.name(), false, uptime, 0)));
         used.forEach((key, durable) -> all.put(key, durable.status()));
         return List.copyOf(all.values());
     }
 
-    /** Describes the subscriptions that are retrying, blocked or far behind. */
+    /** Describes the subscriptions that are retrying, blocked, far behind or without a listener. */
     public synchronized List<String> notices()
     {
-        return used.values().stream().filter(DurableSubscription::isSubscribed).map(DurableSubscription::notice)
-            .filter(Objects::nonNull).toList();
+        final Stream<String> absent = statuses().stream()
+            .filter(status -> !status.isSubscribed() && status.lag().compareTo(NOTICEABLE_ABSENCE) >= 0)
+            .map(status -> "the " + new StoredPosition.Key(status.topic(), status.name()) +
+                " has no listener, so subscribe to it or call deleteDurableSubscription");
+        return Stream.concat(absent, used.values().stream().filter(DurableSubscription::isSubscribed)
+            .map(DurableSubscription::notice).filter(Objects::nonNull)).toList();
+    }
+
+    /** Returns true if a thread is inside a durable listener, which therefore cannot become idle. */
+    synchronized boolean isCallingOn(final Thread thread)
+    {
+        return used.values().stream().anyMatch(durable -> durable.isCalling(null) && !durable.isCalling(thread));
     }
 
     synchronized boolean isEmpty()

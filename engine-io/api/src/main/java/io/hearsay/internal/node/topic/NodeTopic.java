@@ -120,7 +120,7 @@ public final class NodeTopic<T> implements Topic<T>
     {
         Objects.requireNonNull(listener, "listener");
         return add(options, message ->
-            Objects.requireNonNull(listener.apply(message), "The listener has returned null instead of a stage."));
+            Objects.requireNonNull(listener.apply(message), "The listener has returned null instead of a stage"));
     }
 
     @Override

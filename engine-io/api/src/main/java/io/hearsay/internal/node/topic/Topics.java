@@ -92,7 +92,7 @@ public final class Topics implements Component
         }
 
         if (isCaughtUp.getAsBoolean() && context.mailboxes().isIdle() || lifecycle.isCloseTimeoutExpired() ||
-            lifecycle.elapsedNs() >= Lifecycle.GRACE_NS)
+            lifecycle.elapsedNs() >= Lifecycle.GRACE_NS || durables.isCallingOn(lifecycle.closer()))
         {
             durables.stop();
         }

@@ -17,7 +17,8 @@ import io.prometheus.metrics.model.snapshots.Unit;
 /** Converts the status of durable subscriptions to Prometheus metric snapshots. */
 public final class DurableMetrics
 {
-    public static final String LAG_HELP = "Age of the message that a durable subscription is processing, or 0.";
+    public static final String LAG_HELP =
+        "Age of the message that a durable subscription is processing, or the time for which it has had no listener.";
     public static final String RETRIES_HELP = "Calls of a durable listener that have repeated a failed call.";
 
     private static final double MS_PER_S = 1e3;
