@@ -314,7 +314,8 @@ public final class PeerTable
      */
     public boolean isRecheckingLocal(final int address)
     {
-        return localAddresses.wasLocal(address) && isCandidate(address);
+        return localAddresses.wasLocal(address) &&
+            (isCandidate(address) || addresses.remembered.get(address) && at(address) == null);
     }
 
     /** Returns the exclusive upper bound of the address handles in this table. */
