@@ -193,13 +193,23 @@ record CompletionChecker(History history, Consumer<Violation> report)
             .accept();
     }
 
-    /** Pending receipts can share an outcome, so a message that has too few members fails the next few too. */
+    /** Pending receipts can share an outcome, so a message that has a reason to fail also fails the next few. */
     private boolean failedWithOlder(final Operation operation)
     {
-        return operation.failure().contains("too few members") && history.operations.stream().anyMatch(older ->
+        return history.operations.stream().anyMatch(older ->
             older.node() == operation.node() && older.startNs() < operation.startNs() &&
             older.endNs() > operation.startNs() && operation.failure().equals(older.failure()) &&
-            endsWith(older, operation) && history.hasTooFewMembers(older.node(), older.period()));
+            endsWith(older, operation) && (older.failure().contains("too few members") ?
+            history.hasTooFewMembers(older.node(), older.period()) :
+            older.flow().equals(operation.flow()) && hasTimedOutDuringOutage(older)));
+    }
+
+    private boolean hasTimedOutDuringOutage(final Operation operation)
+    {
+        final Interval period = operation.period();
+        return operation.failure().contains("did not acknowledge the message in time") &&
+            period.lengthNs() >= Timeouts.DELIVERY_NS - Timeouts.TOLERANCE_NS && history.nodes.stream()
+            .anyMatch(member -> history.isUnreachable(operation.node(), member, period, Timeouts.SECOND_NS));
     }
 
     /** A pause can end the future of the older operation while the engine still waits for its receipt. */
