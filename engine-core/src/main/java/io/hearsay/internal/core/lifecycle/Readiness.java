@@ -60,7 +60,7 @@ public final class Readiness
     private long outrunningPublisher;
     private long statusDeadlineNs = CycleClock.NEVER;
     private boolean isCatchingUp;
-    private boolean hadPeers;
+    private int formerPeerCount;
     private long readyNs = CycleClock.NEVER;
 
     public Readiness(
@@ -87,10 +87,10 @@ public final class Readiness
         maxLagNs = env.settings().get(EngineOption.MAX_LAG);
     }
 
-    /** Records that the node has resumed streams from its journal, and whether it had peers before its restart. */
-    public void onRestored(final boolean remembersPeers)
+    /** Records that the node has resumed streams from its journal, and how many peers the journal remembers. */
+    public void onRestored(final int peerCount)
     {
-        hadPeers = remembersPeers;
+        formerPeerCount = peerCount;
         sender.isResumed(true);
         isCatchingUp = true;
     }
@@ -197,7 +197,21 @@ public final class Readiness
             }
         }
         return clock.nowNs() < statusDeadlineNs &&
-            (peers.peerCount() == 0 ? hadPeers : members.mayHaveUnreachedMember());
+            (awaitsFormerPeer() || peers.peerCount() > 0 && members.mayHaveUnreachedMember());
+    }
+
+    /** Returns true if the whole cluster is restarting, so that only the journal shows that a member is missing. */
+    private boolean awaitsFormerPeer()
+    {
+        for (int i = 0; i < peers.candidateCount(); i++)
+        {
+            final Peer peer = peers.candidatePeer(i);
+            if (peer != null && !peer.isResumed() && !peer.hasBeenNew())
+            {
+                return false;
+            }
+        }
+        return peers.peerCount() < formerPeerCount;
     }
 
     /** A new node only needs its start position, whereas a resumed node needs the current end of the stream. */

@@ -51,6 +51,7 @@ public final class Peer extends Liveness<Peer>
     /** True if the peer has not yet finished its initial sync of the replicated table. */
     private boolean isNew;
     private boolean hasBeenNew;
+    private boolean isResumed;
     /** The peer's wall clock minus this node's monotonic clock. It is too low by the one-way delay. */
     private long clockOffsetUs = UNKNOWN_OFFSET;
     private long lastSentAtUs;
@@ -305,6 +306,17 @@ public final class Peer extends Liveness<Peer>
     public boolean hasBeenNew()
     {
         return hasBeenNew;
+    }
+
+    /** Returns true if the peer's latest ACK was sent during its initial sync after resuming from a journal. */
+    public boolean isResumed()
+    {
+        return isResumed;
+    }
+
+    public void isResumed(final boolean value)
+    {
+        isResumed = value;
     }
 
     public HandoverState handover()

@@ -78,6 +78,7 @@ public final class AckReceiver
         assert peer.id() == packet.sender : "Only a member's own ACK may advance its progress";
         final DirectBuffer buffer = packet.buffer;
         final int body = packet.body;
+        peer.isResumed(packet.isResumed());
         if (streams.onAck(peer, packet.isResumed(), buffer, body, packet.bodyLength))
         {
             peer.resetAckTimeout();

@@ -107,6 +107,13 @@ record ReadinessChecker(History history, Consumer<Violation> report)
             history.faults.has(other.node(), Fault.Kind.WRONG_CLOCK, other.period())));
     }
 
+    /** A restarted cluster "waits about five seconds for members that it cannot reach" (JOURNAL.md). */
+    private boolean hasAnyNodeWaited(final long timeNs)
+    {
+        return history.nodes.stream()
+            .anyMatch(node -> node.startNs() + Timeouts.PEER_NS <= timeNs && timeNs < node.endNs());
+    }
+
     /** Returns true if no process had a message when a period began, and a journal that may have it then opened. */
     private boolean wasOnlyInClosedJournal(final Operation message, final Interval period)
     {
@@ -128,7 +135,7 @@ record ReadinessChecker(History history, Consumer<Violation> report)
             final Interval period = new Interval(node.startNs(), delivery.timeNs());
             if (node.journalPredecessor() != null && delivery.timeNs() > dueNs && message != null &&
                 message.period().endNs() < node.startNs() && !history.excuses()
-                .add(Excuse.READY_BEFORE_HOLDER_RESTARTED,
+                .add(Excuse.READY_BEFORE_HOLDER_RESTARTED, hasAnyNodeWaited(node.readyNs()) &&
                     wasOnlyInClosedJournal(message, new Interval(node.readyNs(), delivery.timeNs())))
                 .accept())
             {
