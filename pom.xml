@@ -67,6 +67,7 @@
         <jmh.version>1.37</jmh.version>
         <junit.version>6.1.3</junit.version>
         <picocli.version>4.7.7</picocli.version>
+        <postgresql.version>42.7.13</postgresql.version>
         <prometheus.version>1.8.0</prometheus.version>
         <archunit.version>1.5.0</archunit.version>
         <jazzer.version>0.30.0</jazzer.version>

@@ -75,6 +75,12 @@
             <groupId>org.springframework</groupId>
             <artifactId>spring-tx</artifactId>
         </dependency>
+        <!-- It comes with the application's JDBC starter. -->
+        <dependency>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-sql</artifactId>
+            <optional>true</optional>
+        </dependency>
         <!-- All three come with the application's spring-boot-starter-actuator. -->
         <dependency>
             <groupId>org.springframework.boot</groupId>

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import javax.sql.DataSource;
 
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
@@ -85,6 +86,16 @@ public interface HearsayBuilder
      * @return this builder.
      */
     HearsayBuilder discovery(Discovery discovery);
+
+    /**
+     * Finds the other nodes through the database table <code>hearsay_discovery</code>, in addition to the
+     * {@linkplain #seeds seeds}. The node borrows a connection every two seconds to register its advertised address. If
+     * the table or a permission is missing, the node reports the statement to run and keeps retrying.
+     *
+     * @param dataSource the database that all nodes share. Close it after the node, which deletes its row.
+     * @return this builder.
+     */
+    HearsayBuilder jdbcDiscovery(DataSource dataSource);
 
     /**
      * Sends broadcasts to an IP multicast group. Members that it does not reach receive unicast copies. A node that

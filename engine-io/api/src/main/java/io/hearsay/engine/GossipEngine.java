@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import javax.sql.DataSource;
 
 import io.hearsay.Discovery;
 import io.hearsay.Hearsay;
@@ -341,6 +342,18 @@ public interface GossipEngine extends AutoCloseable
         public Context discovery(final Discovery discovery)
         {
             inputs.discovery(discovery);
+            return this;
+        }
+
+        /**
+         * Finds the other nodes through a database table, like {@link HearsayBuilder#jdbcDiscovery}.
+         *
+         * @param dataSource the database that all nodes share.
+         * @return this context.
+         */
+        public Context jdbcDiscovery(final DataSource dataSource)
+        {
+            inputs.jdbcDiscovery(dataSource);
             return this;
         }
 

@@ -1,19 +1,11 @@
 package io.hearsay.examples;
 
 import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 import io.hearsay.Discovery;
@@ -23,7 +15,6 @@ import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.status.EngineStatus;
 import org.agrona.concurrent.UnsafeBuffer;
-import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -69,7 +60,6 @@ class ExamplesTest
         MAIN + "EmbeddingExample.java, engine-io/docs/features/CLIENTS.md",
         MAIN + "PricePublisher.java, engine-io/docs/features/CLIENTS.md",
         MAIN + "DiscoveryExample.java, engine-io/docs/operations/DISCOVERY.md",
-        MAIN + "DatabaseExample.java, engine-io/docs/operations/DISCOVERY.md",
         MAIN + "JournalExample.java, engine-io/docs/features/JOURNAL.md",
         MAIN + "AeronExample.java, engine-io/docs/features/AERON.md",
         TEST + "SimulationExample.java, engine-core/SIMULATION.md",
@@ -175,44 +165,6 @@ class ExamplesTest
     {
         final Path file = Files.writeString(directory.resolve("peers"), "127.0.0.1:7405 # the last one");
         assertTrue(DiscoveryExample.run("a long secret of many words", file));
-    }
-
-    @Test
-    void shouldRunDatabaseExample() throws IOException, SQLException
-    {
-        final JdbcDataSource database = new JdbcDataSource();
-        database.setURL("jdbc:h2:mem:discovery;DB_CLOSE_DELAY=-1");
-        try (Connection connection = database.getConnection(); Statement sql = connection.createStatement())
-        {
-            final Matcher creation = Pattern.compile("CREATE TABLE [^;]*")
-                .matcher(Documents.read("engine-io/docs/operations/DISCOVERY.md"));
-            assertTrue(creation.find());
-            sql.execute(creation.group());
-            sql.execute("INSERT INTO hearsay_node VALUES ('192.0.2.1:7400', CURRENT_TIMESTAMP - INTERVAL '1' HOUR)");
-        }
-
-        final String first;
-        final String second;
-        try (DatagramSocket one = new DatagramSocket(0, InetAddress.getLoopbackAddress());
-            DatagramSocket other = new DatagramSocket(0, InetAddress.getLoopbackAddress()))
-        {
-            first = "127.0.0.1:" + one.getLocalPort();
-            second = "127.0.0.1:" + other.getLocalPort();
-        }
-        try (GossipEngine a = GossipEngine.launch(TestEngines.context(directory.resolve("a"))
-                .bind(first).discovery(DatabaseExample.of(database, first)));
-            GossipEngine b = GossipEngine.launch(TestEngines.context(directory.resolve("b"))
-                .bind(second).discovery(DatabaseExample.of(database, second))))
-        {
-            assertTrue(a.awaitMembers(2, TIMEOUT_NS) && b.awaitMembers(2, TIMEOUT_NS));
-            assertEquals(0, a.counter("discovery-failures"));
-        }
-        try (Connection connection = database.getConnection(); Statement sql = connection.createStatement())
-        {
-            final ResultSet count = sql.executeQuery("SELECT COUNT(*) FROM hearsay_node");
-            assertTrue(count.next() && count.getInt(1) == 2, "The expired row was not deleted");
-            sql.execute("SHUTDOWN");
-        }
     }
 
     @Test

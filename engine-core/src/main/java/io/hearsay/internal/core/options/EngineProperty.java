@@ -29,7 +29,7 @@ public enum EngineProperty
         "interface."),
 
     DISCOVERY("discovery", "",
-        "Comma-separated sources of peer addresses: host:port, file:PATH, dns:NAME:PORT or dns:SERVICE."),
+        "Comma-separated sources of peer addresses: host:port, jdbc, file:PATH, dns:NAME:PORT or dns:SERVICE."),
 
     DIRECTORY("directory", "",
         "Directory for the engine's shared-memory files. Defaults to a directory named after the node, under " +

@@ -1,5 +1,8 @@
 package io.hearsay.internal.launch;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
 import io.hearsay.Discovery;
 import io.hearsay.internal.discovery.AddressSource;
 import org.agrona.ErrorHandler;
@@ -9,6 +12,8 @@ import org.agrona.ErrorHandler;
  */
 final class CustomAddressSource implements AddressSource
 {
+    private static final String FAILED = "Custom discovery failed, so the previous addresses remain in use: ";
+
     private final Discovery registry;
 
     CustomAddressSource(final Discovery registry)
@@ -27,10 +32,13 @@ final class CustomAddressSource implements AddressSource
         {
             throw ex;
         }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(FAILED + ex, ex); // A network condition is logged without a stack trace.
+        }
         catch (final Exception ex)
         {
-            throw new IllegalStateException(
-                "Custom discovery failed, so the previous addresses remain in use: " + ex, ex);
+            throw new IllegalStateException(FAILED + ex, ex);
         }
     }
 

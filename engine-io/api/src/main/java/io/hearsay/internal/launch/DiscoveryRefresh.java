@@ -131,6 +131,11 @@ final class DiscoveryRefresh implements AutoCloseable
         }
     }
 
+    void awaitDeregistration()
+    {
+        seeds.forEach(SourcePoller::awaitDeregistration);
+    }
+
     boolean isClosed()
     {
         return isClosed;

@@ -210,6 +210,7 @@ public final class EmbeddedEngine implements GossipEngine
 
         requestClose();
         CloseHelper.close(thread == null ? agent::onClose : thread);
+        discovery.awaitDeregistration();
     }
 
     /** Closes the engine and ends its thread without waiting for either. */

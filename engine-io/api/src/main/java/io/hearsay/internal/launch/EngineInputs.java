@@ -13,8 +13,10 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import javax.sql.DataSource;
 
 import io.hearsay.Discovery;
 import io.hearsay.internal.core.options.EngineOption;
@@ -66,6 +68,8 @@ public final class EngineInputs
     NanoClock journalClock = host;
     /** The discovery source that the application supplied, or null. */
     Discovery customDiscovery;
+    boolean hasJdbcDiscovery;
+    Supplier<DataSource> database;
     List<AddressSource> discovery;
     AddressSource advertised;
     /** The idle strategy of the engine thread, or null if that thread blocks. */
@@ -118,6 +122,19 @@ public final class EngineInputs
     public void discovery(final Discovery source)
     {
         customDiscovery = Objects.requireNonNull(source, "discovery");
+    }
+
+    public void jdbcDiscovery(final DataSource source)
+    {
+        Objects.requireNonNull(source, "dataSource");
+        database = () -> source;
+        hasJdbcDiscovery = true;
+    }
+
+    /** Offers a framework's database, which is requested at the launch if the discovery option lists "jdbc". */
+    public void defaultDatabase(final Supplier<DataSource> source)
+    {
+        database = database == null ? source : database;
     }
 
     public void passphrase(final char[] passphrase)
@@ -224,6 +241,12 @@ public final class EngineInputs
         if (customDiscovery != null)
         {
             discovery.add(new CustomAddressSource(customDiscovery));
+        }
+        hasJdbcDiscovery |= list(get(EngineProperty.DISCOVERY)).contains(Discoveries.JDBC);
+        if (hasJdbcDiscovery && database == null)
+        {
+            throw new IllegalArgumentException("Option " + EngineProperty.DISCOVERY.key() + "=jdbc needs a " +
+                "DataSource. Pass it to jdbcDiscovery(), use the Spring Boot starter, or list seed addresses instead.");
         }
         advertised = parse(EngineProperty.ADVERTISE, get(EngineProperty.ADVERTISE), Discoveries::parseAdvertised);
         hasWarmUp = flag(EngineProperty.WARM_UP);
@@ -336,6 +359,7 @@ public final class EngineInputs
         if (overrides.containsKey(EngineProperty.DISCOVERY))
         {
             customDiscovery = null;
+            hasJdbcDiscovery = false;
         }
     }
 

@@ -3,13 +3,16 @@ package io.hearsay.internal.launch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import javax.sql.DataSource;
 
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.agent.GossipAgent;
@@ -25,6 +28,7 @@ import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.core.wire.MemberTags;
 import io.hearsay.internal.crypto.protection.Keyring;
+import io.hearsay.internal.discovery.AddressSource;
 import io.hearsay.internal.engine.CounterReader;
 import io.hearsay.internal.engine.EngineAgent;
 import io.hearsay.internal.engine.EngineClock;
@@ -67,6 +71,8 @@ public final class EngineLauncher
 
     /** The selector of the sockets, or null if the network is simulated. */
     private ChannelSelector selector;
+    /** The database for JDBC discovery, or null. */
+    private DataSource database;
 
     /**
      * Creates a launcher for one engine.
@@ -92,6 +98,7 @@ public final class EngineLauncher
     {
         DirectCall.forbid("launch an engine");
         inputs.use();
+        database = inputs.hasJdbcDiscovery ? inputs.database.get() : null;
         final boolean isInterrupted = Thread.interrupted(); // An interrupt would close the channels of the files.
         try
         {
@@ -308,8 +315,14 @@ public final class EngineLauncher
         final LocalMember member, final EngineResources resources, final EngineAgent agent)
     {
         final CounterReader counters = resources.counterReader();
+        final List<AddressSource> sources = new ArrayList<>(inputs.discovery);
+        if (database != null)
+        {
+            final String cluster = inputs.get(EngineProperty.CLUSTER);
+            sources.add(new JdbcDiscovery(database, cluster, agent.nodeId(), member::address));
+        }
         final DiscoveryRefresh discovery = undoable(new DiscoveryRefresh(
-            inputs.discovery,
+            sources,
             inputs.advertised,
             member::onDiscovery,
             () -> counters.increment(CounterDescriptor.DISCOVERY_FAILURES),

@@ -41,6 +41,12 @@ final class LocalMember
         isNamedByAddress = entry.get(MemberEntry.NAME).isEmpty();
     }
 
+    /** Returns the address that this node currently advertises. */
+    synchronized String address()
+    {
+        return discovered == null ? port.advertisedAddress().apply(List.of()) : entry.get(MemberEntry.ADDRESS);
+    }
+
     synchronized void metadata(final String text)
     {
         entry = entry.with(text);

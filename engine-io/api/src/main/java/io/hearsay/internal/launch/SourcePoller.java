@@ -31,6 +31,8 @@ final class SourcePoller implements Service
     /** How long an address lookup may run before it is reported as stalled. */
     static final long STALL_THRESHOLD_NS = TimeUnit.SECONDS.toNanos(5);
 
+    private static final long DEREGISTRATION_TIMEOUT_MS = 2_000;
+
     private final AddressSource source;
     private final Runnable onResult;
     private final Runnable countFailure;
@@ -145,6 +147,7 @@ final class SourcePoller implements Service
     {
         if (isStopped())
         {
+            deregister();
             return Host.TERMINATED;
         }
         if (firstLookup.getCount() == 0 && host.nanoTime() - nextLookupNs < 0)
@@ -182,6 +185,11 @@ final class SourcePoller implements Service
      */
     synchronized void lookUp()
     {
+        if (isClosed && source.registersNode())
+        {
+            return;
+        }
+
         hasLookupFailed = false;
         lookupStartNs.set(host.nanoTime());
         try
@@ -250,9 +258,30 @@ final class SourcePoller implements Service
     {
         isClosed = true;
         host.wake();
-        if (thread != null && thread != Thread.currentThread())
+        if (thread != null && thread != Thread.currentThread() && !source.registersNode())
         {
             thread.interrupt();
+        }
+    }
+
+    private synchronized void deregister()
+    {
+        source.deregister();
+    }
+
+    /** Waits briefly until the node's registration is removed. The engine must have released its resources. */
+    void awaitDeregistration()
+    {
+        if (thread != null && thread != Thread.currentThread() && source.registersNode())
+        {
+            try
+            {
+                thread.join(DEREGISTRATION_TIMEOUT_MS);
+            }
+            catch (final InterruptedException ignore)
+            {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 }

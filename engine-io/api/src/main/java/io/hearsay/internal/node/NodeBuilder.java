@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
 
 import io.hearsay.Discovery;
 import io.hearsay.Hearsay;
@@ -51,10 +53,23 @@ public final class NodeBuilder implements HearsayBuilder
         return inputs;
     }
 
+    /** Offers a framework's database for JDBC discovery. Unlike an engine option, it is allowed on an attached node. */
+    public void defaultDatabase(final Supplier<DataSource> database)
+    {
+        inputs.defaultDatabase(database);
+    }
+
     @Override
     public HearsayBuilder discovery(final Discovery discovery)
     {
         engineOptions().discovery(discovery);
+        return this;
+    }
+
+    @Override
+    public HearsayBuilder jdbcDiscovery(final DataSource dataSource)
+    {
+        engineOptions().jdbcDiscovery(dataSource);
         return this;
     }
 

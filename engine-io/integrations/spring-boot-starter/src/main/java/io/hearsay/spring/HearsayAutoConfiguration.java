@@ -13,7 +13,9 @@ import io.hearsay.internal.cache.CacheSettings;
 import io.hearsay.internal.launch.DurableView;
 import io.hearsay.internal.metrics.StatusPage;
 import io.hearsay.internal.node.Node;
+import io.hearsay.internal.node.NodeBuilder;
 import io.hearsay.internal.spring.Boot3HealthIndicator;
+import io.hearsay.internal.spring.DiscoveryDatabase;
 import io.hearsay.internal.spring.HearsayCacheInterceptor;
 import io.hearsay.internal.spring.HearsayEndpoint;
 import io.hearsay.internal.spring.HearsayLifecycle;
@@ -43,12 +45,14 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.core.ResolvableType;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
@@ -77,11 +81,26 @@ public final class HearsayAutoConfiguration
 
     @Bean
     @ConditionalOnMissingBean
-    Hearsay hearsay(final ConfigurableEnvironment environment, final ObjectProvider<HearsayBuilder> builders)
+    Hearsay hearsay(
+        final ConfigurableEnvironment environment,
+        final ObjectProvider<HearsayBuilder> builders,
+        final ObjectProvider<DiscoveryDatabase> database)
     {
         final HearsayBuilder builder = builders.getIfAvailable(Hearsay::builder);
         HearsayOptions.apply(environment, builder);
+        if (builder instanceof NodeBuilder real)
+        {
+            real.defaultDatabase(() -> database.getObject().dataSource());
+        }
         return builder.build();
+    }
+
+    @Bean
+    @Lazy
+    @DependsOnDatabaseInitialization
+    DiscoveryDatabase hearsayDiscoveryDatabase(final ConfigurableApplicationContext context)
+    {
+        return new DiscoveryDatabase(context.getBeanFactory());
     }
 
     @Bean

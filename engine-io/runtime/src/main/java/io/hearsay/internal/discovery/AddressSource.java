@@ -40,4 +40,18 @@ public interface AddressSource
     {
         return 0;
     }
+
+    /**
+     * Returns true if lookups also register this node. Such a source is never interrupted, because an interrupt closes
+     * the files of an embedded database.
+     */
+    default boolean registersNode()
+    {
+        return false;
+    }
+
+    /** Removes this node's registration after the last lookup. This method may block, but does not throw. */
+    default void deregister()
+    {
+    }
 }

@@ -13,6 +13,9 @@ import io.hearsay.internal.net.AddressLiteral;
  */
 public final class Discoveries
 {
+    /** The entry for JDBC discovery. The parser skips it, because that source needs a running node. */
+    public static final String JDBC = "jdbc";
+
     private static final String FILE = "file:";
     private static final String DNS = "dns:";
 
@@ -44,10 +47,10 @@ public final class Discoveries
             {
                 rawAddresses.add(trimmed);
             }
-            else if (!trimmed.isEmpty())
+            else if (!trimmed.isEmpty() && !JDBC.equals(trimmed))
             {
                 throw new IllegalArgumentException("'" + trimmed + "' is not a valid discovery entry. Expected " +
-                    "host:port, [v6]:port, file:PATH, dns:NAME:PORT or dns:SERVICE.");
+                    "host:port, [v6]:port, jdbc, file:PATH, dns:NAME:PORT or dns:SERVICE.");
             }
         }
 

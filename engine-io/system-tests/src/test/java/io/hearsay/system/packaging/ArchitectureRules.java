@@ -108,7 +108,8 @@ final class ArchitectureRules
         final String used = mentioned.getBaseComponentType().getPackageName();
         assertTrue(
             used.isEmpty() || API.contains(used) || used.startsWith("java.") || used.startsWith("org.agrona") ||
-                used.equals(CAFFEINE) && type.getPackageName().equals("io.hearsay.cache") ||
+                used.equals("javax.sql") ||
+            used.equals(CAFFEINE) && type.getPackageName().equals("io.hearsay.cache") ||
                 used.startsWith("io.aeron") && type.getPackageName().equals(AERON_API),
             () -> where + " exposes the non-API type " + mentioned.getName());
     }

@@ -32,7 +32,7 @@ class ModulesTest
         "javax.naming..", "net.openhft.chronicle..");
     private static final Layer API = new Layer(
         RUNTIME, "io.hearsay io.hearsay.engine " + internal("client|codec|launch|member|node"),
-        "org.jspecify..", "com.fasterxml.jackson..", "tools.jackson..");
+        "javax.sql..", "org.jspecify..", "com.fasterxml.jackson..", "tools.jackson..");
     private static final Layer CACHE =
         new Layer(API, "io.hearsay.cache " + internal("cache"), "com.github.benmanes.caffeine..");
     private static final List<Layer> LAYERS = List.of(
