@@ -1,11 +1,10 @@
 package io.hearsay.examples;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
+import java.io.File;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -16,9 +15,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
+import io.hearsay.Hearsay;
+import io.hearsay.internal.core.agent.GossipAgent;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.keys.KeyFile;
+import io.hearsay.internal.engine.EngineAgent;
+import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Runs the README's example program with the commands that the README gives.
@@ -34,6 +43,7 @@ class ReadmeTest
         Files.writeString(directory.resolve("Hello.java"), found("(?s)```java\n(.*?)```"));
         final List<String> commands = README.lines().filter((line) -> line.contains(" Hello.java ")).toList();
         assertEquals(2, commands.size());
+        KeyFile.generate(directory.resolve(found("hearsay.jar keygen (\\S+)")));
 
         final String first;
         final String second;
@@ -61,6 +71,15 @@ class ReadmeTest
         }
     }
 
+    /** Returns only the artifact that the README shows, with its required dependencies. */
+    private static String requiredClassPath()
+    {
+        return Stream.of(Hearsay.class, EngineAgent.class, ClusterKey.class, GossipAgent.class, DirectBuffer.class)
+            .map((type) -> type.getProtectionDomain().getCodeSource().getLocation())
+            .map((location) -> Path.of(URI.create(location.toString())).toString())
+            .collect(Collectors.joining(File.pathSeparator));
+    }
+
     private static Process start(
         final Path directory, final String command, final String first, final String second) throws IOException
     {
@@ -68,7 +87,7 @@ class ReadmeTest
         final List<String> words = Arrays.stream(command.split(" ")).map((word) -> switch (word)
         {
             case "java" -> java;
-            case "engine-io/target/hearsay.jar" -> System.getProperty("java.class.path");
+            case "engine-io/target/hearsay.jar" -> requiredClassPath();
             case "7401" -> first;
             case "7402" -> second;
             default -> word;

@@ -29,6 +29,7 @@ import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.launch.EngineInputs;
+import io.hearsay.internal.shm.EngineDirectory;
 import org.agrona.IoUtil;
 
 /**
@@ -116,7 +117,7 @@ public final class WarmUp implements AutoCloseable
             Runtime.getRuntime().addShutdownHook(hook);
             try
             {
-                final Path directory = Files.createTempDirectory(DIRECTORY_PREFIX);
+                final Path directory = createDirectory(Path.of(System.getProperty("java.io.tmpdir")));
                 deleteAbandoned(directory);
                 run(directory);
             }
@@ -131,6 +132,19 @@ public final class WarmUp implements AutoCloseable
             {
                 log.accept(describe(ex));
             }
+        }
+    }
+
+    /** Prefers the temporary directory, because shared memory is scarce in containers. */
+    static Path createDirectory(final Path temporary) throws IOException
+    {
+        try
+        {
+            return Files.createTempDirectory(temporary, DIRECTORY_PREFIX);
+        }
+        catch (final IOException ignore)
+        {
+            return Files.createTempDirectory(EngineDirectory.defaultBase(), DIRECTORY_PREFIX);
         }
     }
 

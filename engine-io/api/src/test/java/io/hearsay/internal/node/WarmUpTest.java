@@ -71,4 +71,13 @@ class WarmUpTest
     {
         assertNull(new WarmUpHost().property("java.version"));
     }
+
+    @Test
+    void shouldRunWithoutTemporaryDirectory() throws IOException
+    {
+        final Path directory = WarmUp.createDirectory(parent.resolve("missing"));
+
+        assertTrue(new WarmUp(NodeBuilder::new, Algorithm.NONE).run(directory) > 0);
+        assertFalse(Files.exists(directory));
+    }
 }

@@ -76,6 +76,12 @@ public final class EngineDirectory implements AutoCloseable
         return defaultParent().equals(path.toAbsolutePath().getParent());
     }
 
+    /** Returns the directory that contains the default directories of all users. */
+    public static Path defaultBase()
+    {
+        return defaultParent().toAbsolutePath().getParent();
+    }
+
     /** Returns a directory that never accesses the file system. */
     static EngineDirectory unused(final Path path)
     {
