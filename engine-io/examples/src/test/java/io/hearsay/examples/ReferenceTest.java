@@ -68,7 +68,7 @@ class ReferenceTest
     void shouldUseOnlySupportedMetricsInDashboardAlertsAndGuides() throws IOException
     {
         final String supported = String.join("", supportedMetrics());
-        final Pattern metric = Pattern.compile("\\bhearsay(?!_node\\b)(_[a-z]+)+\\b"); // Excludes a SQL example.
+        final Pattern metric = Pattern.compile("\\bhearsay(?!_discovery\\b)(_[a-z]+)+\\b"); // Excludes a SQL table.
         try (Stream<Path> files = Files.walk(DOCS))
         {
             final List<String> names = files

@@ -35,6 +35,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -42,6 +44,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Forms clusters through H2. The connections have no auto-commit, and their time zones differ. */
 @Timeout(120)
+@Execution(ExecutionMode.SAME_THREAD)
 class JdbcDiscoveryTest
 {
     private static final Duration TIMEOUT = Duration.ofSeconds(25);
