@@ -50,7 +50,7 @@ public interface GossipEngine extends AutoCloseable
      */
     static GossipEngine launch(final Context context)
     {
-        WarmUp.preload(context.inputs);
+        WarmUp.preload(context.inputs, NodeBuilder::new);
         return new EngineLauncher(context.inputs, null, DurableView.NONE, (resources, engine) -> {}).launch();
     }
 

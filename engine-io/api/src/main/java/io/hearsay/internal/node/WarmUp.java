@@ -75,12 +75,12 @@ public final class WarmUp implements AutoCloseable
      * Runs a single round before the JVM's first engine with an external agent, and waits for it. The first duty cycles
      * would otherwise stall the application's thread while they load classes and initialize the cipher.
      */
-    public static void preload(final EngineInputs inputs)
+    public static void preload(final EngineInputs inputs, final Supplier<HearsayBuilder> builders)
     {
         inputs.conclude();
         if (inputs.isExternalAgent() && inputs.hasWarmUp() && Host.CURRENT.get() == Host.REAL && !DirectCall.isActive())
         {
-            final WarmUp warmUp = new WarmUp(NodeBuilder::new, inputs.algorithm(), 1);
+            final WarmUp warmUp = new WarmUp(builders, inputs.algorithm(), 1);
             warmUp.startOnce(HAS_PRELOADED, text -> System.getLogger("io.hearsay").log(System.Logger.Level.INFO, text));
             warmUp.join();
         }
