@@ -3,6 +3,7 @@ package io.hearsay.internal.hibernate;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import javax.sql.DataSource;
 
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
@@ -12,6 +13,7 @@ import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.Unit;
 import io.hearsay.internal.node.Invalidations;
 import io.hearsay.internal.node.Node;
+import io.hearsay.internal.node.NodeBuilder;
 import org.hibernate.boot.spi.SessionFactoryOptions;
 import org.hibernate.cache.CacheException;
 import org.hibernate.cache.cfg.spi.DomainDataRegionBuildingContext;
@@ -21,6 +23,7 @@ import org.hibernate.cache.spi.DomainDataRegion;
 import org.hibernate.cache.spi.access.AccessType;
 import org.hibernate.cache.spi.support.RegionFactoryTemplate;
 import org.hibernate.cache.spi.support.StorageAccess;
+import org.hibernate.engine.jdbc.connections.spi.ConnectionProvider;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.engine.spi.SharedSessionContractImplementor;
 import org.hibernate.resource.beans.container.spi.BeanContainer;
@@ -98,6 +101,7 @@ public final class HearsayRegionFactory extends RegionFactoryTemplate
             own.keySet().removeIf(
                 key -> key.startsWith("hearsay.cache.") || own.get(key).equals(System.getProperty(key)));
             own.forEach(builder::option);
+            NodeBuilder.of(builder).defaultDatabase(() -> dataSourceOf(options));
             node = builder.build().start();
             node.awaitInitialSync(SYNC_WAIT);
         }
@@ -114,6 +118,17 @@ public final class HearsayRegionFactory extends RegionFactoryTemplate
             properties.getOrDefault(CacheSettings.SPEC, CacheSettings.DEFAULT_SPEC),
             specs,
             Duration.ofNanos(Unit.TIME.parse(properties.getOrDefault(CacheSettings.AWAIT, "0s"))));
+    }
+
+    private static DataSource dataSourceOf(final SessionFactoryOptions options)
+    {
+        final ConnectionProvider provider = options.getServiceRegistry().getService(ConnectionProvider.class);
+        if (provider == null || !provider.isUnwrappableAs(DataSource.class))
+        {
+            throw new CacheException("Property hearsay.discovery=jdbc needs a DataSource, but Hibernate has none. " +
+                "Set jakarta.persistence.nonJtaDataSource, or list seed addresses instead.");
+        }
+        return provider.unwrap(DataSource.class);
     }
 
     Hearsay node()
