@@ -20,6 +20,7 @@ import io.hearsay.SubscriptionOptions;
 import io.hearsay.Topic;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.host.Host;
 import io.hearsay.internal.metrics.StatusPage;
 import io.hearsay.internal.node.Node;
 import io.hearsay.internal.spring.HearsayListeners;
@@ -124,7 +125,7 @@ class DurableListenerTest
             final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
             new HearsayMetrics(node).bindTo(registry);
             final StatusPage page =
-                new StatusPage(GossipEngine.of(node).directory(), System::currentTimeMillis, node.durableView());
+                new StatusPage(GossipEngine.of(node).directory(), Host.REAL, node.durableView());
             topic(context).publish("order");
             Await.until(() -> node.durableSubscriptions().get(0).retryCount() > 1, "the retries");
 
