@@ -81,6 +81,11 @@
             <artifactId>spring-boot-sql</artifactId>
             <optional>true</optional>
         </dependency>
+        <dependency>
+            <groupId>org.springframework.data</groupId>
+            <artifactId>spring-data-commons</artifactId>
+            <optional>true</optional>
+        </dependency>
         <!-- All three come with the application's spring-boot-starter-actuator. -->
         <dependency>
             <groupId>org.springframework.boot</groupId>

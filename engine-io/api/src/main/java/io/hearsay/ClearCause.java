@@ -1,9 +1,9 @@
 package io.hearsay;
 
-/** The reason why a {@code NearCache} has removed all of its entries. */
+/** The reason why a {@code NearCache} has removed all of its entries, or a whole group of them. */
 public enum ClearCause
 {
-    /** A member has cleared the cache, or could not send or apply single invalidations fast enough. */
+    /** A member has cleared the cache or has different key functions, or too many single invalidations were queued. */
     INVALIDATION,
 
     /** The node has lost messages, which may have been invalidations. */
@@ -13,5 +13,8 @@ public enum ClearCause
     MEMBER_FAILURE,
 
     /** The node has reached a member that was already publishing while the node was caching. */
-    LATE_CONTACT
+    LATE_CONTACT,
+
+    /** The invalidation of one key has removed several entries, typically because a class has no key function. */
+    AMBIGUOUS_KEY
 }

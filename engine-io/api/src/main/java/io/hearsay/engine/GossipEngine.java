@@ -17,9 +17,9 @@ import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.core.wire.MemberTags;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.launch.DurableView;
 import io.hearsay.internal.launch.EngineInputs;
 import io.hearsay.internal.launch.EngineLauncher;
+import io.hearsay.internal.launch.OwnerView;
 import io.hearsay.internal.node.Node;
 import io.hearsay.internal.node.NodeBuilder;
 import io.hearsay.internal.node.WarmUp;
@@ -51,7 +51,7 @@ public interface GossipEngine extends AutoCloseable
     static GossipEngine launch(final Context context)
     {
         WarmUp.preload(context.inputs, NodeBuilder::new);
-        return new EngineLauncher(context.inputs, null, DurableView.NONE, (resources, engine) -> {}).launch();
+        return new EngineLauncher(context.inputs, null, OwnerView.NONE, (resources, engine) -> {}).launch();
     }
 
     /**

@@ -55,6 +55,7 @@ public final class Warning extends IllegalStateException
         DELIVERY_IMPAIRED(Level.ERROR),
         INVALIDATION_UNCONFIRMED(Level.ERROR),
         CACHE_CONFLICT(Level.WARNING),
+        AMBIGUOUS_CACHE_KEY(Level.WARNING),
 
         // Clients
         CLIENT_DISCONNECTED(Level.ERROR),

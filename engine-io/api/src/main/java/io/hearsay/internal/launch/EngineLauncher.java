@@ -66,7 +66,7 @@ public final class EngineLauncher
     private final Deque<AutoCloseable> undo = new ArrayDeque<>();
     private final EngineInputs inputs;
     private final ErrorHandler errorQueue;
-    private final DurableView durables;
+    private final OwnerView owner;
     private final BiConsumer<EngineResources, LocalEngine> beforeFirstCycle;
 
     /** The selector of the sockets, or null if the network is simulated. */
@@ -85,12 +85,12 @@ public final class EngineLauncher
     public EngineLauncher(
         final EngineInputs inputs,
         final ErrorHandler errorQueue,
-        final DurableView durables,
+        final OwnerView owner,
         final BiConsumer<EngineResources, LocalEngine> beforeFirstCycle)
     {
         this.inputs = inputs;
         this.errorQueue = errorQueue;
-        this.durables = durables;
+        this.owner = owner;
         this.beforeFirstCycle = beforeFirstCycle;
     }
 
@@ -245,7 +245,7 @@ public final class EngineLauncher
                 "META-INF/services if you repackage it."))
             .start(
                 LocalAddress.parseBind(address), resources.directory().path(), inputs.host, resources.errors(),
-                durables);
+                owner);
     }
 
     private static <T> Consumer<T> thenWake(final Consumer<T> input, final Wakeups wakeups)

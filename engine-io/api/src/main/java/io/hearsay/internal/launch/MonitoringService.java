@@ -11,5 +11,5 @@ public interface MonitoringService
 {
     /** Serves the metrics, health probes and status page of the engine in a directory until the result is closed. */
     AutoCloseable start(
-        InetSocketAddress bind, Path directory, EpochClock clock, ErrorHandler errorHandler, DurableView durables);
+        InetSocketAddress bind, Path directory, EpochClock clock, ErrorHandler errorHandler, OwnerView owner);
 }

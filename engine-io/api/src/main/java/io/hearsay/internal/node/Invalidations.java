@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -14,6 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.hearsay.BackPressureException;
@@ -28,6 +30,7 @@ import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.launch.OwnerView;
 import io.hearsay.internal.node.lifecycle.Component;
 import io.hearsay.internal.node.lifecycle.Lifecycle;
 import io.hearsay.internal.node.lifecycle.Lifecycle.Phase;
@@ -46,6 +49,7 @@ public final class Invalidations implements Component
 {
     private static final long FIRST_REPEAT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final int MAX_FAILED = 4_096;
+    private static final int MAX_WARNINGS = 1_024;
     private static final String ANY_IDENTITY = "";
 
     /** Runs the work of the caches that involves application code. It may start only at the conductor's next cycle. */
@@ -65,6 +69,7 @@ public final class Invalidations implements Component
 
     /** The members that may still be writing on the other side of a partition, by node ID. */
     private final Map<Long, Failure> failed = new HashMap<>();
+    private final Set<Map.Entry<Warning.Code, String>> warned = ConcurrentHashMap.newKeySet();
 
     /** Makes {@link #latestReceipt} that of the last invalidation in the ring. */
     private final Object publishing = new Object();
@@ -95,6 +100,8 @@ public final class Invalidations implements Component
     public interface Receiver
     {
         TopicName topic();
+
+        OwnerView.CacheCounts counts();
 
         /** Handles the payload of a message, without the topic's name. */
         void onInvalidation(DirectBuffer buffer, int offset, int length);
@@ -203,10 +210,18 @@ public final class Invalidations implements Component
         return hasContactedMember;
     }
 
-    /** Passes a warning to the node's error handler. */
-    public void warn(final String message)
+    /** Passes a warning to the node's error handler, unless there has been one about the same class or cache. */
+    public void warnOnce(final Warning.Code code, final String subject, final Supplier<String> message)
     {
-        operations.report(new Warning(Warning.Code.CACHE_CONFLICT, message));
+        if (warned.size() < MAX_WARNINGS && warned.add(Map.entry(code, subject)))
+        {
+            operations.report(new Warning(code, message.get()));
+        }
+    }
+
+    List<OwnerView.CacheCounts> counts()
+    {
+        return caches.values().stream().flatMap(List::stream).map(Receiver::counts).toList();
     }
 
     /** Spring and Hibernate ignore the future, and a closed node no longer calls its error handler. */

@@ -34,7 +34,7 @@ import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.host.Host;
-import io.hearsay.internal.launch.DurableView;
+import io.hearsay.internal.launch.OwnerView;
 import io.hearsay.internal.member.MemberSnapshot;
 import io.hearsay.internal.node.callback.CallbackPool;
 import io.hearsay.internal.node.callback.Callbacks;
@@ -208,7 +208,7 @@ public final class Node implements Hearsay
         {
             final ClientContext context = new ClientContext().reattach(true).deliverLocal(true)
                 .errorHandler(callbacks.errors).gapHandler(gaps).requestHandler(responders);
-            durables.start(engine.connect(context, memberMap, durableView()));
+            durables.start(engine.connect(context, memberMap, ownerView()));
             subscriptions.onDurablesChanged();
             responders.requireAuthorized();
             conductor.start(engine.owned() != null, this::abort);
@@ -408,9 +408,9 @@ public final class Node implements Hearsay
         return invalidations;
     }
 
-    public DurableView durableView()
+    public OwnerView ownerView()
     {
-        return new DurableView(durables::statuses, durables::notices);
+        return new OwnerView(durables::statuses, invalidations::counts, durables::notices);
     }
 
     /** Calls an observer now, and on any thread that adds to or removes from {@link #durableSubscriptions()}. */

@@ -11,9 +11,9 @@ import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.engine.EngineResources;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.journal.Journal;
-import io.hearsay.internal.launch.DurableView;
 import io.hearsay.internal.launch.EmbeddedEngine;
 import io.hearsay.internal.launch.EngineLauncher;
+import io.hearsay.internal.launch.OwnerView;
 import io.hearsay.internal.node.callback.Callbacks;
 import io.hearsay.internal.node.callback.DirectCallbacks;
 import io.hearsay.internal.node.callback.Mailbox;
@@ -58,7 +58,7 @@ final class NodeEngine implements Component
      *
      * @return the journal of the node's own engine, or null.
      */
-    Journal connect(final ClientContext context, final MemberMap members, final DurableView durables)
+    Journal connect(final ClientContext context, final MemberMap members, final OwnerView owner)
     {
         final Host host = options.host();
         if (options.engine() == null)
@@ -72,7 +72,7 @@ final class NodeEngine implements Component
         final EngineResources[] launched = new EngineResources[1];
         try
         {
-            owned = new EngineLauncher(options.engine(), errors, durables, (resources, local) ->
+            owned = new EngineLauncher(options.engine(), errors, owner, (resources, local) ->
             {
                 resources.counterReader().set(EngineField.NODE_STATE, NodeState.SYNCING.ordinal());
                 attachment[0] = new Attachment(

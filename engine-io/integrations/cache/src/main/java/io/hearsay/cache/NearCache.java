@@ -1,6 +1,7 @@
 package io.hearsay.cache;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -34,8 +35,9 @@ import org.jspecify.annotations.Nullable;
  * Configure an expiry as well, for changes by processes that are not members or that never made contact with one.
  * <p>
  * Any object can be a key, and an invalidation removes every equal key. Other members can tell strings, numbers, enums,
- * UUIDs, dates and times apart, and also lists, sets, maps and records of those. They invalidate all keys that differ
- * only in objects of other classes together.
+ * UUIDs, dates and times apart, and also lists, sets, maps and records of those. Any other class needs a
+ * {@link KeyFunction}. Without one, they invalidate all keys that differ only in such objects together, and the node
+ * warns once about the class.
  *
  * @param <K> the type of the keys.
  * @param <V> the type of the values.
@@ -51,12 +53,18 @@ public interface NearCache<K, V> extends AutoCloseable
      * @param name    the name that identifies the cache on all members.
      * @param builder the size limit and expiry. It must not use weak keys. Its weigher and listeners must not use
      *     this cache.
+     * @param keyFunctions the functions for the application's key classes.
      * @return the cache.
+     * @throws IllegalArgumentException if a class has several key functions.
      * @throws NodeClosedException if the node is closed.
      */
-    static <K, V> NearCache<K, V> create(final Hearsay node, final String name, final Caffeine<Object, Object> builder)
+    static <K, V> NearCache<K, V> create(
+        final Hearsay node,
+        final String name,
+        final Caffeine<Object, Object> builder,
+        final KeyFunction<?>... keyFunctions)
     {
-        return new InvalidatedCache<>(node, name, builder.build(), key -> key);
+        return new InvalidatedCache<>(node, name, builder.build(), key -> key, List.of(keyFunctions));
     }
 
     /**

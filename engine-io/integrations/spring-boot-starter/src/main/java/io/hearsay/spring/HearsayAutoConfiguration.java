@@ -8,9 +8,10 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.CaffeineSpec;
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
+import io.hearsay.cache.KeyFunction;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.cache.CacheSettings;
-import io.hearsay.internal.launch.DurableView;
+import io.hearsay.internal.launch.OwnerView;
 import io.hearsay.internal.metrics.StatusPage;
 import io.hearsay.internal.node.Node;
 import io.hearsay.internal.node.NodeBuilder;
@@ -126,9 +127,9 @@ public final class HearsayAutoConfiguration
 
     /** Hibernate's cache finds its settings and the node among the beans. */
     @Bean
-    CacheSettings hearsayCacheSettings(final Environment environment)
+    CacheSettings hearsayCacheSettings(final Environment environment, final ObjectProvider<KeyFunction<?>> functions)
     {
-        return HearsayOptions.cacheSettings(environment);
+        return HearsayOptions.cacheSettings(environment).withKeyFunctions(functions.stream().toList());
     }
 
     @Bean
@@ -266,8 +267,8 @@ public final class HearsayAutoConfiguration
         {
             return new HearsayEndpoint(SingletonSupplier.of(() ->
             {
-                final DurableView durables = Node.of(node).durableView();
-                return new StatusPage(GossipEngine.of(node).directory(), System::currentTimeMillis, durables);
+                final OwnerView owner = Node.of(node).ownerView();
+                return new StatusPage(GossipEngine.of(node).directory(), System::currentTimeMillis, owner);
             }));
         }
     }

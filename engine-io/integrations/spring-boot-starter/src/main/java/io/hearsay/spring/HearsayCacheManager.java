@@ -153,7 +153,8 @@ public final class HearsayCacheManager extends CaffeineCacheManager
         }
 
         disconnect(name);
-        final HearsayCache cache = new HearsayCache(node, name, entries, loader, isAllowNullValues(), transactions);
+        final HearsayCache cache =
+            new HearsayCache(node, name, entries, loader, isAllowNullValues(), settings.keyFunctions(), transactions);
         caches.put(name, cache);
         observers.forEach(observer -> observer.accept(name, cache.nearCache()));
         return cache;

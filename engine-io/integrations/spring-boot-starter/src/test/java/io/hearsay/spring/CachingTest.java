@@ -18,9 +18,11 @@ import java.util.stream.IntStream;
 import io.hearsay.Codec;
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
+import io.hearsay.cache.KeyFunction;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.keys.KeyTable;
+import io.hearsay.internal.metrics.StatusPage;
 import io.hearsay.internal.node.Node;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.AfterEach;
@@ -40,18 +42,25 @@ import org.springframework.cache.annotation.CachingConfigurer;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.caffeine.CaffeineCache;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
+import org.springframework.cache.interceptor.SimpleKey;
 import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.data.domain.Limit;
+import org.springframework.data.domain.PageRequest;
+import org.springframework.data.domain.Pageable;
+import org.springframework.data.domain.Sort;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.util.ClassUtils;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -163,7 +172,7 @@ class CachingTest
     }
 
     @Test
-    void shouldKeepADirectPutUntilAMemberPutsAnotherValue()
+    void shouldTreatEveryDirectPutAsAWrite()
     {
         startPrices("hearsay.cache.await=30s");
         startPrices("hearsay.cache.await=30s");
@@ -172,22 +181,52 @@ class CachingTest
         for (final Consumer<Runnable> scope :
             List.<Consumer<Runnable>>of(Runnable::run, body -> transaction(status -> body.run())))
         {
-            scope.accept(() ->
-            {
-                assertNull(a.get(1));
-                CompletableFuture.runAsync(() -> b.put(1, new Product(1, Size.LARGE))).join();
-                a.put(1, new Product(1, Size.LARGE));
-            });
-            assertEquals(new Product(1, Size.LARGE), a.get(1, Product.class));
-            assertEquals(new Product(1, Size.LARGE), b.get(1, Product.class));
+            b.get(1, () -> "same");
+            scope.accept(() -> a.put(1, "same"));
+            assertEquals("same", a.get(1, String.class));
+            assertNull(b.get(1));
 
-            scope.accept(() -> a.put(1, new Product(2, Size.LARGE)));
-            assertNull(b.get(1));
-            a.put(1, new Product(3, Size.LARGE));
-            b.put(1, new Product(2, Size.LARGE)); // This load has raced with the last write.
-            assertNull(a.get(1));
-            assertNull(b.get(1));
+            a.put(1, "new");
+            b.put(1, "same"); // This load has raced with the last write.
+            assertNull(a.get(1, () -> null));
+            assertNull(b.get(1, () -> null));
         }
+    }
+
+    @Test
+    void shouldDistinguishSpringsKeysAndThoseWithAKeyFunction()
+    {
+        startPrices("hearsay.cache.await=30s");
+        startPrices();
+        final Cache a = applications.get(0).getBean(CacheManager.class).getCache("manual");
+        final Cache b = applications.get(1).getBean(CacheManager.class).getCache("manual");
+        final List<Object> keys = List.of(
+            SimpleKey.EMPTY, PageRequest.of(0, 5), PageRequest.of(1, 5), PageRequest.of(1, 5, Sort.by("id")),
+            Sort.by("id"), Sort.by("id").descending(), Pageable.unpaged(), Limit.of(1), Limit.of(2),
+            new SimpleKey("a", Limit.unlimited()), ClassUtils.getMethod(Prices.class, "clear"),
+            new SimpleKey(1, Path.of("a")), new SimpleKey(1, Path.of("b")));
+        a.clear();
+        for (final Object key : keys)
+        {
+            keys.forEach(each -> b.get(each, () -> "value"));
+            a.evict(key);
+            assertEquals(List.of(key), keys.stream().filter(each -> b.get(each) == null).toList());
+        }
+        assertFalse(ERRORS.toString().contains("KeyFunction"), ERRORS::toString);
+    }
+
+    @Test
+    void shouldServeTheCountsOfACacheWithTheNodesMetrics() throws IOException
+    {
+        final Cache cache = start().getBean(CacheManager.class).getCache("c");
+        IntStream.range(0, 3).forEach(i -> cache.get(1, () -> "value"));
+        cache.clear();
+
+        final String metrics = new StatusPage(
+            GossipEngine.of(node(0)).directory(), System::currentTimeMillis, Node.of(node(0)).ownerView()).metrics();
+
+        assertTrue(metrics.contains("hearsay_cache_reads_total{cache=\"c\",result=\"hit\"} 2"), metrics);
+        assertTrue(metrics.contains("hearsay_cache_clears_total{cache=\"c\",cause=\"invalidation\"} 1"), metrics);
     }
 
     @Test
@@ -237,17 +276,17 @@ class CachingTest
     }
 
     @Test
-    void shouldWarnOnlyAboutDirectPutsThatKeepEvictingEachOther() throws InterruptedException
+    void shouldWarnOnlyAboutDirectPutsThatFollowAMiss() throws InterruptedException
     {
         startPrices("hearsay.cache.await=30s");
         startPrices("hearsay.cache.await=30s");
-        for (final String name : List.of("updated", "timestamped"))
+        for (final String name : List.of("updated", "loaded"))
         {
             for (int i = 0; i < 20; i++)
             {
                 final Cache cache = applications.get(i % 2).getBean(CacheManager.class).getCache(name);
-                cache.get("key");
-                cache.put("key", name.equals("updated") ? i / 2 : i);
+                cache.get(name.equals("updated") ? "another key" : "key");
+                cache.put("key", i);
             }
         }
 
@@ -256,7 +295,7 @@ class CachingTest
         {
             error = ERRORS.take().getMessage();
         }
-        assertTrue(error.startsWith("The members") && error.contains("timestamped"), error);
+        assertTrue(error.contains("get(key, loader)") && error.contains("loaded"), error);
     }
 
     @Test
@@ -536,6 +575,12 @@ class CachingTest
         HearsayBuilder builder()
         {
             return Hearsay.builder().onError(ERRORS::add);
+        }
+
+        @Bean
+        KeyFunction<Path> pathKeys()
+        {
+            return new KeyFunction<>(Path.class, Path::toString);
         }
 
         @Bean

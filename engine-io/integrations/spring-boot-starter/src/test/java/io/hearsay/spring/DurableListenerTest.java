@@ -125,7 +125,7 @@ class DurableListenerTest
             final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
             new HearsayMetrics(node).bindTo(registry);
             final StatusPage page =
-                new StatusPage(GossipEngine.of(node).directory(), Host.REAL, node.durableView());
+                new StatusPage(GossipEngine.of(node).directory(), Host.REAL, node.ownerView());
             topic(context).publish("order");
             Await.until(() -> node.durableSubscriptions().get(0).retryCount() > 1, "the retries");
 

@@ -1,10 +1,12 @@
 package io.hearsay.internal.cache;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.CaffeineSpec;
+import io.hearsay.cache.KeyFunction;
 
 /**
  * The settings that the caches of Spring and Hibernate have in common.
@@ -12,8 +14,9 @@ import com.github.benmanes.caffeine.cache.CaffeineSpec;
  * @param spec the Caffeine specification of every cache that has none of its own.
  * @param specs the specifications by cache name.
  * @param await the longest time for which a change waits until the other members have applied it, or zero.
+ * @param keyFunctions the functions for the application's key classes.
  */
-public record CacheSettings(String spec, Map<String, String> specs, Duration await)
+public record CacheSettings(String spec, Map<String, String> specs, Duration await, List<KeyFunction<?>> keyFunctions)
 {
     public static final String SPEC = "hearsay.cache.spec";
     public static final String SPECS = "hearsay.cache.specs";
@@ -24,12 +27,23 @@ public record CacheSettings(String spec, Map<String, String> specs, Duration awa
     public CacheSettings
     {
         specs = Map.copyOf(specs);
+        keyFunctions = List.copyOf(Fingerprints.byClassName(keyFunctions).values());
         parse(spec);
         specs.values().forEach(CacheSettings::parse);
         if (await.isNegative())
         {
             throw new IllegalArgumentException("Invalid " + AWAIT + "=" + await + ": it must not be negative.");
         }
+    }
+
+    public CacheSettings(final String spec, final Map<String, String> specs, final Duration await)
+    {
+        this(spec, specs, await, List.of());
+    }
+
+    public CacheSettings withKeyFunctions(final List<KeyFunction<?>> functions)
+    {
+        return new CacheSettings(spec, specs, await, functions);
     }
 
     public Caffeine<Object, Object> builder(final String name)

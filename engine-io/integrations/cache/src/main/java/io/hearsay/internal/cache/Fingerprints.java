@@ -16,18 +16,22 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+
+import io.hearsay.cache.KeyFunction;
 
 /**
  * Computes a hash of a cache key that is the same for equal keys in all JVMs, which {@link Object#hashCode()} is not.
  * It covers only the parts whose <code>equals</code> is known. Any other part counts as a constant, so keys that differ
  * only in such parts invalidate each other on other members. Thread-safe.
- *
- * @param unwrapper returns the contents of a framework's key class, or its argument for any other object.
  */
-record Fingerprints(UnaryOperator<Object> unwrapper)
+final class Fingerprints
 {
+    /** Must change whenever a release changes the fingerprint of any key, including through an unwrapper. */
+    private static final long VERSION = 1;
     private static final long UNKNOWN = 0;
     private static final long MULTIPLIER = 0x9E37_79B9_7F4A_7C15L;
 
@@ -49,7 +53,80 @@ record Fingerprints(UnaryOperator<Object> unwrapper)
         }
     };
 
+    private final UnaryOperator<Object> unwrapper;
+    private final List<KeyFunction<?>> functions;
+    private final Consumer<Class<?>> onUnknown;
+    private final int scheme;
+
+    /**
+     * Creates an instance.
+     *
+     * @param unwrapper returns the contents of a framework's key class, or its argument for any other object.
+     * @param onUnknown receives the class of every part that counts as a constant.
+     */
+    Fingerprints(
+        final UnaryOperator<Object> unwrapper, final List<KeyFunction<?>> functions, final Consumer<Class<?>> onUnknown)
+    {
+        final Map<String, KeyFunction<?>> sorted = byClassName(functions);
+        this.unwrapper = unwrapper;
+        this.functions = List.copyOf(sorted.values());
+        this.onUnknown = onUnknown;
+        scheme = (int)add(VERSION, ofText(String.join(",", sorted.keySet())));
+    }
+
+    /** Sorts key functions, so that all members select the same function for a key that has several supertypes. */
+    static Map<String, KeyFunction<?>> byClassName(final List<KeyFunction<?>> functions)
+    {
+        final Map<String, KeyFunction<?>> sorted = new TreeMap<>();
+        for (final KeyFunction<?> function : functions)
+        {
+            if (sorted.put(function.type().getName(), function) != null)
+            {
+                throw new IllegalArgumentException(
+                    "There are several key functions for " + function.type().getName() + ". Keep only one.");
+            }
+        }
+        return sorted;
+    }
+
+    /** Returns a number that is equal on the members whose fingerprints are comparable. */
+    int scheme()
+    {
+        return scheme;
+    }
+
     long of(final Object key)
+    {
+        for (final KeyFunction<?> function : functions)
+        {
+            if (function.type().isInstance(key))
+            {
+                return ofResult(function, key);
+            }
+        }
+        return ofBuiltIn(key);
+    }
+
+    private <T> long ofResult(final KeyFunction<T> function, final Object key)
+    {
+        try
+        {
+            final Object result = function.function().apply(function.type().cast(key));
+            return function.type().isInstance(result) ? ofBuiltIn(result) : of(result);
+        }
+        catch (final RuntimeException ignore) // A commit must still send this invalidation and the following ones.
+        {
+            return ofUnknown(key);
+        }
+    }
+
+    private long ofUnknown(final Object key)
+    {
+        onUnknown.accept(key.getClass());
+        return UNKNOWN;
+    }
+
+    private long ofBuiltIn(final Object key)
     {
         if (key instanceof String text)
         {
@@ -78,6 +155,7 @@ record Fingerprints(UnaryOperator<Object> unwrapper)
         }
         return key instanceof Enum<?> constant ? constant.name() :
             key instanceof Class<?> type ? type.getName() :
+            key instanceof Method method ? method.getDeclaringClass().getName() + '.' + method.getName() :
             key instanceof BigDecimal number ? number.stripTrailingZeros() :
             key instanceof Date date ? date.getTime() :
             key instanceof URI uri ? uri.toString().toLowerCase(Locale.ROOT) : null;
@@ -111,7 +189,7 @@ record Fingerprints(UnaryOperator<Object> unwrapper)
     private long ofOther(final Object key)
     {
         final Object contents = unwrapper.apply(key);
-        return contents != key ? of(contents) : key instanceof Record ? ofRecord(key) : UNKNOWN;
+        return contents != key ? of(contents) : key instanceof Record ? ofRecord(key) : ofUnknown(key);
     }
 
     /** A record may define its own equality. Its hash code then differs from the one that the JDK generates. */
@@ -130,12 +208,12 @@ record Fingerprints(UnaryOperator<Object> unwrapper)
         }
         catch (final ReflectiveOperationException ignore) // An accessor has thrown an exception.
         {
-            return UNKNOWN;
+            return ofUnknown(key);
         }
-        return generatedHashCode == key.hashCode() && hash != 1 ? hash : UNKNOWN;
+        return generatedHashCode == key.hashCode() && hash != 1 ? hash : ofUnknown(key);
     }
 
-    static long ofText(final String text)
+    private static long ofText(final String text)
     {
         long hash = 2;
         for (int i = 0; i < text.length(); i++)
@@ -145,7 +223,7 @@ record Fingerprints(UnaryOperator<Object> unwrapper)
         return hash;
     }
 
-    static long add(final long hash, final long value)
+    private static long add(final long hash, final long value)
     {
         final long product = (hash * MULTIPLIER + value) * MULTIPLIER;
         return product ^ product >>> Integer.SIZE;

@@ -19,16 +19,19 @@ import io.hearsay.BackPressureException;
 import io.hearsay.ClearCause;
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayFixture;
+import io.hearsay.cache.KeyFunction;
 import io.hearsay.cache.NearCache;
 import io.hearsay.cache.NearCacheStats;
 import io.hearsay.internal.core.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests races and keys on real threads. The test kit checks the cache under network faults. */
@@ -95,9 +98,9 @@ class NearCacheTest extends HearsayFixture
         return node;
     }
 
-    private static <K> NearCache<K, String> cache(final Hearsay node)
+    private static <K> NearCache<K, String> cache(final Hearsay node, final KeyFunction<?>... functions)
     {
-        return NearCache.create(synced(node), "c", Caffeine.newBuilder());
+        return NearCache.create(synced(node), "c", Caffeine.newBuilder(), functions);
     }
 
     @Test
@@ -208,7 +211,7 @@ class NearCacheTest extends HearsayFixture
     @Test
     void shouldDeriveTheSameFingerprintForEqualKeysInEveryJvm()
     {
-        final Fingerprints fingerprints = new Fingerprints(key -> key);
+        final Fingerprints fingerprints = new Fingerprints(key -> key, List.of(), type -> {});
 
         assertEquals(
             -9_006_216_712_480_414_694L,
@@ -242,6 +245,45 @@ class NearCacheTest extends HearsayFixture
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, true, 999, 0", "false, false, 0, 1", "true, false, 0, 0", "false, true, 0, 0"})
+    void shouldKeepTheOtherKeysOfAClassOnlyIfBothMembersHaveAKeyFunction(
+        final boolean hasWriterFunction, final boolean hasReaderFunction, final long size, final long ambiguousCount)
+    {
+        final KeyFunction<Customer> function = new KeyFunction<>(Customer.class, customer -> customer.id);
+        final NearCache<Object, String> a = hasWriterFunction ? cache(join("a"), function) : cache(join("a"));
+        final NearCache<Object, String> b = hasReaderFunction ? cache(join("b"), function) : cache(join("b"));
+        a.invalidate("Starts the stream, which may clear the other cache.");
+        assertTrue(a.awaitInvalidations(LONG));
+        IntStream.range(0, 1_000).forEach(id -> b.get(List.of(new Customer(id, "old name")), key -> "old"));
+
+        a.invalidate(List.of(new Customer(7, "new name")));
+
+        assertTrue(a.awaitInvalidations(LONG));
+        assertNull(b.getIfPresent(List.of(new Customer(7, "old name"))));
+        assertEquals(size, b.stats().size());
+        assertEquals(ambiguousCount, b.stats().clears().get(ClearCause.AMBIGUOUS_KEY));
+    }
+
+    @Test
+    void shouldWarnOncePerClassWithoutAWorkingKeyFunction()
+    {
+        final Hearsay node = build("a", context -> context);
+        final KeyFunction<Order> failing = new KeyFunction<>(Order.class, order -> order.note.length());
+        for (final String name : List.of("first", "second"))
+        {
+            final NearCache<Object, String> cache = NearCache.create(node, name, Caffeine.newBuilder());
+            Stream.of(new Key(Region.EUROPE, Set.of(1)), new Customer(1, ""), List.of(new Customer(2, "")))
+                .forEach(key -> cache.get(key, ignore -> "value"));
+        }
+        cache(node.start(), failing).invalidate(new Order(1, null));
+
+        awaitError(Order.class.getName());
+        awaitError(Customer.class.getName());
+        assertEquals(2, errors.stream().filter(error -> error.getMessage().contains("KeyFunction")).count());
+        assertThrows(IllegalArgumentException.class, () -> cache(node, failing, failing));
+    }
+
     @Test
     void shouldNeverReadAnOldValueAfterAwaitingTheInvalidation()
     {
@@ -269,7 +311,7 @@ class NearCacheTest extends HearsayFixture
         assertEquals(
             new NearCacheStats(1, 1, 0, 1, 0, 0, Map.of(
                 ClearCause.INVALIDATION, 1L, ClearCause.GAP, 0L, ClearCause.MEMBER_FAILURE, 0L,
-                ClearCause.LATE_CONTACT, 0L)),
+                ClearCause.LATE_CONTACT, 0L, ClearCause.AMBIGUOUS_KEY, 0L)),
             cache.stats());
     }
 

@@ -163,7 +163,7 @@ public final class HearsayRegionFactory extends RegionFactoryTemplate
     {
         verifyStarted();
         final String name = config.getRegionName();
-        final RegionStorage storage = new RegionStorage(node, name, settings.builder(name), settings.await());
+        final RegionStorage storage = new RegionStorage(node, name, settings);
         return new Region(config, this, storage, getImplicitCacheKeysFactory(), context);
     }
 

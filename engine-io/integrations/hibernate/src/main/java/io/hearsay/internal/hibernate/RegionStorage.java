@@ -3,8 +3,8 @@ package io.hearsay.internal.hibernate;
 import java.time.Duration;
 import java.util.Arrays;
 
-import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hearsay.Hearsay;
+import io.hearsay.internal.cache.CacheSettings;
 import io.hearsay.internal.cache.InvalidatedCache;
 import org.hibernate.cache.internal.BasicCacheKeyImplementation;
 import org.hibernate.cache.internal.CacheKeyImplementation;
@@ -21,10 +21,12 @@ final class RegionStorage implements DomainDataStorageAccess
     private final InvalidatedCache<Object, Object> cache;
     private final Duration await;
 
-    RegionStorage(final Hearsay node, final String name, final Caffeine<Object, Object> builder, final Duration await)
+    RegionStorage(final Hearsay node, final String name, final CacheSettings settings)
     {
-        cache = new InvalidatedCache<>(node, "hibernate." + name, builder.build(), RegionStorage::contentsOf);
-        this.await = await;
+        cache = new InvalidatedCache<>(
+            node, "hibernate." + name, settings.builder(name).build(), RegionStorage::contentsOf,
+            settings.keyFunctions());
+        await = settings.await();
     }
 
     /** The IDs in Hibernate's keys are disassembled, so they consist of basic values and arrays. */

@@ -3,8 +3,8 @@ package io.hearsay.internal.metrics;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 
-import io.hearsay.internal.launch.DurableView;
 import io.hearsay.internal.launch.MonitoringService;
+import io.hearsay.internal.launch.OwnerView;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
 
@@ -17,8 +17,8 @@ public final class HttpMonitoring implements MonitoringService
         final Path directory,
         final EpochClock clock,
         final ErrorHandler errorHandler,
-        final DurableView durables)
+        final OwnerView owner)
     {
-        return MetricsServer.start(bind, directory, clock, errorHandler, durables);
+        return MetricsServer.start(bind, directory, clock, errorHandler, owner);
     }
 }

@@ -6,7 +6,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-import io.hearsay.internal.launch.DurableView;
+import io.hearsay.internal.launch.OwnerView;
 import io.hearsay.internal.net.LocalAddress;
 import io.prometheus.metrics.config.PrometheusProperties;
 import io.prometheus.metrics.exporter.common.PrometheusScrapeHandler;
@@ -32,7 +32,7 @@ public final class MetricsServer implements AutoCloseable
     public static MetricsServer start(
         final InetSocketAddress bind, final Path directory, final EpochClock clock, final ErrorHandler errorHandler)
     {
-        return start(bind, directory, clock, errorHandler, DurableView.NONE);
+        return start(bind, directory, clock, errorHandler, OwnerView.NONE);
     }
 
     static MetricsServer start(
@@ -40,13 +40,13 @@ public final class MetricsServer implements AutoCloseable
         final Path directory,
         final EpochClock clock,
         final ErrorHandler errorHandler,
-        final DurableView durables)
+        final OwnerView owner)
     {
         final PrometheusRegistry registry = new PrometheusRegistry();
         registry.register(new EngineCollector(directory, clock, errorHandler));
-        registry.register((MultiCollector)() -> DurableMetrics.of(durables));
+        registry.register((MultiCollector)() -> OwnerMetrics.of(owner));
         final PrometheusScrapeHandler scrapes = new PrometheusScrapeHandler(properties(), registry);
-        final StatusPage page = new StatusPage(directory, clock, durables);
+        final StatusPage page = new StatusPage(directory, clock, owner);
         final HttpListener.Handler handler = request ->
         {
             if (!isHostAllowed(bind, request))

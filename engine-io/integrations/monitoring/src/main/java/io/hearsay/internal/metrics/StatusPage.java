@@ -11,7 +11,7 @@ import java.util.StringJoiner;
 import java.util.function.Predicate;
 
 import io.hearsay.internal.core.counters.NodeState;
-import io.hearsay.internal.launch.DurableView;
+import io.hearsay.internal.launch.OwnerView;
 import io.hearsay.internal.status.EngineHeadline;
 import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.ErrorEntry;
@@ -31,19 +31,19 @@ public final class StatusPage
 {
     private final Path directory;
     private final EpochClock clock;
-    private final DurableView durables;
+    private final OwnerView owner;
     private final Inventory inventory;
 
     public StatusPage(final Path directory, final EpochClock clock)
     {
-        this(directory, clock, DurableView.NONE);
+        this(directory, clock, OwnerView.NONE);
     }
 
-    public StatusPage(final Path directory, final EpochClock clock, final DurableView durables)
+    public StatusPage(final Path directory, final EpochClock clock, final OwnerView owner)
     {
         this.directory = directory;
         this.clock = clock;
-        this.durables = durables;
+        this.owner = owner;
         inventory = new Inventory(directory);
     }
 
@@ -96,7 +96,7 @@ public final class StatusPage
             final ByteArrayOutputStream text = new ByteArrayOutputStream();
             final PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
             writer.write(text, EngineMetrics.of(status, clock.time()));
-            writer.write(text, DurableMetrics.of(durables));
+            writer.write(text, OwnerMetrics.of(owner));
             return text.toString(UTF_8);
         }
     }
@@ -120,7 +120,7 @@ public final class StatusPage
             if (isLive)
             {
                 final StringJoiner health = new StringJoiner("; ").add(HealthLine.of(status, nowMs));
-                durables.notices().get().forEach(health::add);
+                owner.notices().get().forEach(health::add);
                 lines.add(health.toString());
                 isReady = HealthLine.state(status) == NodeState.RUNNING;
             }

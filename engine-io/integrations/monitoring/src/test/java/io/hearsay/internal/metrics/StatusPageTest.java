@@ -15,12 +15,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
+import io.hearsay.ClearCause;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.wire.MemberEntry;
+import io.hearsay.internal.launch.OwnerView;
 import org.agrona.concurrent.SystemEpochClock;
 import org.agrona.concurrent.errors.DistinctErrorLog;
 import org.junit.jupiter.api.Tag;
@@ -111,6 +113,7 @@ class StatusPageTest
                 "lag: |1.2K||5",
                 "limit: slow limits throughput: publishing waited for this member 100% of the time.",
                 "topics: " + HOSTILE,
+                "caches: " + HOSTILE + "|0|never|75%|14|6",
                 "tables: " + HOSTILE + "|2K|3 MiB|9%",
                 "capacity: Tables: 3 MiB of 32 MiB",
                 "time axis: \u221260 s|\u221230 s|now",
@@ -152,7 +155,11 @@ class StatusPageTest
     /** Serves the page of a busy engine inside <code>frames.html</code>, and returns the report of that file. */
     private String measure(final Path browser, final EngineFileFixture engine) throws Exception
     {
-        final StatusPage page = new StatusPage(directory, () -> EngineFileFixture.START_MS);
+        final OwnerView.CacheCounts cache =
+            new OwnerView.CacheCounts(HOSTILE, 3, 1, 7, Map.of(ClearCause.GAP, 1L, ClearCause.INVALIDATION, 2L));
+        final StatusPage page = new StatusPage(
+            directory, () -> EngineFileFixture.START_MS,
+            new OwnerView(List::of, () -> List.of(cache, cache), List::of));
         final AtomicLong scrapeCount = new AtomicLong();
         final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         serve(server, "/", StatusPage::html);

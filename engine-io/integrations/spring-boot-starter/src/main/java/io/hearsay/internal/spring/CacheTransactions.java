@@ -11,7 +11,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 
 import io.hearsay.internal.cache.InvalidatedCache;
-import io.hearsay.internal.cache.ValueDigest;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.Ordered;
@@ -44,11 +43,10 @@ public final class CacheTransactions implements TransactionExecutionListener
      *
      * @param value the value, or null if the key was evicted.
      * @param stamp a stamp from before the value was obtained.
-     * @param isDirect true if the application has put the value itself, so it may only have read it.
      */
-    record Entry(Object value, long stamp, boolean isWritten, boolean isDirect)
+    record Entry(Object value, long stamp, boolean isWritten)
     {
-        static final Entry EVICTED = new Entry(null, InvalidatedCache.NO_STAMP, true, false);
+        static final Entry EVICTED = new Entry(null, InvalidatedCache.NO_STAMP, true);
     }
 
     /** What a transaction has done to one cache. */
@@ -90,7 +88,7 @@ public final class CacheTransactions implements TransactionExecutionListener
             if (own.entries.size() < MAX_ENTRIES)
             {
                 own.entries.merge(key, entry, (old, added) ->
-                    new Entry(added.value, added.stamp, old.isWritten || added.isWritten, added.isDirect));
+                    new Entry(added.value, added.stamp, old.isWritten || added.isWritten));
             }
             else if (entry.isWritten)
             {
@@ -208,9 +206,8 @@ public final class CacheTransactions implements TransactionExecutionListener
             {
                 if (entry.isWritten)
                 {
-                    final long digest = entry.isDirect ? ValueDigest.of(entry.value) : ValueDigest.NONE;
-                    final Object value = cache.isCurrent(key, digest, entry.stamp) ? entry.value : null;
-                    writes.add(() -> cache.write(key, value, digest, beginStamp, InvalidatedCache.Races.OTHER_THREADS));
+                    final Object value = cache.isCurrent(key, entry.stamp) ? entry.value : null;
+                    writes.add(() -> cache.write(key, value, beginStamp));
                 }
                 else
                 {

@@ -8,7 +8,7 @@ import java.util.function.ToDoubleFunction;
 
 import io.hearsay.DurableSubscriptionStatus;
 import io.hearsay.Hearsay;
-import io.hearsay.internal.metrics.DurableMetrics;
+import io.hearsay.internal.metrics.OwnerMetrics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -43,9 +43,9 @@ public final class DurableMeters
         final ToDoubleFunction<Hearsay> retries = reader(tags, DurableSubscriptionStatus::retryCount);
         return List.of(
             TimeGauge.builder("hearsay.subscription.lag", node, TimeUnit.MILLISECONDS, lagMs)
-                .tags(tags).description(DurableMetrics.LAG_HELP).register(registry),
+                .tags(tags).description(OwnerMetrics.LAG_HELP).register(registry),
             FunctionCounter.builder("hearsay.subscription.retries", node, retries)
-                .tags(tags).description(DurableMetrics.RETRIES_HELP).register(registry));
+                .tags(tags).description(OwnerMetrics.RETRIES_HELP).register(registry));
     }
 
     private static ToDoubleFunction<Hearsay> reader(

@@ -1,7 +1,7 @@
 package io.hearsay.internal.spring;
 
-import java.lang.reflect.Field;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -11,16 +11,14 @@ import java.util.function.Supplier;
 
 import com.github.benmanes.caffeine.cache.CacheLoader;
 import io.hearsay.Hearsay;
+import io.hearsay.cache.KeyFunction;
 import io.hearsay.internal.cache.InvalidatedCache;
-import io.hearsay.internal.cache.InvalidatedCache.Races;
-import io.hearsay.internal.cache.ValueDigest;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.node.Invalidations;
 import io.hearsay.internal.node.Node;
 import io.hearsay.internal.spring.CacheTransactions.Entry;
 import io.hearsay.internal.spring.CacheTransactions.Transaction;
 import org.springframework.cache.caffeine.CaffeineCache;
-import org.springframework.cache.interceptor.SimpleKey;
-import org.springframework.util.ReflectionUtils;
 
 import static java.util.Objects.requireNonNullElseGet;
 
@@ -28,18 +26,12 @@ import static java.util.Objects.requireNonNullElseGet;
  * Adapts an {@link InvalidatedCache} to Spring. Spring calls <code>put</code> both for <code>@Cacheable</code> and for
  * <code>@CachePut</code>, and only after the annotated method has run. The {@link HearsayCacheInterceptor} therefore
  * gives each invocation its own adapter, which knows the kind of the operation and has a stamp from before the method.
- * Any other put may be a write, so it invalidates the key on the members that have not put the same value.
+ * Any other put counts as a write, so it invalidates the key on the other members.
  */
 public final class HearsayCache extends CaffeineCache
 {
     private static final int MAX_MISSES = 20_000;
     private static final long ANY_THREAD = 0;
-    private static final Field KEY_PARAMETERS = ReflectionUtils.findField(SimpleKey.class, "params");
-
-    static
-    {
-        ReflectionUtils.makeAccessible(KEY_PARAMETERS);
-    }
 
     private final InvalidatedCache<Object, Object> cache;
     private final Invalidations invalidations;
@@ -72,13 +64,13 @@ public final class HearsayCache extends CaffeineCache
         final com.github.benmanes.caffeine.cache.Cache<Object, Object> entries,
         final CacheLoader<Object, Object> loader,
         final boolean allowsNulls,
+        final List<KeyFunction<?>> keyFunctions,
         final CacheTransactions transactions)
     {
         super(name, entries, allowsNulls);
         this.loader = loader;
         this.transactions = transactions;
-        cache = new InvalidatedCache<>(
-            node, name, entries, key -> key instanceof SimpleKey ? ReflectionUtils.getField(KEY_PARAMETERS, key) : key);
+        cache = new InvalidatedCache<>(node, name, entries, SpringKeys::contentsOf, keyFunctions);
         invalidations = Node.of(node).invalidations();
         use = Use.DIRECT;
         misses = new LinkedHashMap<>(16, 0.75f, true);
@@ -180,7 +172,7 @@ public final class HearsayCache extends CaffeineCache
         final Object value = source.apply(key);
         if (value != null)
         {
-            transaction.put(cache, key, new Entry(value, loadStamp, false, false));
+            transaction.put(cache, key, new Entry(value, loadStamp, false));
         }
         return value;
     }
@@ -217,32 +209,33 @@ public final class HearsayCache extends CaffeineCache
     public void put(final Object key, final Object value)
     {
         final Object stored = toStoreValue(value);
-        final long digest = use == Use.DIRECT ? ValueDigest.of(stored) : ValueDigest.NONE;
         final Long missStamp = use == Use.DIRECT ? pollMiss(key) : null;
-        final long valueStamp = use == Use.DIRECT ? requireNonNullElseGet(missStamp, cache::stamp) : stamp;
+        final long valueStamp = use == Use.DIRECT ? requireNonNullElseGet(missStamp, cache::latestStamp) : stamp;
         if (missStamp != null)
         {
-            cache.onReloaded(key, digest);
+            invalidations.warnOnce(Warning.Code.CACHE_CONFLICT, getName(), () -> "A put into the cache " + getName() +
+                " has followed a miss. Every put invalidates its key, so members that load values in this way keep " +
+                "evicting each other's values. Load values with get(key, loader) or @Cacheable instead.");
         }
 
         final Transaction transaction = transactions.current();
         if (transaction != null)
         {
             final boolean isWritten = use != Use.CACHEABLE;
-            transaction.put(
-                cache, key, new Entry(stored, isWritten ? cache.stamp() : valueStamp, isWritten, use == Use.DIRECT));
+            transaction.put(cache, key, new Entry(stored, isWritten ? cache.stamp() : valueStamp, isWritten));
         }
         else if (use == Use.CACHEABLE)
         {
             cache.putLoaded(key, stored, valueStamp);
         }
+        else if (use == Use.ASYNC_CACHE_PUT)
+        {
+            cache.putWritten(key, stored, valueStamp);
+            transactions.await(cache);
+        }
         else
         {
-            // A single node keeps every direct put, as Caffeine does. In a cluster, the outcome of a race must not
-            // depend on the member on which the other change was made.
-            final boolean canBeOutdated = use == Use.CACHE_PUT || missStamp != null && invalidations.isClustered();
-            cache.write(key, stored, digest, valueStamp,
-                use == Use.ASYNC_CACHE_PUT ? Races.ALL : canBeOutdated ? Races.OTHER_THREADS : Races.OTHER_MEMBERS);
+            cache.write(key, stored, valueStamp);
             transactions.await(cache);
         }
     }
@@ -251,7 +244,7 @@ public final class HearsayCache extends CaffeineCache
     @Override
     public ValueWrapper putIfAbsent(final Object key, final Object value)
     {
-        final long valueStamp = requireNonNullElseGet(pollMiss(key), cache::stamp);
+        final long valueStamp = requireNonNullElseGet(pollMiss(key), cache::latestStamp);
         final Transaction transaction = transactions.current();
         if (transaction == null || transaction.tryShareLoad(cache, key))
         {
@@ -262,7 +255,7 @@ public final class HearsayCache extends CaffeineCache
         final Object previous = transaction.get(cache, key, cache.peek(key));
         if (previous == null)
         {
-            transaction.put(cache, key, new Entry(toStoreValue(value), cache.stamp(), true, true));
+            transaction.put(cache, key, new Entry(toStoreValue(value), cache.stamp(), true));
         }
         return toValueWrapper(previous);
     }
@@ -332,14 +325,17 @@ public final class HearsayCache extends CaffeineCache
         }
     }
 
-    /** Returns the stamp of this thread's miss, or of a thread that may have started this one's load, or null. */
+    /**
+     * Returns the stamp of this thread's miss, or of a thread that may have started this one's load, or null. A node
+     * that has never had another member disregards misses, so that it keeps every put as Caffeine does.
+     */
     private Long pollMiss(final Object key)
     {
         synchronized (misses)
         {
             final Long own = misses.remove(new Miss(key, Thread.currentThread().getId()));
             final Long any = misses.remove(new Miss(key, ANY_THREAD));
-            return own != null ? own : any;
+            return !invalidations.isClustered() ? null : own != null ? own : any;
         }
     }
 }
