@@ -31,6 +31,7 @@ import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.launch.OwnerView;
+import io.hearsay.internal.node.callback.Reporter;
 import io.hearsay.internal.node.lifecycle.Component;
 import io.hearsay.internal.node.lifecycle.Lifecycle;
 import io.hearsay.internal.node.lifecycle.Lifecycle.Phase;
@@ -62,6 +63,7 @@ public final class Invalidations implements Component
     private final BooleanSupplier isReceiving;
     private final Lifecycle lifecycle;
     private final NodeEngine engine;
+    private final Reporter reporter;
     private final Function<Duration, Map<Member, CompletableFuture<?>>> pinger;
 
     /** The caches by topic number. The lists are immutable, and can contain caches of different names. */
@@ -126,7 +128,8 @@ public final class Invalidations implements Component
         final BooleanSupplier isReceiving,
         final Function<Duration, Map<Member, CompletableFuture<?>>> pinger,
         final Lifecycle lifecycle,
-        final NodeEngine engine)
+        final NodeEngine engine,
+        final Reporter reporter)
     {
         this.host = host;
         this.client = client;
@@ -137,6 +140,7 @@ public final class Invalidations implements Component
         this.lifecycle = lifecycle;
         this.engine = engine;
         lease = new CacheLease(host, client);
+        this.reporter = reporter;
     }
 
     public synchronized void add(final Receiver cache)
@@ -215,7 +219,7 @@ public final class Invalidations implements Component
     {
         if (warned.size() < MAX_WARNINGS && warned.add(Map.entry(code, subject)))
         {
-            operations.report(new Warning(code, message.get()));
+            reporter.onError(new Warning(code, message.get()));
         }
     }
 

@@ -133,7 +133,7 @@ public final class Node implements Hearsay
         responders = new Responders(host, client.requests(), operations, registrations, directory, callbacks.mailboxes);
         requester = new Requester(host, client.requests(), operations, completions, directory, members);
         invalidations = new Invalidations(host, client, operations, callbacks.listeners::submit, this::isReceiving,
-            timeout -> requester.pingAll(timeout, client.laggingIds()), lifecycle, engine);
+            timeout -> requester.pingAll(timeout, client.laggingIds()), lifecycle, engine, errors);
         conductor =
             new Conductor(host, lifecycle, client, callbacks, monitor::onFailure, components(topicContext, isAttached));
     }

@@ -273,14 +273,13 @@ class NearCacheTest extends HearsayFixture
         for (final String name : List.of("first", "second"))
         {
             final NearCache<Object, String> cache = NearCache.create(node, name, Caffeine.newBuilder());
-            Stream.of(new Key(Region.EUROPE, Set.of(1)), new Customer(1, ""), List.of(new Customer(2, "")))
+            Stream.of(new Key(Region.EUROPE, Set.of(1)), new Customer(1, ""), List.of(new Customer(2, ""), parent))
                 .forEach(key -> cache.get(key, ignore -> "value"));
         }
         cache(node.start(), failing).invalidate(new Order(1, null));
 
         awaitError(Order.class.getName());
-        awaitError(Customer.class.getName());
-        assertEquals(2, errors.stream().filter(error -> error.getMessage().contains("KeyFunction")).count());
+        assertEquals(3, errors.stream().filter(error -> error.getMessage().contains("KeyFunction")).count());
         assertThrows(IllegalArgumentException.class, () -> cache(node, failing, failing));
     }
 
