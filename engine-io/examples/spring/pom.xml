@@ -72,6 +72,22 @@
             <groupId>org.junit.jupiter</groupId>
             <artifactId>junit-jupiter</artifactId>
         </dependency>
+        <!-- Spring Boot 3.5 selects Hibernate 6.6. -->
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-hibernate</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.hibernate.orm</groupId>
+            <artifactId>hibernate-core</artifactId>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>com.h2database</groupId>
+            <artifactId>h2</artifactId>
+            <scope>test</scope>
+        </dependency>
     </dependencies>
 
     <build>
@@ -87,10 +103,13 @@
                             <compileSourceRoots>
                                 <root>${project.basedir}/src/test/java</root>
                                 <root>${hearsay.root}/engine-io/integrations/spring-boot-starter/src/test/java</root>
+                                <root>${hearsay.root}/engine-io/integrations/hibernate/src/test/java</root>
                             </compileSourceRoots>
                             <testIncludes>
                                 <include>**/CachingTest.java</include>
                                 <include>**/CatalogTest.java</include>
+                                <include>**/CacheWiringTest.java</include>
+                                <include>**/SecondLevelCacheTest.java</include>
                             </testIncludes>
                         </configuration>
                     </execution>

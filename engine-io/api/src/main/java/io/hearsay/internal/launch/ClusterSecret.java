@@ -42,7 +42,13 @@ final class ClusterSecret
     /** Replaces all configured key sources with the given key file. */
     void replaceWith(final Path keyFile)
     {
+        clear();
         keyFiles = List.of(keyFile);
+    }
+
+    void clear()
+    {
+        keyFiles = List.of();
         key = null;
         passphraseFile = null;
         passphrase = null;

@@ -1,6 +1,7 @@
 package io.hearsay.internal.launch;
 
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -183,6 +184,17 @@ public final class EngineInputs
         isExternalAgent = isExternal;
     }
 
+    /** Removes the key sources and the discovery that were set in code, and sets a key that no other node has. */
+    public void isolate()
+    {
+        final byte[] key = new byte[32];
+        new SecureRandom().nextBytes(key);
+        secret.clear();
+        key(key);
+        customDiscovery = null;
+        hasJdbcDiscovery = false;
+    }
+
     public Settings settings()
     {
         return settings;
@@ -209,7 +221,7 @@ public final class EngineInputs
         return isExternalAgent;
     }
 
-    String get(final EngineProperty option)
+    public String get(final EngineProperty option)
     {
         return texts.getOrDefault(option, option.defaultValue());
     }

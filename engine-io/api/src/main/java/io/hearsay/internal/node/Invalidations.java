@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -75,6 +76,7 @@ public final class Invalidations implements Component
 
     /** Makes {@link #latestReceipt} that of the last invalidation in the ring. */
     private final Object publishing = new Object();
+    private final LongAdder awaitCount = new LongAdder();
     private long lateStartCount;
     private Member self;
     private volatile boolean hasContactedMember;
@@ -243,6 +245,7 @@ public final class Invalidations implements Component
     /** Waits until the members have applied the invalidations so far. Returns false and reports it if they have not. */
     public boolean await(final Duration timeout)
     {
+        awaitCount.increment();
         if (client.isNew() || client.isStarted() && isAlone())
         {
             return false; // The invalidations are sent once there is a member, so there is no failure to report.
@@ -286,6 +289,12 @@ public final class Invalidations implements Component
                 (ex.getCause() == null ? "" : " The failure was: " + ex.getCause())));
             return false;
         }
+    }
+
+    /** Returns the number of calls of {@link #await}, so that tests need not measure their time. */
+    public long awaitCount()
+    {
+        return awaitCount.sum();
     }
 
     void onMessage(final int topic, final DirectBuffer buffer, final int offset, final int length)

@@ -59,6 +59,13 @@ public final class NodeBuilder implements HearsayBuilder
         inputs.defaultDatabase(database);
     }
 
+    /** Gives the node its own engine and its own key, so that it cannot join a cluster. */
+    public void isolate()
+    {
+        attachedDirectory = null;
+        engineOptions().isolate();
+    }
+
     @Override
     public HearsayBuilder discovery(final Discovery discovery)
     {

@@ -8,7 +8,6 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.CaffeineSpec;
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
-import io.hearsay.cache.KeyFunction;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.cache.CacheSettings;
 import io.hearsay.internal.launch.OwnerView;
@@ -16,6 +15,7 @@ import io.hearsay.internal.metrics.StatusPage;
 import io.hearsay.internal.node.Node;
 import io.hearsay.internal.node.NodeBuilder;
 import io.hearsay.internal.spring.Boot3HealthIndicator;
+import io.hearsay.internal.spring.CacheWiring;
 import io.hearsay.internal.spring.DiscoveryDatabase;
 import io.hearsay.internal.spring.HearsayCacheInterceptor;
 import io.hearsay.internal.spring.HearsayEndpoint;
@@ -127,9 +127,15 @@ public final class HearsayAutoConfiguration
 
     /** Hibernate's cache finds its settings and the node among the beans. */
     @Bean
-    CacheSettings hearsayCacheSettings(final Environment environment, final ObjectProvider<KeyFunction<?>> functions)
+    CacheSettings hearsayCacheSettings(final CacheWiring wiring)
     {
-        return HearsayOptions.cacheSettings(environment).withKeyFunctions(functions.stream().toList());
+        return wiring.settings();
+    }
+
+    @Bean
+    static CacheWiring hearsayCacheWiring()
+    {
+        return new CacheWiring();
     }
 
     @Bean
@@ -155,13 +161,14 @@ public final class HearsayAutoConfiguration
         HearsayCacheManager cacheManager(
             final Hearsay node,
             final Environment environment,
-            final BeanFactory beans,
+            final ListableBeanFactory beans,
             final CacheSettings settings,
             final ObjectProvider<CaffeineSpec> specs,
             final ObjectProvider<Caffeine<Object, Object>> builders,
             final ObjectProvider<CacheLoader<Object, Object>> loaders)
         {
-            final HearsayCacheManager manager = new HearsayCacheManager(node, settings);
+            CacheWiring.checkOtherProviders(environment, beans);
+            final HearsayCacheManager manager = new HearsayCacheManager(node, settings.spec());
             if (HearsayOptions.cacheSpec(environment) == null)
             {
                 builders.ifAvailable(manager::setCaffeine);

@@ -1,6 +1,5 @@
 package io.hearsay.spring;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,10 +15,9 @@ import com.github.benmanes.caffeine.cache.LoadingCache;
 import io.hearsay.Hearsay;
 import io.hearsay.cache.NearCache;
 import io.hearsay.internal.cache.CacheSettings;
-import io.hearsay.internal.cache.InvalidatedCache;
-import io.hearsay.internal.node.Invalidations;
 import io.hearsay.internal.node.Node;
 import io.hearsay.internal.spring.CacheTransactions;
+import io.hearsay.internal.spring.CacheWiring;
 import io.hearsay.internal.spring.HearsayCache;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
@@ -49,7 +47,8 @@ public final class HearsayCacheManager extends CaffeineCacheManager
     private volatile CacheLoader<Object, Object> commonLoader;
 
     /**
-     * Creates a manager that creates each cache on first use.
+     * Creates a manager that creates each cache on first use. If the node is a bean, the manager follows the
+     * application's transactions, {@code hearsay.cache.await} and {@code hearsay.cache.specs}, even inside a proxy.
      *
      * @param node the node, which need not have started.
      * @param spec the size limit and expiry of each cache, in the format of {@link CaffeineSpec}.
@@ -57,16 +56,11 @@ public final class HearsayCacheManager extends CaffeineCacheManager
      */
     public HearsayCacheManager(final Hearsay node, final String spec)
     {
-        this(node, new CacheSettings(spec, Map.of(), Duration.ZERO));
-    }
-
-    HearsayCacheManager(final Hearsay node, final CacheSettings settings)
-    {
-        final Invalidations invalidations = Node.of(node).invalidations();
+        final CacheWiring.Shared shared = CacheWiring.register(Node.of(node), this, spec);
         this.node = node;
-        this.settings = settings;
-        transactions = new CacheTransactions(() -> InvalidatedCache.stamp(invalidations), settings.await());
-        setCacheSpecification(settings.spec());
+        settings = shared.settings().get();
+        transactions = shared.transactions();
+        setCacheSpecification(spec);
     }
 
     @Override

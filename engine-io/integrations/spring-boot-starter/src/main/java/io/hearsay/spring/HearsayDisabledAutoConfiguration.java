@@ -1,7 +1,5 @@
 package io.hearsay.spring;
 
-import java.util.Map;
-
 import io.hearsay.internal.spring.HearsayOptions;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -14,7 +12,6 @@ import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.MapPropertySource;
 
 /**
  * Lets an application that relies on Hearsay for its caches start with {@code hearsay.enabled=false}. Unless the
@@ -26,8 +23,6 @@ import org.springframework.core.env.MapPropertySource;
 @ConditionalOnProperty(name = HearsayOptions.ENABLED, havingValue = "false")
 final class HearsayDisabledAutoConfiguration
 {
-    private static final String HIBERNATE_CACHE = "spring.jpa.properties.hibernate.cache.";
-
     @Bean
     @ConditionalOnBean(CacheAspectSupport.class)
     @ConditionalOnMissingBean(value = CacheManager.class, name = "cacheResolver")
@@ -39,10 +34,8 @@ final class HearsayDisabledAutoConfiguration
 
     /** Hibernate's cache would otherwise find no node among the beans, and start one. */
     @Bean
-    @ConditionalOnProperty(name = HIBERNATE_CACHE + "region.factory_class", havingValue = "hearsay")
     static BeanFactoryPostProcessor hearsayHibernateCacheDisabler(final ConfigurableEnvironment environment)
     {
-        return beans -> environment.getPropertySources().addFirst(
-            new MapPropertySource("hearsayDisabled", Map.of(HIBERNATE_CACHE + "use_second_level_cache", "false")));
+        return beans -> HearsayOptions.disableHibernateCache(environment);
     }
 }

@@ -9,7 +9,6 @@ import java.lang.annotation.Target;
 
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
-import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 
 /**
@@ -22,8 +21,6 @@ import org.springframework.test.context.junit.jupiter.SpringExtension;
 @Inherited
 @ExtendWith(SpringExtension.class)
 @ImportAutoConfiguration(HearsayAutoConfiguration.class)
-@TestPropertySource(properties = {
-    "hearsay.bind=127.0.0.1:0", "hearsay.discovery=", "hearsay.key-file=", "hearsay.insecure=true"})
 public @interface HearsayTest
 {
 }

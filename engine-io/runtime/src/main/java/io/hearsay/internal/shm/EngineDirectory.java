@@ -237,7 +237,8 @@ public final class EngineDirectory implements AutoCloseable
 
         return new IllegalStateException(
             "Directory " + path + " is in use by a running engine" + holder +
-            ". Stop that engine or choose another directory.");
+            ". Stop that engine, or set hearsay.bind to another port. If hearsay.nodeName or hearsay.directory is " +
+            "set, it must differ too.");
     }
 
     private static void markOldClosed(final Path path)

@@ -3,6 +3,8 @@ package io.hearsay.internal.hibernate;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Set;
 import javax.sql.DataSource;
 
 import io.hearsay.Hearsay;
@@ -38,11 +40,14 @@ public final class HearsayRegionFactory extends RegionFactoryTemplate
 {
     private static final String BEAN_CONTAINER = "hibernate.resource.beans.container";
     private static final Duration SYNC_WAIT = Duration.ofSeconds(2);
+    private static final System.Logger LOGGER = System.getLogger("io.hearsay");
 
+    private final OpenTransactions transactions = new OpenTransactions();
     private Hearsay node;
     private Invalidations invalidations;
     private CacheSettings settings;
     private boolean ownsNode;
+    private volatile boolean hasUncheckedSpecs;
 
     /** Looks up an existing bean. A container that has none asks this object to produce one. */
     private static final class Lookup implements BeanContainer.LifecycleOptions, BeanInstanceProducer
@@ -50,8 +55,15 @@ public final class HearsayRegionFactory extends RegionFactoryTemplate
         static <T> T find(final Map<String, Object> properties, final Class<T> type)
         {
             final Lookup lookup = new Lookup();
-            return properties.get(BEAN_CONTAINER) instanceof BeanContainer beans ?
-                beans.getBean(type, lookup, lookup).getBeanInstance() : null;
+            try
+            {
+                return properties.get(BEAN_CONTAINER) instanceof BeanContainer beans ?
+                    beans.getBean(type, lookup, lookup).getBeanInstance() : null;
+            }
+            catch (final NoSuchElementException ignore) // Spring reports a broken bean only if the producer throws.
+            {
+                return null;
+            }
         }
 
         @Override
@@ -69,13 +81,13 @@ public final class HearsayRegionFactory extends RegionFactoryTemplate
         @Override
         public <B> B produceBeanInstance(final Class<B> type)
         {
-            return null;
+            throw new NoSuchElementException();
         }
 
         @Override
         public <B> B produceBeanInstance(final String name, final Class<B> type)
         {
-            return null;
+            throw new NoSuchElementException();
         }
     }
 
@@ -92,24 +104,51 @@ public final class HearsayRegionFactory extends RegionFactoryTemplate
         own.keySet().removeIf(key -> !key.startsWith(EngineOption.PREFIX));
         node = Lookup.find(properties, Hearsay.class);
         ownsNode = node == null;
-        settings = ownsNode ? settingsOf(own) : Lookup.find(properties, CacheSettings.class);
-        settings = settings == null ? settingsOf(own) : settings;
+        final CacheSettings shared = ownsNode ? null : Lookup.find(properties, CacheSettings.class);
+        settings = shared == null ? settingsOf(own) : shared;
+        hasUncheckedSpecs = shared == null;
+        // Hibernate's properties include the system properties, which the builder reads itself.
+        own.keySet().removeIf(key ->
+            shared == null && key.startsWith(CacheSettings.PREFIX) || own.get(key).equals(System.getProperty(key)));
         if (ownsNode)
         {
-            final HearsayBuilder builder = Hearsay.builder();
-            // Hibernate's properties include the system properties, which the builder reads itself.
-            own.keySet().removeIf(
-                key -> key.startsWith("hearsay.cache.") || own.get(key).equals(System.getProperty(key)));
-            own.forEach(builder::option);
-            NodeBuilder.of(builder).defaultDatabase(() -> dataSourceOf(options));
-            node = builder.build().start();
-            node.awaitInitialSync(SYNC_WAIT);
+            startNode(options, own);
+        }
+        else if (!own.isEmpty())
+        {
+            throw new CacheException("Hibernate's properties " + own.keySet() + " have no effect, because the cache " +
+                "uses the application's Hearsay bean. Set them as application properties, without a prefix.");
         }
         invalidations = Node.of(node).invalidations();
     }
 
+    private void startNode(final SessionFactoryOptions options, final Map<String, String> properties)
+    {
+        try
+        {
+            final HearsayBuilder builder = Hearsay.builder();
+            properties.forEach(builder::option);
+            NodeBuilder.of(builder).defaultDatabase(() -> dataSourceOf(options));
+            node = builder.build().start();
+        }
+        catch (final RuntimeException ex)
+        {
+            // Frameworks display the root cause, which would hide that the application's node was not found.
+            final CacheException failure = new CacheException("Hibernate's cache found no Hearsay bean. With Spring, " +
+                "add and enable hearsay-spring-boot-starter, and set " + BEAN_CONTAINER + " to a SpringBeanContainer " +
+                "if you create the EntityManagerFactory yourself. Starting a separate node from Hibernate's " +
+                "properties failed: " + ex.getMessage());
+            failure.addSuppressed(ex);
+            throw failure;
+        }
+        LOGGER.log(System.Logger.Level.INFO, "Hibernate's cache found no Hearsay bean, and has started its own node.");
+        node.awaitInitialSync(SYNC_WAIT);
+    }
+
     private static CacheSettings settingsOf(final Map<String, String> properties)
     {
+        properties.keySet().stream().filter(key -> key.startsWith(CacheSettings.PREFIX))
+            .forEach(CacheSettings::requireKnown);
         final String prefix = CacheSettings.SPECS + '.';
         final Map<String, String> specs = new HashMap<>();
         properties.keySet().stream().filter(key -> key.startsWith(prefix))
@@ -154,7 +193,14 @@ public final class HearsayRegionFactory extends RegionFactoryTemplate
     @Override
     public CacheTransactionSynchronization createTransactionContext(final SharedSessionContractImplementor session)
     {
-        return new TransactionContext(session, this::nextTimestamp, () -> InvalidatedCache.stamp(invalidations));
+        verifyStarted();
+        if (hasUncheckedSpecs) // All regions exist before the first session.
+        {
+            hasUncheckedSpecs = false;
+            settings.unusedSpecs(Set.of()).forEach(warning -> LOGGER.log(System.Logger.Level.WARNING, warning));
+        }
+        return new TransactionContext(
+            session, this::nextTimestamp, () -> InvalidatedCache.stamp(invalidations), transactions);
     }
 
     @Override
@@ -163,7 +209,7 @@ public final class HearsayRegionFactory extends RegionFactoryTemplate
     {
         verifyStarted();
         final String name = config.getRegionName();
-        final RegionStorage storage = new RegionStorage(node, name, settings);
+        final RegionStorage storage = new RegionStorage(node, name, settings, transactions);
         return new Region(config, this, storage, getImplicitCacheKeysFactory(), context);
     }
 

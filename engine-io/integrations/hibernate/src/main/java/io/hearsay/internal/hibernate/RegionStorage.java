@@ -5,7 +5,9 @@ import java.util.Arrays;
 
 import io.hearsay.Hearsay;
 import io.hearsay.internal.cache.CacheSettings;
+import io.hearsay.internal.cache.CommitWait;
 import io.hearsay.internal.cache.InvalidatedCache;
+import io.hearsay.internal.node.Node;
 import org.hibernate.cache.internal.BasicCacheKeyImplementation;
 import org.hibernate.cache.internal.CacheKeyImplementation;
 import org.hibernate.cache.internal.NaturalIdCacheKey;
@@ -19,14 +21,19 @@ final class RegionStorage implements DomainDataStorageAccess
     static final Object ALL_KEYS = new Object();
 
     private final InvalidatedCache<Object, Object> cache;
+    private final Node node;
     private final Duration await;
+    private final OpenTransactions transactions;
 
-    RegionStorage(final Hearsay node, final String name, final CacheSettings settings)
+    RegionStorage(
+        final Hearsay node, final String name, final CacheSettings settings, final OpenTransactions transactions)
     {
         cache = new InvalidatedCache<>(
             node, "hibernate." + name, settings.builder(name).build(), RegionStorage::contentsOf,
             settings.keyFunctions());
         await = settings.await();
+        this.node = Node.of(node);
+        this.transactions = transactions;
     }
 
     /** The IDs in Hibernate's keys are disassembled, so they consist of basic values and arrays. */
@@ -78,14 +85,19 @@ final class RegionStorage implements DomainDataStorageAccess
     public void removeFromCache(final Object key, final SharedSessionContractImplementor session)
     {
         final TransactionContext context = contextOf(session);
-        if (context == null || !context.isActive())
+        if (context == null || !context.isActive() || context.onChange(this, key))
         {
             invalidate(key);
-            await();
         }
-        else if (context.onChange(this, key))
+
+        final TransactionContext transaction = context == null ? transactions.current() : context;
+        if (transaction != null && transaction.isActive())
         {
-            invalidate(key);
+            transaction.awaitAtCompletion(this);
+        }
+        else
+        {
+            await();
         }
     }
 
@@ -139,9 +151,6 @@ final class RegionStorage implements DomainDataStorageAccess
 
     void await()
     {
-        if (awaits())
-        {
-            cache.awaitInvalidations(await);
-        }
+        CommitWait.await(node, await);
     }
 }

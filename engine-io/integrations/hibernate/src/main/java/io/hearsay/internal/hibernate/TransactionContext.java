@@ -21,20 +21,28 @@ final class TransactionContext implements CacheTransactionSynchronization, Trans
     private final SharedSessionContractImplementor session;
     private final LongSupplier timestamps;
     private final LongSupplier stamps;
+    private final OpenTransactions transactions;
     private final Map<RegionStorage, Set<Object>> changes = new HashMap<>();
     private long timestamp;
     private long stamp;
-    private boolean isActive;
+    /** The thread that has begun the transaction, or null between transactions. */
+    private volatile Thread thread;
+    /** Any region that the transaction has invalidated, or null. A wait covers all regions. */
+    private volatile RegionStorage awaited;
     private boolean isObserving;
 
     TransactionContext(
-        final SharedSessionContractImplementor session, final LongSupplier timestamps, final LongSupplier stamps)
+        final SharedSessionContractImplementor session,
+        final LongSupplier timestamps,
+        final LongSupplier stamps,
+        final OpenTransactions transactions)
     {
         this.session = session;
         this.timestamps = timestamps;
         this.stamps = stamps;
         timestamp = timestamps.getAsLong();
         stamp = stamps.getAsLong();
+        this.transactions = transactions;
     }
 
     long stamp()
@@ -44,7 +52,17 @@ final class TransactionContext implements CacheTransactionSynchronization, Trans
 
     boolean isActive()
     {
-        return isActive;
+        return thread != null;
+    }
+
+    boolean isOpenOnThisThread()
+    {
+        return thread == Thread.currentThread() && session.isOpenOrWaitingForAutoClose();
+    }
+
+    void awaitAtCompletion(final RegionStorage region)
+    {
+        awaited = region;
     }
 
     boolean hasChanged(final RegionStorage region, final Object key)
@@ -74,9 +92,11 @@ final class TransactionContext implements CacheTransactionSynchronization, Trans
             isObserving = true;
             session.getTransactionCoordinator().addObserver(this);
         }
-        if (!isActive)
+        if (!isActive())
         {
-            isActive = true;
+            transactions.removeEnded();
+            transactions.add(this);
+            thread = Thread.currentThread();
             timestamp = timestamps.getAsLong();
             stamp = stamps.getAsLong();
         }
@@ -107,9 +127,14 @@ final class TransactionContext implements CacheTransactionSynchronization, Trans
     public void transactionCompleted(final boolean isSuccessful)
     {
         changes.forEach((region, keys) -> keys.forEach(region::invalidate));
-        changes.keySet().stream().findAny().ifPresent(RegionStorage::await); // This covers all regions.
         changes.clear();
-        isActive = false;
+        thread = null;
+        transactions.removeEnded();
+        if (awaited != null)
+        {
+            awaited.await();
+            awaited = null;
+        }
         stamp = stamps.getAsLong();
     }
 }

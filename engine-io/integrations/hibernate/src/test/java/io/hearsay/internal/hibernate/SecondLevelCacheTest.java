@@ -9,8 +9,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 import io.hearsay.Hearsay;
+import io.hearsay.internal.node.Invalidations;
+import io.hearsay.internal.node.Node;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Embeddable;
 import jakarta.persistence.EmbeddedId;
@@ -19,6 +22,7 @@ import jakarta.persistence.Id;
 import org.hibernate.Session;
 import org.hibernate.SessionFactory;
 import org.hibernate.StatelessSession;
+import org.hibernate.Version;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
 import org.hibernate.annotations.Immutable;
@@ -37,6 +41,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 /** Runs two session factories with their own nodes on one database. Commits wait, so no test needs to. */
 @Timeout(120)
@@ -206,6 +211,7 @@ class SecondLevelCacheTest
     @Test
     void shouldInvalidateAgainAfterEachTransactionOfAStatelessSession()
     {
+        assumeFalse(Version.getVersionString().startsWith("6."), "Stateless writes bypass every cache in Hibernate 6");
         create(40);
         try (StatelessSession writer = a.openStatelessSession())
         {
@@ -242,6 +248,40 @@ class SecondLevelCacheTest
     {
         assertStartFails(Map.of("hibernate.cache.use_query_cache", "true"), "use_query_cache=false");
         assertStartFails(Map.of("hearsay.cache.await", "0s"), "hearsay.cache.await=1s");
+    }
+
+    @Test
+    void shouldNameTheMissingBeanAndAnUnknownSetting()
+    {
+        assertStartFails(Map.of("hearsay.insecure", "false"), "found no Hearsay bean");
+        assertStartFails(Map.of("hearsay.cache.sepc", "maximumSize=1"), "not a known cache setting");
+    }
+
+    @Test
+    void shouldWaitOnceAfterTheCommitWhateverIsEvicted()
+    {
+        LongStream.range(100, 110).forEach(SecondLevelCacheTest::create);
+        assertEquals(100, byCode("code-100").id);
+        final Invalidations invalidations = Node.of(node(a)).invalidations();
+        final long count = invalidations.awaitCount();
+
+        a.inTransaction(session ->
+        {
+            LongStream.range(100, 110).forEach(id -> session.remove(session.find(Product.class, id)));
+            session.flush();
+            session.createNativeMutationQuery("delete from Stock where amount < 0").executeUpdate();
+            a.getCache().evictAllRegions();
+            assertEquals(count, invalidations.awaitCount());
+        });
+        assertEquals(count + 1, invalidations.awaitCount());
+        assertNull(byCode("code-100"));
+
+        a.inStatelessTransaction(
+            session -> session.createMutationQuery("update Product set price = 0 where id < 0").executeUpdate());
+        assertEquals(count + 2, invalidations.awaitCount());
+
+        a.getCache().evictEntityData(Product.class, 100L);
+        assertEquals(count + 3, invalidations.awaitCount());
     }
 
     private static void assertStartFails(final Map<String, String> properties, final String remedy)

@@ -7,10 +7,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongSupplier;
 
+import io.hearsay.internal.cache.CommitWait;
 import io.hearsay.internal.cache.InvalidatedCache;
+import io.hearsay.internal.node.Node;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.Ordered;
@@ -31,9 +33,10 @@ public final class CacheTransactions implements TransactionExecutionListener
     /** Bounds the memory that a long transaction retains for each cache. */
     private static final int MAX_ENTRIES = 10_000;
 
-    private final LongSupplier stamps;
+    private final Node node;
     private final Duration await;
     private final ThreadLocal<Long> beginning = new ThreadLocal<>();
+    private final AtomicBoolean warnsIfUnobserved = new AtomicBoolean(true);
 
     /** The number of transactions that have changed a cache. While it is 0, a hit need not look for a transaction. */
     private final AtomicInteger writerCount = new AtomicInteger();
@@ -47,6 +50,22 @@ public final class CacheTransactions implements TransactionExecutionListener
     record Entry(Object value, long stamp, boolean isWritten)
     {
         static final Entry EVICTED = new Entry(null, InvalidatedCache.NO_STAMP, true);
+    }
+
+    /** Waits after the caches have been updated, and before the application's callbacks announce the commit. */
+    private record Flush(CommitWait commitWait) implements TransactionSynchronization
+    {
+        @Override
+        public int getOrder()
+        {
+            return Ordered.HIGHEST_PRECEDENCE + 1;
+        }
+
+        @Override
+        public void afterCommit()
+        {
+            commitWait.flush();
+        }
     }
 
     /** What a transaction has done to one cache. */
@@ -186,15 +205,15 @@ public final class CacheTransactions implements TransactionExecutionListener
         /** Other members may have loaded an old value since an eviction, so every change is sent now. */
         private void apply(final long beginStamp)
         {
-            InvalidatedCache<Object, Object> changed = null;
+            boolean hasChanged = false;
             for (final Map.Entry<InvalidatedCache<Object, Object>, Changes> each : changes.entrySet())
             {
-                changed = apply(each.getKey(), each.getValue(), beginStamp) ? each.getKey() : changed;
+                hasChanged |= apply(each.getKey(), each.getValue(), beginStamp);
             }
             changes.clear();
-            if (changed != null)
+            if (hasChanged)
             {
-                await(changed);
+                await();
             }
         }
 
@@ -226,13 +245,18 @@ public final class CacheTransactions implements TransactionExecutionListener
     /**
      * Creates an instance that does not observe any transaction manager yet.
      *
-     * @param stamps returns a stamp that is valid for all caches.
      * @param await the longest time for which a change waits for the other members.
      */
-    public CacheTransactions(final LongSupplier stamps, final Duration await)
+    public CacheTransactions(final Node node, final Duration await)
     {
-        this.stamps = stamps;
+        this.node = node;
         this.await = await;
+    }
+
+    /** Suppresses the warning about unobserved transactions until {@link #observe} is called. */
+    public void expectObservation()
+    {
+        warnsIfUnobserved.set(false);
     }
 
     /** Starts observing the transaction managers of an application. */
@@ -240,17 +264,19 @@ public final class CacheTransactions implements TransactionExecutionListener
     {
         beans.getBeanProvider(PlatformTransactionManager.class).forEach(manager ->
         {
-            if (manager instanceof ConfigurableTransactionManager configurable)
+            if (manager instanceof ConfigurableTransactionManager configurable &&
+                !configurable.getTransactionExecutionListeners().contains(this))
             {
                 configurable.addListener(this);
             }
         });
+        warnsIfUnobserved.set(true);
     }
 
     @Override
     public void beforeBegin(final TransactionExecution transaction)
     {
-        beginning.set(stamps.getAsLong());
+        beginning.set(InvalidatedCache.stamp(node.invalidations()));
     }
 
     @Override
@@ -264,6 +290,35 @@ public final class CacheTransactions implements TransactionExecutionListener
         }
     }
 
+    @Override
+    public void beforeCommit(final TransactionExecution transaction)
+    {
+        if (!await.isZero() && transaction.isNewTransaction() &&
+            TransactionSynchronizationManager.isSynchronizationActive())
+        {
+            TransactionSynchronizationManager.registerSynchronization(
+                new Flush(CommitWait.begin(transaction, transaction::isCompleted)));
+        }
+    }
+
+    @Override
+    public void afterCommit(final TransactionExecution transaction, final @Nullable Throwable failure)
+    {
+        CommitWait.end(transaction);
+    }
+
+    @Override
+    public void beforeRollback(final TransactionExecution transaction)
+    {
+        beforeCommit(transaction);
+    }
+
+    @Override
+    public void afterRollback(final TransactionExecution transaction, final @Nullable Throwable failure)
+    {
+        CommitWait.end(transaction);
+    }
+
     boolean hasWriters()
     {
         return writerCount.get() > 0;
@@ -272,10 +327,10 @@ public final class CacheTransactions implements TransactionExecutionListener
     /** Returns the transaction of this thread, or null. */
     Transaction current()
     {
-        return current(InvalidatedCache.NO_STAMP);
+        return current(null);
     }
 
-    private Transaction current(final long stamp)
+    private Transaction current(final Long stamp)
     {
         if (!TransactionSynchronizationManager.isActualTransactionActive() ||
             !TransactionSynchronizationManager.isSynchronizationActive())
@@ -287,18 +342,22 @@ public final class CacheTransactions implements TransactionExecutionListener
             return existing;
         }
 
-        final Transaction transaction = new Transaction(stamp);
+        if (stamp == null && warnsIfUnobserved.getAndSet(false))
+        {
+            CacheWiring.warn("Values that are loaded in the transaction " +
+                TransactionSynchronizationManager.getCurrentTransactionName() + " are not cached, because Hearsay " +
+                "did not observe its beginning. Define the PlatformTransactionManager and the HearsayCacheManager " +
+                "as beans, and begin transactions through Spring.");
+        }
+        final Transaction transaction = new Transaction(stamp == null ? InvalidatedCache.NO_STAMP : stamp);
         TransactionSynchronizationManager.registerSynchronization(transaction);
         transaction.resume();
         return transaction;
     }
 
     /** Waits for the invalidations so far, if that is configured. */
-    void await(final InvalidatedCache<Object, Object> cache)
+    void await()
     {
-        if (!await.isZero())
-        {
-            cache.awaitInvalidations(await);
-        }
+        CommitWait.await(node, await);
     }
 }

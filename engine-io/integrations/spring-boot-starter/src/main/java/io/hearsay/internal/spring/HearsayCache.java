@@ -231,12 +231,12 @@ public final class HearsayCache extends CaffeineCache
         else if (use == Use.ASYNC_CACHE_PUT)
         {
             cache.putWritten(key, stored, valueStamp);
-            transactions.await(cache);
+            transactions.await();
         }
         else
         {
             cache.write(key, stored, valueStamp);
-            transactions.await(cache);
+            transactions.await();
         }
     }
 
@@ -275,7 +275,7 @@ public final class HearsayCache extends CaffeineCache
         cache.invalidate(key);
         if (transaction == null)
         {
-            transactions.await(cache);
+            transactions.await();
         }
         else
         {
@@ -298,7 +298,7 @@ public final class HearsayCache extends CaffeineCache
         final Transaction transaction = transactions.current();
         if (transaction == null)
         {
-            transactions.await(cache);
+            transactions.await();
         }
         else
         {

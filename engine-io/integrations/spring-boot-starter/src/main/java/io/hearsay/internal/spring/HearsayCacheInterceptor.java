@@ -14,6 +14,7 @@ import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheOperationInvocationContext;
 import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.cache.interceptor.CacheableOperation;
+import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
 import org.springframework.core.Ordered;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.core.ReactiveAdapterRegistry;
@@ -62,7 +63,9 @@ public final class HearsayCacheInterceptor extends CacheInterceptor
         final List<Cache> adapted = new ArrayList<>(caches.size());
         for (final Cache cache : caches)
         {
-            adapted.add(cache instanceof HearsayCache shared ? new HearsayCache(shared, use) : cache);
+            // A HearsayCache follows transactions itself, and must receive a put before the commit.
+            final Cache target = cache instanceof TransactionAwareCacheDecorator aware ? aware.getTargetCache() : cache;
+            adapted.add(target instanceof HearsayCache shared ? new HearsayCache(shared, use) : cache);
         }
         return adapted;
     }

@@ -24,7 +24,7 @@ public final class HearsayLifecycle implements SmartLifecycle, ApplicationListen
     private static final int PHASE = -1_000;
 
     /** Caches are bypassed before the initial sync, which normally takes milliseconds. */
-    private static final Duration SYNC_WAIT = Duration.ofSeconds(2);
+    static final Duration SYNC_WAIT = Duration.ofSeconds(2);
 
     private final ConfigurableApplicationContext context;
     private final Hearsay node;

@@ -16,6 +16,7 @@ import io.hearsay.HearsayBuilder;
 import io.hearsay.internal.cache.CacheSettings;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
+import io.hearsay.internal.node.NodeBuilder;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
@@ -26,6 +27,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
+import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.util.StringUtils;
@@ -39,6 +41,7 @@ public final class HearsayOptions
     static final String PASSPHRASE = "hearsay.passphrase";
 
     private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("hearsay");
+    private static final ConfigurationPropertyName CACHE = PREFIX.append("cache");
 
     /**
      * Properties files keep trailing comments and whitespace in a value, and configuration trees keep all lines. A
@@ -74,18 +77,36 @@ public final class HearsayOptions
             StreamSupport.stream(ConfigurationPropertySources.get(environment).spliterator(), false)
                 .filter(source -> !isNamed(source, StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME))
                 .toList();
-        sources.forEach(HearsayOptions::requireKnown);
+        ConfigurationPropertySources.get(environment).forEach(HearsayOptions::requireKnown);
+        final boolean isStandalone = TestNodes.isStandalone(environment);
+        final Map<String, String> overrides = isStandalone ? TestNodes.overrides(environment) : Map.of();
         final Binder binder = new Binder(sources, new PropertySourcesPlaceholdersResolver(environment));
         binder.bind(PASSPHRASE, String.class).map(HearsayOptions::requireUnambiguous).ifBound(builder::passphrase);
         KEYS.forEach((name, key) ->
         {
             final String text = binder.bind(name, Bindable.of(String.class)).orElseGet(() ->
                 binder.bind(name, Bindable.listOf(String.class)).map(list -> String.join(",", list)).orElse(null));
-            if (text != null)
+            if (text != null && !overrides.containsKey(key))
             {
                 builder.option(key, text);
             }
         });
+        if (isStandalone)
+        {
+            overrides.forEach(builder::option);
+            TestNodes.isolate(environment, NodeBuilder.of(builder));
+        }
+    }
+
+    /** Turns off Hibernate's second-level cache if Hearsay provides it. */
+    public static void disableHibernateCache(final ConfigurableEnvironment environment)
+    {
+        final String prefix = "spring.jpa.properties.hibernate.cache.";
+        if (environment.getProperty(prefix + "region.factory_class", "").contains("hearsay"))
+        {
+            environment.getPropertySources().addFirst(
+                new MapPropertySource("hearsayDisabled", Map.of(prefix + "use_second_level_cache", "false")));
+        }
     }
 
     /** Reads the settings of the caches. */
@@ -114,9 +135,22 @@ public final class HearsayOptions
         if (source instanceof IterableConfigurationPropertySource names &&
             !isNamed(source, StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME))
         {
-            names.stream().filter(name -> PREFIX.isParentOf(name) && !KEYS.containsKey(name))
-                .filter(name -> !List.of(ENABLED, PASSPHRASE).contains(name.toString()))
-                .forEach(name -> EngineProperty.requireKnown(EngineOption.PREFIX + name.getLastElement(Form.ORIGINAL)));
+            names.filter(CACHE::isAncestorOf).forEach(name -> CacheSettings.requireKnown(name.toString()));
+            if (!isNamed(source, StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME))
+            {
+                names.filter(name -> PREFIX.isAncestorOf(name) && !CACHE.isAncestorOf(name))
+                    .forEach(name -> requireOption(name.isNumericIndex(name.getNumberOfElements() - 1) ?
+                        name.getParent() : name));
+            }
+        }
+    }
+
+    private static void requireOption(final ConfigurationPropertyName name)
+    {
+        if (!KEYS.containsKey(name) && !List.of(ENABLED, PASSPHRASE).contains(name.toString()))
+        {
+            EngineProperty.requireKnown(
+                PREFIX.isParentOf(name) ? EngineOption.PREFIX + name.getLastElement(Form.ORIGINAL) : name.toString());
         }
     }
 
