@@ -12,4 +12,5 @@ module io.hearsay.crypto
     exports io.hearsay.internal.crypto.identity to io.hearsay.runtime;
     exports io.hearsay.internal.crypto.keys to io.hearsay, io.hearsay.cli, io.hearsay.runtime;
     exports io.hearsay.internal.crypto.protection to io.hearsay, io.hearsay.cli, io.hearsay.runtime;
+    exports io.hearsay.internal.platform to io.hearsay, io.hearsay.runtime, io.hearsay.test;
 }

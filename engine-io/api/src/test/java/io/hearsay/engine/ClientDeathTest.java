@@ -24,6 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -230,6 +232,7 @@ class ClientDeathTest
 
     @Tag("system")
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Requires signals.")
     void shouldClosePausedClientWithHeartbeatTimeout()
     {
         final ChildJvm child = start(Mode.REPORT, 1, 0);

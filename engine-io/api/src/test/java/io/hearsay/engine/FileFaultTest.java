@@ -11,6 +11,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -21,6 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Tests startup in child processes that have a file size limit or no temporary directory.
  */
 @Timeout(60)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Requires a POSIX shell.")
 class FileFaultTest
 {
     private static final String LIVENESS_TIMEOUT_NS = "1500000000";

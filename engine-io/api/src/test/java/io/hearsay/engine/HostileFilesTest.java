@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.testing.Posix;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.engine.EngineAgent;
 import io.hearsay.internal.shm.ClientFile;
@@ -203,15 +203,14 @@ class HostileFilesTest
     void shouldRestrictFilePermissionsToOwner() throws IOException
     {
         final Path directory = engine.directory();
-        assertEquals("rwx------", PosixFilePermissions.toString(Files.getPosixFilePermissions(directory)));
+        Posix.assertPermissions("rwx------", directory);
         try (var files = Files.list(directory))
         {
             final List<Path> all = files.toList();
             assertTrue(all.size() >= 3, all.toString());
             for (final Path file : all)
             {
-                assertEquals(
-                    "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)), file.toString());
+                Posix.assertPermissions("rw-------", file);
             }
         }
     }

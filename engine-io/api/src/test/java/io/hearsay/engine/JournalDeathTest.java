@@ -9,6 +9,7 @@ import java.util.List;
 
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.testing.Posix;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.journal.Journal;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -256,7 +259,7 @@ class JournalDeathTest
     {
         try (Journal journal = JournalProcess.context(journal()).errorHandler(errors::add).open())
         {
-            final Path link = Files.createSymbolicLink(parent.resolve("link"), journal());
+            final Path link = Posix.symlink(parent.resolve("link"), journal());
             for (final Path path : new Path[]{journal(), link})
             {
                 assertThrows(IOException.class, () -> JournalProcess.context(path).open());
@@ -272,6 +275,7 @@ class JournalDeathTest
 
     @Tag("system")
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Requires a POSIX shell.")
     void shouldReportFullDiskAndKeepRunning()
     {
         // Simulate a full disk by limiting the file size to half a segment.

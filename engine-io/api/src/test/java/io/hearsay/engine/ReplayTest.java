@@ -1,7 +1,6 @@
 package io.hearsay.engine;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +18,7 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.journal.JournalBuilder;
+import io.hearsay.internal.shm.Mappings;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -375,14 +375,7 @@ class ReplayTest
     /** Lists the test's mapped files. The heartbeat thread can briefly keep a file mapped after a close. */
     private List<String> mappings()
     {
-        try (Stream<String> lines = Files.lines(Path.of("/proc/self/maps")))
-        {
-            return lines.filter((line) -> line.contains(directory.toString())).toList();
-        }
-        catch (final IOException ex)
-        {
-            throw new UncheckedIOException(ex);
-        }
+        return Mappings.under(directory);
     }
 
     private static void deleteOldestSegment(final Path directory) throws IOException

@@ -5,15 +5,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.testing.Posix;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.keys.KeyFile;
+import io.hearsay.internal.crypto.keys.PathCheck;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -82,7 +83,7 @@ class RotationTest
         final Path oldKey = newKey("old.key");
         final Path newKey = newKey("new.key");
         final Path secret = Files.createDirectory(parent.resolve("secret"));
-        final Path file = Files.createSymbolicLink(secret.resolve("cluster.key"), Path.of("..data", "cluster.key"));
+        final Path file = Posix.symlink(secret.resolve("cluster.key"), Path.of("..data", "cluster.key"));
         updateSecret(secret, List.of(oldKey));
         for (int i = 0; i < 3; i++)
         {
@@ -168,12 +169,12 @@ class RotationTest
         final Path version = Files.createTempDirectory(secret, "..version");
         final Path file = Files.createFile(
             version.resolve("cluster.key"),
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            PathCheck.ownerOnly(version, "rw-------"));
         for (final Path key : keys)
         {
             Files.write(file, Files.readAllBytes(key), StandardOpenOption.APPEND);
         }
-        final Path link = Files.createSymbolicLink(secret.resolve("..data_tmp"), version.getFileName());
+        final Path link = Posix.symlink(secret.resolve("..data_tmp"), version.getFileName());
         Files.move(link, secret.resolve("..data"), StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -8,7 +8,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -20,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.testing.Posix;
 import org.agrona.CloseHelper;
 import org.agrona.collections.MutableInteger;
 import org.agrona.concurrent.AgentInvoker;
@@ -68,7 +68,7 @@ class SecretsOnDiskTest
     {
         final Path file = parent.resolve("key");
         Files.writeString(file, HexFormat.of().formatHex(KEY) + "\n");
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        Posix.chmod(file, "rw-------");
 
         final List<byte[]> written = run((context) -> context.keyFile(file));
 
@@ -81,7 +81,7 @@ class SecretsOnDiskTest
     {
         final Path file = parent.resolve("passphrase");
         Files.writeString(file, PASSPHRASE + "\n");
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        Posix.chmod(file, "rw-------");
 
         final List<byte[]> written = run((context) -> context.passphraseFile(file));
 

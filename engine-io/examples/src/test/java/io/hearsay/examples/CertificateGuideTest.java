@@ -19,6 +19,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -29,6 +31,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 /** Runs the OpenSSL commands of the guide, and uses their output in a cluster. */
 @Tag("system")
 @Timeout(120)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "Requires a POSIX shell.")
 class CertificateGuideTest
 {
     @TempDir

@@ -3,6 +3,7 @@ package io.hearsay.internal.crypto.cipher;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.hearsay.internal.platform.Platform;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -23,7 +24,7 @@ final class LibcryptoLoader
     {
         try
         {
-            return Runtime.version().feature() >= 22 && "Linux".equals(System.getProperty("os.name")) &&
+            return Runtime.version().feature() >= 22 && Platform.isLinux() &&
                 "64".equals(System.getProperty("sun.arch.data.model")) &&
                 (Boolean)Module.class.getMethod("isNativeAccessEnabled").invoke(LibcryptoLoader.class.getModule());
         }

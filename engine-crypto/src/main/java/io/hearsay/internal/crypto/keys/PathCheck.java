@@ -1,8 +1,5 @@
 package io.hearsay.internal.crypto.keys;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
@@ -15,9 +12,11 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
-import java.util.stream.Stream;
 
-import com.sun.security.auth.module.UnixSystem;
+import io.hearsay.internal.platform.Platform;
+import io.hearsay.internal.platform.PlatformFiles;
+
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 /**
  * Verifies that only the current user and root can modify a path. No component of the path may belong to another user
@@ -42,8 +41,8 @@ public final class PathCheck
     static final int WRITE_BY_OTHERS = 0022;
     static final int ANY_BY_OTHERS = 0077;
     static final int PARENT_DIRECTORY = WRITE_BY_OTHERS | STICKY;
-    private static final PathCheck PROCESS =
-        new PathCheck(isUnix(Path.of("")) ? userId() : ROOT, System.getenv("KUBERNETES_SERVICE_HOST") != null);
+    private static final PathCheck PROCESS = new PathCheck(
+        PlatformFiles.isUnix(Path.of("")) ? Platform.userId() : ROOT, System.getenv("KUBERNETES_SERVICE_HOST") != null);
 
     private final int userId;
     private final boolean isPod;
@@ -60,26 +59,6 @@ public final class PathCheck
         return PROCESS;
     }
 
-    private static int userId()
-    {
-        try (Stream<String> lines = Files.lines(Path.of("/proc/self/status"), ISO_8859_1))
-        {
-            final String ids = lines.filter(line -> line.startsWith("Uid:")).findFirst().orElseThrow();
-            return Integer.parseUnsignedInt(ids.split("\\s+")[2]);
-        }
-        catch (final IOException ignore)
-        {
-            // Fall back to UnixSystem for the user ID if /proc is unavailable. /proc is preferred, because UnixSystem
-            // reports root for any user who has no passwd entry.
-            return (int)new UnixSystem().getUid();
-        }
-    }
-
-    private static boolean isUnix(final Path path)
-    {
-        return path.getFileSystem().supportedFileAttributeViews().contains("unix");
-    }
-
     /** Returns the user name, sanitized for use in file names, or the numeric user ID if the user has no name. */
     public String userName()
     {
@@ -93,7 +72,7 @@ public final class PathCheck
      */
     public static FileAttribute<?>[] ownerOnly(final Path path, final String permissions)
     {
-        return isUnix(path) ?
+        return PlatformFiles.isUnix(path) ?
             new FileAttribute<?>[]{PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))} :
             new FileAttribute<?>[0];
     }
@@ -106,7 +85,7 @@ public final class PathCheck
      */
     public void createDirectory(final Path directory) throws IOException
     {
-        if (isUnix(directory))
+        if (PlatformFiles.isUnix(directory))
         {
             requireDirectory(directory, true);
         }
@@ -123,7 +102,7 @@ public final class PathCheck
      */
     public void requireDirectory(final Path directory) throws IOException
     {
-        if (isUnix(directory))
+        if (PlatformFiles.isUnix(directory))
         {
             requireDirectory(directory, false);
         }
@@ -144,7 +123,7 @@ public final class PathCheck
      */
     public void requireFile(final Path file) throws IOException
     {
-        if (isUnix(file))
+        if (PlatformFiles.isUnix(file))
         {
             check(file, WRITE_BY_OTHERS);
         }
@@ -157,7 +136,7 @@ public final class PathCheck
      */
     void requireSecret(final Path file) throws IOException
     {
-        if (isUnix(file))
+        if (PlatformFiles.isUnix(file))
         {
             walk(file, ANY_BY_OTHERS, false);
             if (!Files.isReadable(file))

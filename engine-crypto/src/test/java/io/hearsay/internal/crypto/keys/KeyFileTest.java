@@ -6,11 +6,11 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
+import io.hearsay.internal.core.testing.Posix;
 import io.hearsay.internal.crypto.testing.Hex;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -54,7 +54,7 @@ class KeyFileTest
 
         final String text = Files.readString(file);
         assertTrue(text.matches("[0-9a-f]{64}\n"), "format");
-        assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
+        Posix.assertPermissions("rw-------", file);
         try (ClusterKey key = KeyFile.read(file))
         {
             assertEquals(text.strip(), Hex.text(key.bytes()));
@@ -171,7 +171,7 @@ class KeyFileTest
     private void write(final String text, final String permissions) throws IOException
     {
         Files.writeString(file, text);
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
+        Posix.chmod(file, permissions);
     }
 
     private List<Path> files() throws IOException

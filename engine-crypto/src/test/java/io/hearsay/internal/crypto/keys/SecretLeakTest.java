@@ -5,7 +5,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -15,6 +14,7 @@ import java.util.Locale;
 
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketProtection;
+import io.hearsay.internal.core.testing.Posix;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.protection.ClusterProtection;
@@ -94,7 +94,7 @@ class SecretLeakTest
         {
             Files.deleteIfExists(file);
             Files.writeString(file, content);
-            Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+            Posix.chmod(file, "rw-------");
             captureFailure(() -> KeyFile.read(file).close());
         }
         Files.writeString(file, HEX + "\n");
@@ -103,7 +103,7 @@ class SecretLeakTest
             capture(key);
         }
         captureFailure(() -> KeyFile.generate(file));
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        Posix.chmod(file, "rw-r--r--");
         captureFailure(() -> KeyFile.read(file).close());
 
         assertNothingSecret();

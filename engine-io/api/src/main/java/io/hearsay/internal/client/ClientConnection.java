@@ -557,7 +557,10 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
             final int state = file.state();
             lastReason = state == ClientFileDescriptor.STATE_CLOSED ? file.reason() : 0;
             detach(Detachment.REQUESTED);
-            if (state != ClientFileDescriptor.STATE_ATTACHED || !isEngineAlive())
+            // An engine is marked as closed before its files are deleted, and thus before their names are reused.
+            final boolean isOwnFile =
+                file.hasKey() || handle.file().activityMs() != EngineFileDescriptor.ACTIVITY_CLOSED;
+            if (isOwnFile && (state != ClientFileDescriptor.STATE_ATTACHED || !isEngineAlive()))
             {
                 file.delete();
             }

@@ -18,6 +18,7 @@ import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.engine.FakeEngine;
+import io.hearsay.internal.platform.Platform;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 import io.hearsay.internal.shm.Mappings;
 import org.agrona.concurrent.Agent;
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -364,6 +367,7 @@ class ReattachTest
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
     void shouldMapAtMostTwoConnectionsWhenIdle() throws IOException
     {
         try (GossipClient client = connect(context()))
@@ -413,7 +417,7 @@ class ReattachTest
             poll(client);
             assertEquals(2, client.nodeId());
             claim.buffer().putStringWithoutLengthAscii(0, "late");
-            assertTrue(Files.readString(Path.of("/proc/self/maps")).contains("(deleted)"));
+            assertTrue(!Platform.isLinux() || Mappings.under(parent).toString().contains("(deleted)"));
             claim.commit();
             invoker.invoke();
             assertEquals(0, engine.published.size());

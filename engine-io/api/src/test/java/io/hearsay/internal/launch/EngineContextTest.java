@@ -3,7 +3,6 @@ package io.hearsay.internal.launch;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +14,7 @@ import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketProtection;
+import io.hearsay.internal.core.testing.Posix;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.keys.KeyFile;
@@ -271,7 +271,7 @@ class EngineContextTest
             directory.resolve("passphrase"), "lantern orchid gravel tundra copper meadow\n");
         final ClusterSecret secret = new ClusterSecret();
         secret.passphraseFile = file;
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        Posix.chmod(file, "rw-r--r--");
         final Settings settings = new Settings().conclude();
 
         final IllegalArgumentException rejection = assertThrows(
@@ -279,7 +279,7 @@ class EngineContextTest
             () -> secret.protection(Algorithm.AES_256_OCB, Set.of(), "", settings, null));
         assertTrue(rejection.getMessage().contains("chmod 600"), rejection.getMessage());
 
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+        Posix.chmod(file, "rw-------");
         try (PacketProtection protection = secret.protection(Algorithm.AES_256_OCB, Set.of(), "", settings, null))
         {
             assertEquals(Algorithm.AES_256_OCB.number(), protection.algorithm());

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.hearsay.engine.TestEngines;
+import io.hearsay.internal.core.testing.Posix;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.host.Host;
 import org.junit.jupiter.api.Test;
@@ -57,7 +58,7 @@ class WarmUpTest
         final Path old = Files.createDirectory(parent.resolve("hearsay-warm-up-1"));
         final Path recent = Files.createDirectory(parent.resolve("hearsay-warm-up-2"));
         final Path other = Files.createDirectory(parent.resolve("other"));
-        final Path link = Files.createSymbolicLink(parent.resolve("hearsay-warm-up-3"), other);
+        final Path link = Posix.symlink(parent.resolve("hearsay-warm-up-3"), other);
         Files.setLastModifiedTime(old, FileTime.fromMillis(0));
         Files.setLastModifiedTime(other, FileTime.fromMillis(0));
 

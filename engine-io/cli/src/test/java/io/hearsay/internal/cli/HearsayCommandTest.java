@@ -7,7 +7,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -16,6 +15,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.testing.Posix;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.keys.KeyFile;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -116,7 +116,7 @@ class HearsayCommandTest
     {
         final Path key = directory.resolve("key");
         assertEquals(0, run("keygen", key.toString()));
-        assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(key)));
+        Posix.assertPermissions("rw-------", key);
         final byte[] before = Files.readAllBytes(key);
         err.getBuffer().setLength(0);
 
@@ -205,7 +205,7 @@ class HearsayCommandTest
     {
         final Path key = directory.resolve("key");
         run("keygen", key.toString());
-        Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-r--r--"));
+        Posix.chmod(key, "rw-r--r--");
 
         assertUsageError("chmod 600", "node", "--bind", "127.0.0.1:0", "--key-file", key.toString());
     }

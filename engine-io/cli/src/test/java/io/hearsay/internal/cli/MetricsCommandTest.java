@@ -17,6 +17,8 @@ import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -71,6 +73,7 @@ class MetricsCommandTest
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Requires signals.")
     void shouldServeUntilTerminated() throws IOException, InterruptedException
     {
         final Path path = directory.resolve("engine");

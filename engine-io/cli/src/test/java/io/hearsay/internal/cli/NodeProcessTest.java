@@ -20,6 +20,9 @@ import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +77,7 @@ class NodeProcessTest
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Requires signals.")
     void shouldExchangeLinesUntilTerminated() throws IOException, InterruptedException
     {
         final Path key = directory.resolve("key");
@@ -112,6 +116,7 @@ class NodeProcessTest
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Requires signals.")
     void shouldShutDownGracefullyWhenOutputIsBlocked() throws IOException, InterruptedException
     {
         final Process a = processes.start(
@@ -157,6 +162,7 @@ class NodeProcessTest
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
     void shouldExitWithOneWhenTheJournalCanNotBeUsed() throws IOException, InterruptedException
     {
         final String journal = directory.resolve("journal").toString();

@@ -5,12 +5,14 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Locale;
 
+import io.hearsay.internal.core.testing.Posix;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -65,6 +67,7 @@ class SecretsInOutputTest
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Requires signals.")
     void shouldNotLeakActiveKeyOrPassphrase() throws IOException, InterruptedException
     {
         assertNothingPrinted("--key-file", write("key", HEX + "\n", "rw-------").toString());
@@ -114,6 +117,6 @@ class SecretsInOutputTest
         final Path file = directory.resolve(name);
         Files.deleteIfExists(file);
         Files.writeString(file, content);
-        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
+        return Posix.chmod(file, permissions);
     }
 }

@@ -3,11 +3,11 @@ package io.hearsay.internal.cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.engine.ChildJvm;
+import io.hearsay.internal.core.testing.Posix;
 import io.hearsay.internal.crypto.keys.KeyFile;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +41,7 @@ class SmallHeapTest
     {
         passphrase = directory.resolve("passphrase");
         Files.writeString(passphrase, "a long secret of many words\n");
-        Files.setPosixFilePermissions(passphrase, PosixFilePermissions.fromString("rw-------"));
+        Posix.chmod(passphrase, "rw-------");
     }
 
     private Process startNode(final String option, final Path file, final String... jvmFlags) throws IOException

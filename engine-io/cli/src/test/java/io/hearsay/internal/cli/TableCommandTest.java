@@ -14,6 +14,8 @@ import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -127,6 +129,7 @@ class TableCommandTest
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Requires signals.")
     void shouldWatchUntilSignalOrEngineShutdown() throws IOException, InterruptedException
     {
         final Process text;

@@ -1,8 +1,5 @@
 package io.hearsay.internal.cli;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,6 +9,11 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 @Tag("system")
 @Timeout(60)
@@ -33,6 +35,7 @@ class TerminalTest
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
     void shouldDistinguishTerminalFromPipe() throws IOException
     {
         final String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();

@@ -22,6 +22,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -146,6 +148,7 @@ class ToolProcessTest
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Requires signals.")
     void shouldExitOnSignalOrEngineShutdown() throws IOException, InterruptedException
     {
         final Process engine = processes.start("node", "--insecure", "--bind", "127.0.0.1:0", "--dir", node());

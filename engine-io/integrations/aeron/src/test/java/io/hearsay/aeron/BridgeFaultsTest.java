@@ -5,7 +5,6 @@ import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -22,6 +21,7 @@ import io.hearsay.engine.History;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.crypto.keys.PathCheck;
 import io.hearsay.internal.host.Host;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -296,8 +296,7 @@ class BridgeFaultsTest
         fixture.await(attached::isDone, "the bridge to attach");
         fixture.closeEngine(0);
         final Path corruptFile = fixture.engineDirectory(0).resolve("engine.dat");
-        Files.createDirectories(corruptFile.getParent(), PosixFilePermissions.asFileAttribute(
-            PosixFilePermissions.fromString("rwx------")));
+        Files.createDirectories(corruptFile.getParent(), PathCheck.ownerOnly(corruptFile, "rwx------"));
         Files.write(corruptFile, new byte[100]);
         fixture.runEngines(false);
         fixture.await(() -> !clientErrors.isEmpty(), "the error");

@@ -15,9 +15,9 @@ import java.util.TreeMap;
 
 import io.hearsay.internal.crypto.keys.PathCheck;
 import io.hearsay.internal.host.Disk;
+import io.hearsay.internal.platform.Platform;
 import io.hearsay.internal.shm.DirectoryLock;
 import io.hearsay.internal.shm.MappedFiles;
-import org.agrona.SystemUtil;
 
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
@@ -27,11 +27,10 @@ import static java.nio.file.StandardOpenOption.WRITE;
  */
 final class JournalDirectory
 {
-    private static final boolean IS_UNIX = SystemUtil.isLinux() || SystemUtil.osName().startsWith("mac");
     static final String LOCK_NAME = "lock";
 
     /** The mode for opening a file to sync it. Linux and macOS allow fsync on a read-only descriptor. */
-    private static final OpenOption SYNC_MODE = IS_UNIX ? READ : WRITE;
+    private static final OpenOption SYNC_MODE = Platform.hasPosixFiles() ? READ : WRITE;
 
     private JournalDirectory()
     {
@@ -143,7 +142,7 @@ final class JournalDirectory
     /** Syncs the directory entries to disk, so that file creations and renames survive a power failure. */
     static void force(final Disk disk, final Path directory) throws IOException
     {
-        if (IS_UNIX)
+        if (Platform.hasPosixFiles())
         {
             try (FileChannel channel = FileChannel.open(directory, READ))
             {

@@ -257,6 +257,7 @@ final class JournalMaintenance implements Agent
         if (isDue)
         {
             lock.renew();
+            catalog.retryDeletions();
             catalog.index();
         }
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.platform.PlatformFiles;
 import io.hearsay.internal.shm.FileFailure;
 
 /**
@@ -22,6 +23,8 @@ final class SegmentCatalog
     final ArrayDeque<StoredSegment> segments;
     private final TreeMap<Long, Path> orphanedIndexes;
     private final RemovalNotices notices;
+    /** The removed segments whose files remain. Windows cannot delete a segment while a reader has it open. */
+    private final ArrayDeque<StoredSegment> undeleted = new ArrayDeque<>();
     private volatile long totalLength;
     private boolean isIndexFailing;
     private boolean isVolumeReported;
@@ -147,11 +150,23 @@ final class SegmentCatalog
 
         segments.removeFirst();
         totalLength = totalLength - oldest.length;
-        delete(oldest);
+        if (!tryDelete(oldest))
+        {
+            undeleted.add(oldest);
+        }
         return oldest;
     }
 
-    private void delete(final StoredSegment segment)
+    /** Tries again to delete the files of removed segments. */
+    void retryDeletions()
+    {
+        if (!undeleted.isEmpty())
+        {
+            undeleted.removeIf(this::tryDelete);
+        }
+    }
+
+    private boolean tryDelete(final StoredSegment segment)
     {
         try
         {
@@ -167,10 +182,15 @@ final class SegmentCatalog
                 }
                 indexes.clear();
             }
+            return true;
         }
         catch (final IOException ex)
         {
-            context.errorHandler().onError(ex);
+            if (!undeleted.contains(segment) && !PlatformFiles.mayBeInUse(ex))
+            {
+                context.errorHandler().onError(ex);
+            }
+            return false;
         }
     }
 }

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import io.hearsay.internal.platform.PlatformFiles;
+
 /**
  * Reloads a group of files when any of them changes. It compares attributes and follows symbolic links, because
  * Kubernetes updates a volume by replacing a link. A failed reload is retried, and is reported once if it persists.
@@ -93,12 +95,6 @@ final class WatchedFiles
         return isLoaded;
     }
 
-    private static Object changeTime(final Path file) throws IOException
-    {
-        return file.getFileSystem().supportedFileAttributeViews().contains("unix") ?
-            Files.getAttribute(file, "unix:ctime") : null;
-    }
-
     private List<Stamp> stamps()
     {
         final List<Stamp> stamps = new ArrayList<>(files.size());
@@ -109,7 +105,8 @@ final class WatchedFiles
                 final BasicFileAttributes attributes =
                     file.toFile().exists() ? Files.readAttributes(file, BasicFileAttributes.class) : null;
                 stamps.add(attributes == null ? null : new Stamp(
-                    attributes.fileKey(), attributes.lastModifiedTime(), changeTime(file), attributes.size()));
+                    attributes.fileKey(), attributes.lastModifiedTime(), PlatformFiles.changeTime(file),
+                    attributes.size()));
             }
             catch (final IOException ignore)
             {

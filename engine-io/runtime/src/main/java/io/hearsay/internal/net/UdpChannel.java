@@ -1,13 +1,5 @@
 package io.hearsay.internal.net;
 
-import static io.hearsay.internal.core.spi.PacketTransport.NULL_ADDRESS;
-import static java.net.StandardSocketOptions.IP_MULTICAST_IF;
-import static java.net.StandardSocketOptions.IP_MULTICAST_TTL;
-import static java.net.StandardSocketOptions.SO_RCVBUF;
-import static java.net.StandardSocketOptions.SO_REUSEADDR;
-import static java.net.StandardSocketOptions.SO_REUSEPORT;
-import static java.net.StandardSocketOptions.SO_SNDBUF;
-
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetSocketAddress;
@@ -15,6 +7,16 @@ import java.net.StandardProtocolFamily;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
+
+import io.hearsay.internal.platform.Platform;
+
+import static io.hearsay.internal.core.spi.PacketTransport.NULL_ADDRESS;
+import static java.net.StandardSocketOptions.IP_MULTICAST_IF;
+import static java.net.StandardSocketOptions.IP_MULTICAST_TTL;
+import static java.net.StandardSocketOptions.SO_RCVBUF;
+import static java.net.StandardSocketOptions.SO_REUSEADDR;
+import static java.net.StandardSocketOptions.SO_REUSEPORT;
+import static java.net.StandardSocketOptions.SO_SNDBUF;
 
 /**
  * A UDP socket, which may be unconnected, connected to a peer, or connected to a multicast group. If the socket is
@@ -84,7 +86,11 @@ final class UdpChannel
     {
         return open(local, address, peer, bufferLength, (opened) ->
         {
-            opened.channel.setOption(SO_REUSEPORT, local.getPort() != 0).bind(local).connect(peer);
+            if (local.getPort() != 0)
+            {
+                opened.channel.setOption(SO_REUSEPORT, true);
+            }
+            opened.channel.bind(local).connect(peer);
             opened.register(selector);
         });
     }
@@ -124,7 +130,7 @@ final class UdpChannel
     {
         try
         {
-            if (channel.supportedOptions().contains(SO_REUSEPORT))
+            if (Platform.canSharePorts() && channel.supportedOptions().contains(SO_REUSEPORT))
             {
                 channel.setOption(SO_REUSEPORT, true);
                 return true;

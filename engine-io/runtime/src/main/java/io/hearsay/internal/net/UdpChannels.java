@@ -31,6 +31,7 @@ final class UdpChannels
     private final InetSocketAddress local;
     private final Selector selector;
     private final int bufferLength;
+    private final int limit;
     private final NanoClock clock;
     private final UdpChannel[] ready;
     private final Consumer<SelectionKey> onReadyConsumer = this::onReady;
@@ -43,7 +44,7 @@ final class UdpChannels
     private UdpChannel[] multicastReceivers = new UdpChannel[0];
     private MulticastGroup group;
     private UdpChannel multicastSender;
-    private int limit;
+    private boolean isPortShared;
     private int connectedCount;
     private int receiveBufferLength;
     private int failureCount;
@@ -81,7 +82,8 @@ final class UdpChannels
         this.unconnected = unconnected;
         this.selector = selector;
         this.bufferLength = bufferLength;
-        this.limit = limit > 0 && unconnected.share() ? limit : 0;
+        this.limit = limit;
+        isPortShared = limit > 0 && unconnected.share();
         local = unconnected.localAddress();
         receiveBufferLength = unconnected.receiveBufferLength;
         ready = new UdpChannel[2 * limit + 1];
@@ -115,9 +117,10 @@ final class UdpChannels
         return local;
     }
 
+    /** Returns true if connected channels can use the node's port. A new port needs no support from the system. */
     boolean canConnect()
     {
-        return limit > 0;
+        return isPortShared;
     }
 
     boolean isFull()
@@ -174,7 +177,7 @@ final class UdpChannels
         {
             if (!usesNewPort && ++failureCount == MAX_FAILURES)
             {
-                limit = 0;
+                isPortShared = false;
             }
             throw ex;
         }
@@ -183,9 +186,9 @@ final class UdpChannels
     /** Enables multicast and opens the send channel. Receive channels are opened per peer by {@link #joinPeer}. */
     void join(final MulticastGroup multicastGroup) throws IOException
     {
-        if (limit == 0)
+        if (!isPortShared)
         {
-            throw new IOException("Multicast requires SO_REUSEPORT, which this platform does not support.");
+            throw new IOException("Multicast requires Linux with SO_REUSEPORT. Remove hearsay.multicast.");
         }
         group = multicastGroup;
         multicastSender = UdpChannel.sendTo(group, local, bufferLength);

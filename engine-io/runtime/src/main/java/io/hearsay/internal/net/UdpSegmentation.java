@@ -7,7 +7,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.nio.channels.DatagramChannel;
 
-import org.agrona.SystemUtil;
+import io.hearsay.internal.platform.Platform;
 
 /**
  * Sets the Linux socket options for UDP generic segmentation offload (GSO, Linux 4.18) and generic receive offload
@@ -34,7 +34,7 @@ final class UdpSegmentation
     {
         MethodHandle getDescriptor = null;
         MethodHandle setOption = null;
-        if (SystemUtil.isLinux())
+        if (Platform.isLinux())
         {
             try
             {

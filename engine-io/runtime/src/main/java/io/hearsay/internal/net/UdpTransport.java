@@ -27,7 +27,7 @@ import static io.hearsay.internal.core.counters.CounterDescriptor.REJECTED_OVER_
  * One unconnected channel receives from all senders. On that channel, the JDK allocates an address object whenever the
  * sender changes. Connected channels avoid this allocation, so the most active peers, up to
  * {@link #MAX_CONNECTED}, each get a connected channel on the same local port. At most one such channel is opened
- * per poll, because opening allocates memory. Without SO_REUSEPORT, only the unconnected channel is used.
+ * per poll, because opening allocates memory. Only Linux shares the port in this way.
  * <p>
  * The transport stores at most <code>2 × maxPeers</code> addresses. Datagrams from further senders are dropped and
  * counted.
@@ -98,7 +98,7 @@ public final class UdpTransport implements PacketTransport, ChannelSelector
         return bind(bindAddress, settings, counters, errorHandler, MAX_CONNECTED);
     }
 
-    /** Binds with a different limit on connected channels. With 0, the transport behaves as without SO_REUSEPORT. */
+    /** Binds with a different limit on connected channels. With 0, only the unconnected channel is used. */
     static UdpTransport bind(
         final String bindAddress,
         final Settings settings,

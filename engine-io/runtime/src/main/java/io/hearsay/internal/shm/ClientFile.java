@@ -6,7 +6,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -14,6 +13,7 @@ import java.util.Objects;
 import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Memory;
+import io.hearsay.internal.platform.PlatformFiles;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
@@ -42,7 +42,6 @@ import static io.hearsay.internal.shm.ClientFileDescriptor.fileName;
 import static io.hearsay.internal.shm.ClientFileDescriptor.isRingLength;
 import static io.hearsay.internal.shm.ClientFileDescriptor.paddedLength;
 import static java.nio.channels.FileChannel.MapMode.READ_WRITE;
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 /**
  * A mapping of <code>client-&lt;id&gt;.dat</code>, whose layout is defined by {@link ClientFileDescriptor}. The client
@@ -263,18 +262,13 @@ public final class ClientFile implements AutoCloseable
                 regions.add(Memory.of(channel.map(READ_WRITE, offset, publicationLength(info))));
             }
             regions.add(Memory.of(channel.map(READ_WRITE, deliveryOffset, paddedLength(info.deliveryRingLength()))));
-            return new ClientFile(path, info, keyOf(path), regions);
+            return new ClientFile(path, info, PlatformFiles.key(path), regions);
         }
         catch (final IOException ex)
         {
             regions.forEach(Memory::release);
             throw ex;
         }
-    }
-
-    private static Object keyOf(final Path path) throws IOException
-    {
-        return Files.readAttributes(path, BasicFileAttributes.class, NOFOLLOW_LINKS).fileKey();
     }
 
     private static long length(final ClientInfo info)
@@ -472,14 +466,20 @@ public final class ClientFile implements AutoCloseable
         header.getAndAddLong(DROPPED_OFFSET, 1);
     }
 
+    /** Returns false if {@link #delete()} cannot distinguish this file from a later file with the same name. */
+    public boolean hasKey()
+    {
+        return key != null;
+    }
+
     /** Deletes the file, unless a client of a restarted engine has since created a file with the same name. */
     public void delete() throws IOException
     {
         try
         {
-            if (!isPrivate() && Objects.equals(key, keyOf(path)))
+            if (!isPrivate() && Objects.equals(key, PlatformFiles.key(path)))
             {
-                Files.deleteIfExists(path);
+                PlatformFiles.unlink(path);
             }
         }
         catch (final NoSuchFileException ignore)

@@ -17,7 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 
-import org.agrona.SystemUtil;
+import io.hearsay.internal.platform.Platform;
+import io.hearsay.internal.platform.ProcessIdentity;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
@@ -86,7 +87,7 @@ public final class DirectoryLock implements AutoCloseable
         boolean isAcquired = false;
         try
         {
-            isAcquired = lock.tryLockFile() && (SystemUtil.isWindows() || lock.tryMark());
+            isAcquired = lock.tryLockFile() && (Platform.hasLocksPerHandle() || lock.tryMark());
             return isAcquired ? lock : null;
         }
         finally

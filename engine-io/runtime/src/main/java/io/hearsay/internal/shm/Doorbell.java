@@ -16,6 +16,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 import io.hearsay.internal.host.ChannelSelector;
+import io.hearsay.internal.platform.PlatformFiles;
 import org.agrona.CloseHelper;
 
 /**
@@ -119,7 +120,7 @@ public final class Doorbell implements AutoCloseable
             server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
             final Path path = directory.resolve(EngineFileDescriptor.SOCKET_NAME);
             server.bind(socketPath.address(), maxConnections);
-            if (path.getFileSystem().supportedFileAttributeViews().contains("posix"))
+            if (PlatformFiles.isUnix(path))
             {
                 Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
             }

@@ -11,7 +11,6 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +19,8 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.crypto.keys.PathCheck;
+import io.hearsay.internal.platform.Platform;
+import io.hearsay.internal.platform.PlatformFiles;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
@@ -33,7 +34,6 @@ public final class EngineDirectory implements AutoCloseable
     private static final int MAX_PATH_LENGTH = 4_096;
     private static final String RULES_FILE_NAME = "authorization.rules";
     private static final String LOCK_FILE_NAME = "engine.lock";
-    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
     private static final int LOCK_ATTEMPTS = 100;
     private static final int RECLAIM_ATTEMPTS = 50;
     private static final long RECLAIM_PAUSE_NS = 5_000_000;
@@ -66,9 +66,7 @@ public final class EngineDirectory implements AutoCloseable
 
     private static Path defaultParent()
     {
-        final Path base = Files.isDirectory(SHARED_MEMORY) && Files.isWritable(SHARED_MEMORY) ?
-            SHARED_MEMORY : Path.of(System.getProperty("java.io.tmpdir"));
-        return base.resolve("hearsay-" + PathCheck.ofProcess().userName());
+        return Platform.memoryDirectory(0).resolve("hearsay-" + PathCheck.ofProcess().userName());
     }
 
     static boolean isDefault(final Path path)
@@ -138,7 +136,8 @@ public final class EngineDirectory implements AutoCloseable
             for (final Path sibling : siblings)
             {
                 if (!sibling.equals(own) && Files.isDirectory(sibling, NOFOLLOW_LINKS) &&
-                    Files.exists(sibling.resolve(EngineFileDescriptor.FILE_NAME), NOFOLLOW_LINKS))
+                    (Files.exists(sibling.resolve(EngineFileDescriptor.FILE_NAME), NOFOLLOW_LINKS) ||
+                    PlatformFiles.hasUnlinkedFiles(sibling)))
                 {
                     reclaim(sibling);
                 }
@@ -281,6 +280,7 @@ public final class EngineDirectory implements AutoCloseable
 
     private void deleteFiles() throws IOException
     {
+        PlatformFiles.purge(path);
         try (DirectoryStream<Path> files = Files.newDirectoryStream(path))
         {
             for (final Path file : files)
@@ -291,7 +291,7 @@ public final class EngineDirectory implements AutoCloseable
                     name.equals(JOURNAL_PATH_FILE_NAME) || name.equals(EngineFileDescriptor.SOCKET_NAME) ||
                     ClientFileDescriptor.isFileName(name))
                 {
-                    Files.deleteIfExists(file);
+                    PlatformFiles.unlink(file);
                 }
             }
         }
@@ -378,7 +378,7 @@ public final class EngineDirectory implements AutoCloseable
             final Path file = path.resolve(name);
             if (lock != null && Files.exists(file, NOFOLLOW_LINKS))
             {
-                trackedFiles.put(file, fileKey(file));
+                trackedFiles.put(file, PlatformFiles.key(file));
             }
         }
     }
@@ -411,17 +411,12 @@ public final class EngineDirectory implements AutoCloseable
     {
         try
         {
-            return trackedFiles.containsKey(file) && !Objects.equals(trackedFiles.get(file), fileKey(file));
+            return trackedFiles.containsKey(file) && !Objects.equals(trackedFiles.get(file), PlatformFiles.key(file));
         }
         catch (final IOException ex)
         {
             return true;
         }
-    }
-
-    private static Object fileKey(final Path file) throws IOException
-    {
-        return Files.readAttributes(file, BasicFileAttributes.class, NOFOLLOW_LINKS).fileKey();
     }
 
     public Path path()
@@ -446,7 +441,7 @@ public final class EngineDirectory implements AutoCloseable
             if (!hasNewOwner && Files.isDirectory(path))
             {
                 deleteFiles();
-                Files.deleteIfExists(lockFile);
+                PlatformFiles.unlink(lockFile);
                 lock.close(); // The directory is not empty until the lock has deleted its marker.
                 deleteDirectory();
             }

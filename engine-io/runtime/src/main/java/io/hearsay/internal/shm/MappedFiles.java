@@ -17,6 +17,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.SPARSE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 /**
@@ -47,7 +48,7 @@ public final class MappedFiles
     {
         final ByteBuffer zeros = DirectMemory.allocate(BLOCK_LENGTH);
         final FileChannel channel = FileChannel.open(
-            file, Set.of(READ, WRITE, CREATE_NEW), ownerOnly(file, "rw-------"));
+            file, Set.of(READ, WRITE, CREATE_NEW, SPARSE), ownerOnly(file, "rw-------"));
         try
         {
             final long allocatedLength = disk.needsPreallocation() ? length : 0;

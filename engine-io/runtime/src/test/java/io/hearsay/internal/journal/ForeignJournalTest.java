@@ -1,20 +1,20 @@
 package io.hearsay.internal.journal;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
+import io.hearsay.internal.core.testing.Posix;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Tests the defenses against a local user who plants journal files to read new messages or forge old messages.
@@ -78,6 +78,6 @@ class ForeignJournalTest
 
     private static void chmod(final Path path, final String permissions) throws IOException
     {
-        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
+        Posix.chmod(path, permissions);
     }
 }

@@ -1,19 +1,23 @@
 package io.hearsay.internal.journal;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
+import io.hearsay.internal.platform.Platform;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Tests reading a journal from different start positions while it is being written.
@@ -141,8 +145,11 @@ class JournalReaderTest
         {
             assertEquals(100, fixture.readWritten(reader).size());
             fixture.fill(2, 101, 600);
-            assertEquals(3, fixture.names(".journal").size());
+            assertEquals(Platform.hasPosixFiles() ? 3 : 4, fixture.names(".journal").size());
             final List<String> found = fixture.readWritten(reader);
+            fixture.nowNs += TimeUnit.SECONDS.toNanos(1);
+            fixture.runMaintenance();
+            assertEquals(3, fixture.names(".journal").size());
             assertEquals(messages(101, 130), found.subList(0, 30), "An open segment stays readable");
             assertEquals("REMOVED 1048576-2097152", found.get(30));
             assertEquals(messages(261, 600), found.subList(31, found.size()));
@@ -151,6 +158,24 @@ class JournalReaderTest
             assertEquals("REMOVED 0-2097152", foundLate.get(0));
             assertEquals(messages(261, 600), foundLate.subList(1, foundLate.size()));
         }
+    }
+
+    @Test
+    void shouldRetryDeletionOfRemovedSegment() throws IOException
+    {
+        fixture.fill(2, 1, 200);
+        Files.delete(fixture.segment(0));
+        final Path obstacle = Files.createDirectories(fixture.segment(0).resolve("obstacle"));
+        fixture.fill(2, 201, 600);
+        fixture.nowNs += TimeUnit.SECONDS.toNanos(1);
+        fixture.runMaintenance();
+        assertEquals(1, fixture.errors.size(), fixture.errors::toString);
+        fixture.errors.clear();
+
+        Files.delete(obstacle);
+        fixture.nowNs += TimeUnit.SECONDS.toNanos(1);
+        fixture.runMaintenance();
+        assertFalse(Files.exists(fixture.segment(0)));
     }
 
     @Test

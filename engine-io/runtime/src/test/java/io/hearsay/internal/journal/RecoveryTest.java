@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 
+import io.hearsay.internal.core.testing.Posix;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.shm.InvalidFileException;
 import org.agrona.IoUtil;
@@ -296,7 +297,7 @@ class RecoveryTest
         writeThreeRecords();
         final Path other = Files.writeString(fixture.directory.resolve("notes.journal"), "mine");
         final Path link = fixture.segment(7L << 20);
-        Files.createSymbolicLink(link, other);
+        Posix.symlink(link, other);
         Files.writeString(fixture.directory.resolve("0000000000500000.journal.tmp"), "unfinished");
         Files.createDirectory(fixture.segment(8L << 20));
         fixture.open();

@@ -1,12 +1,10 @@
 package io.hearsay.internal.journal;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+import io.hearsay.internal.core.testing.Posix;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -15,6 +13,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
  * Tests truncating a segment file while it is being written. The journal must report the loss and continue in the next
@@ -118,7 +119,7 @@ class TruncatedSegmentTest
         final Path moved = Files.move(fixture.segment(0), parent.resolve("moved"));
         if (isLink)
         {
-            Files.createSymbolicLink(fixture.segment(0), moved);
+            Posix.symlink(fixture.segment(0), moved);
         }
         else
         {

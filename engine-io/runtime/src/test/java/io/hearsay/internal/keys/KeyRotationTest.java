@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
+import io.hearsay.internal.core.testing.Posix;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.keys.KeyFile;
 import io.hearsay.internal.crypto.protection.ClusterProtection;
@@ -165,7 +166,7 @@ class KeyRotationTest
         KeyFile.generate(target);
         Files.delete(file);
         assertEquals(0, derivedKeyCount(files));
-        Files.createSymbolicLink(file, Files.writeString(target, "# Version 2\nthe old passphrase\n"));
+        Posix.symlink(file, Files.writeString(target, "# Version 2\nthe old passphrase\n"));
         assertEquals(0, derivedKeyCount(files));
 
         Files.writeString(file, "the new passphrase");

@@ -5,13 +5,13 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.keys.KeyFile;
+import io.hearsay.internal.crypto.keys.PathCheck;
 import io.hearsay.internal.shm.FuzzedFile;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -103,7 +103,7 @@ class SecretFilesFuzzer
         {
             return Files.createFile(
                 FuzzedFile.newDirectory().resolve("secret"),
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+                PathCheck.ownerOnly(Path.of(""), "rw-------"));
         }
         catch (final IOException ex)
         {

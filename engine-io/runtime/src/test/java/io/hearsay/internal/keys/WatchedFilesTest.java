@@ -1,16 +1,17 @@
 package io.hearsay.internal.keys;
 
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledOnOs;
-import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
+
+import io.hearsay.internal.core.testing.Posix;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -28,12 +29,12 @@ class WatchedFilesTest
     @Test
     void shouldReloadOnceAfterLinkHasBeenReplaced() throws IOException
     {
-        final Path link = Files.createSymbolicLink(directory.resolve("ca.crt"), version("1"));
+        final Path link = Posix.symlink(directory.resolve("ca.crt"), version("1"));
         final WatchedFiles files = new WatchedFiles(List.of(link), true);
         assertEquals(0, poll(files, 3));
 
         Files.delete(link);
-        Files.createSymbolicLink(link, version("2"));
+        Posix.symlink(link, version("2"));
         assertEquals(0, poll(files, 1));
         assertEquals(1, poll(files, 10));
     }

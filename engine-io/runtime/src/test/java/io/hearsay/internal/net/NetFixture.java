@@ -17,6 +17,7 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.platform.Platform;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersManager;
 import org.agrona.concurrent.status.CountersReader;
@@ -136,6 +137,11 @@ final class NetFixture
     /** Sends datagrams from a socket until the transport opens a connected channel to that socket. */
     void connect(final UdpTransport transport, final DatagramChannel socket) throws IOException
     {
+        if (!Platform.canSharePorts())
+        {
+            return; // The test continues with the unconnected channel.
+        }
+
         final long before = transport.connectedCount();
         final InetSocketAddress to = target(transport);
         final ByteBuffer datagram = ByteBuffer.allocateDirect(8);

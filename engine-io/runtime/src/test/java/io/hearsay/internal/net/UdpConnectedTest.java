@@ -2,7 +2,6 @@ package io.hearsay.internal.net;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
@@ -16,8 +15,9 @@ import org.agrona.CloseHelper;
 import org.agrona.collections.MutableInteger;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -26,8 +26,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * Tests the transport when active peers get connected channels. Requires SO_REUSEPORT.
+ * Tests the transport when active peers get connected channels.
  */
+@EnabledOnOs(OS.LINUX)
 class UdpConnectedTest
 {
     private static final int ROUND_TRIPS = Seeded.count(5_000, 100_000);
@@ -35,17 +36,6 @@ class UdpConnectedTest
     private final List<DatagramChannel> peers = new ArrayList<>();
     private final ByteBuffer datagram = ByteBuffer.allocateDirect(8);
     private final UnsafeBuffer packet = NetFixture.packet(8);
-
-    @BeforeEach
-    void assumePortsCanBeShared() throws IOException
-    {
-        try (DatagramChannel channel = NetFixture.openSocket(NetFixture.V4))
-        {
-            assumeTrue(
-                channel.supportedOptions().contains(StandardSocketOptions.SO_REUSEPORT),
-                "SO_REUSEPORT is not supported.");
-        }
-    }
 
     @AfterEach
     void tearDown()

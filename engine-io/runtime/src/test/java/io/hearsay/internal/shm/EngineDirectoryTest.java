@@ -1,20 +1,20 @@
 package io.hearsay.internal.shm;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 
+import io.hearsay.internal.core.testing.Posix;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class EngineDirectoryTest
 {
@@ -34,10 +34,10 @@ class EngineDirectoryTest
             assertEquals(path, directory.path());
             assertEquals(INFO, file.info());
             assertEquals(1, client.id());
-            assertEquals("rwx------", permissions(path));
-            assertEquals("rw-------", permissions(path.resolve("engine.dat")));
-            assertEquals("rw-------", permissions(path.resolve("client-1.dat")));
-            assertEquals("rw-------", permissions(path.resolve("engine.lock")));
+            Posix.assertPermissions("rwx------", path);
+            Posix.assertPermissions("rw-------", path.resolve("engine.dat"));
+            Posix.assertPermissions("rw-------", path.resolve("client-1.dat"));
+            Posix.assertPermissions("rw-------", path.resolve("engine.lock"));
         }
 
         assertFalse(Files.exists(path));
@@ -106,7 +106,7 @@ class EngineDirectoryTest
     void shouldRejectWorldWritableDirectory() throws IOException
     {
         final Path open = Files.createDirectory(parent.resolve("open"));
-        Files.setPosixFilePermissions(open, PosixFilePermissions.fromString("rwxrwxrwx"));
+        Posix.chmod(open, "rwxrwxrwx");
 
         for (final Path path : new Path[]{open, open.resolve("a"), open.resolve("a").resolve("b")})
         {
@@ -122,11 +122,6 @@ class EngineDirectoryTest
         final Path path = Files.createFile(parent.resolve("file"));
 
         assertThrows(IOException.class, () -> EngineDirectory.claim(path));
-    }
-
-    private static String permissions(final Path path) throws IOException
-    {
-        return PosixFilePermissions.toString(Files.getPosixFilePermissions(path));
     }
 
     @Test

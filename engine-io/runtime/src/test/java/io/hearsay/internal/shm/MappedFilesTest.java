@@ -1,19 +1,19 @@
 package io.hearsay.internal.shm;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 
+import io.hearsay.internal.core.testing.Posix;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class MappedFilesTest
 {
@@ -141,7 +141,7 @@ class MappedFilesTest
     @Test
     void shouldNotFollowASymbolicLink() throws IOException
     {
-        Files.createSymbolicLink(directory.resolve("client-8.dat"), clientPath);
+        Posix.symlink(directory.resolve("client-8.dat"), clientPath);
 
         assertThrows(IOException.class, () -> ClientFile.open(directory, 8));
         assertThrows(IOException.class, () -> ClientFile.open(directory, 9));
@@ -150,8 +150,8 @@ class MappedFilesTest
     @Test
     void shouldRejectWorldWritableFiles() throws IOException
     {
-        Files.setPosixFilePermissions(enginePath, PosixFilePermissions.fromString("rw-rw-rw-"));
-        Files.setPosixFilePermissions(clientPath, PosixFilePermissions.fromString("rw-rw-rw-"));
+        Posix.chmod(enginePath, "rw-rw-rw-");
+        Posix.chmod(clientPath, "rw-rw-rw-");
 
         assertThrows(InvalidFileException.class, () -> EngineFile.open(directory));
         assertThrows(InvalidFileException.class, () -> ClientFile.open(directory, 7));

@@ -49,6 +49,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests what the listeners and the tables of a node with a journal have after its restarts. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "A simulated disk requires inodes.")
 class DurableSubscriptionTest extends SimulatedFixture
 {
     private static final String TOPIC = "orders";
@@ -465,7 +466,6 @@ class DurableSubscriptionTest extends SimulatedFixture
     }
 
     @Test
-    @DisabledOnOs(OS.WINDOWS)
     void shouldKeepItsBacklogWhileTheJournalIsUnreadable() throws IOException
     {
         final Hearsay publisher = startPublisher();

@@ -17,12 +17,15 @@ import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.HealthLine;
 import io.hearsay.system.fixture.SimulatedFixture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests what a node reports when its journal cannot be written. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "A simulated disk requires inodes.")
 class JournalOutageTest extends SimulatedFixture
 {
     private static final String TOPIC = "orders";

@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import io.hearsay.Hearsay;
 import io.hearsay.Receipt;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.core.testing.Posix;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.keys.KeyFile;
 import io.hearsay.internal.crypto.protection.KeyringEntry;
@@ -248,11 +249,11 @@ class KeyRotationGuideTest
             final Path previous = Files.exists(data) ? data.toRealPath() : null;
             final Path version = Files.createTempDirectory(volume, "..version");
             Files.copy(source, version.resolve(KEY_FILE), StandardCopyOption.COPY_ATTRIBUTES);
-            final Path link = Files.createSymbolicLink(volume.resolve("..data_tmp"), version.getFileName());
+            final Path link = Posix.symlink(volume.resolve("..data_tmp"), version.getFileName());
             Files.move(link, data, StandardCopyOption.ATOMIC_MOVE);
             if (previous == null)
             {
-                Files.createSymbolicLink(volume.resolve(KEY_FILE), Path.of("..data", KEY_FILE));
+                Posix.symlink(volume.resolve(KEY_FILE), Path.of("..data", KEY_FILE));
             }
             else
             {

@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
+import io.hearsay.internal.core.testing.Posix;
 import io.hearsay.internal.sim.SimulatedDisk;
 import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.internal.sim.Simulation;
@@ -163,6 +164,7 @@ final class Cluster implements AutoCloseable
     Cluster useJournal(final int slot)
     {
         log("slot " + slot + " has a journal");
+        Posix.assume(); // A simulated disk requires inodes.
         disks.put(slot, simulation.newDisk("journal-" + slot));
         return this;
     }

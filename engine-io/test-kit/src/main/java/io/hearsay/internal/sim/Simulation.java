@@ -16,6 +16,7 @@ import java.util.function.Function;
 
 import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.host.DirectCall;
+import io.hearsay.internal.platform.Platform;
 import io.hearsay.internal.shm.MappedFiles;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.SimulatedNetwork;
@@ -35,7 +36,6 @@ public final class Simulation implements AutoCloseable
     /** The default for {@link #maxIdleNs(long)}. */
     public static final long DEFAULT_MAX_IDLE_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
-    private static final Path SHARED_MEMORY = Path.of("/dev/shm");
     /**
      * The simulation stores its files in /dev/shm only if this many bytes are free there. Each node maps about 30 MB,
      * and containers often limit /dev/shm to 64 MB.
@@ -62,8 +62,7 @@ public final class Simulation implements AutoCloseable
         random = new SplittableRandom(seed).split();
         try
         {
-            directory = Files.isWritable(SHARED_MEMORY) && SHARED_MEMORY.toFile().getUsableSpace() > MIN_SHARED_MEMORY ?
-                Files.createTempDirectory(SHARED_MEMORY, "hearsay-test-") : Files.createTempDirectory("hearsay-test-");
+            directory = Files.createTempDirectory(Platform.memoryDirectory(MIN_SHARED_MEMORY), "hearsay-test-");
         }
         catch (final IOException ex)
         {

@@ -15,6 +15,8 @@ import io.hearsay.engine.TopicName;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -24,6 +26,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Runs the real journal on a simulated disk. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "A simulated disk requires inodes.")
 class SimulatedDiskTest
 {
     private static final TopicName TOPIC = TopicName.of("events");

@@ -1,7 +1,4 @@
-package io.hearsay.internal.host;
-
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+package io.hearsay.internal.platform;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -9,7 +6,13 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+@EnabledOnOs(OS.LINUX)
 class TimerSlackTest
 {
     private static final Path SELF = Path.of("/proc/thread-self");

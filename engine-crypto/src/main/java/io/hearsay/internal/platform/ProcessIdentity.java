@@ -1,6 +1,4 @@
-package io.hearsay.internal.shm;
-
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
+package io.hearsay.internal.platform;
 
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -9,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 
-import org.agrona.SystemUtil;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 /**
  * Distinguishes a running process from all other processes that have had the same process ID.
@@ -17,7 +15,7 @@ import org.agrona.SystemUtil;
  * On Linux, {@link ProcessHandle} reports a zombie as alive, and its start times differ between JVMs after the clock
  * has been set. This class therefore reads the files that proc(5) describes.
  */
-final class ProcessIdentity
+public final class ProcessIdentity
 {
     private static final Path SELF = Path.of("/proc/self");
     /** The indexes of the fields of /proc/[pid]/stat, counted from the first field after the command name. */
@@ -29,16 +27,16 @@ final class ProcessIdentity
     }
 
     /** Returns this process's ID as it appears in /proc, which may belong to an outer PID namespace. */
-    static long currentPid() throws IOException
+    public static long currentPid() throws IOException
     {
         final String pid = readLink(SELF);
         return pid.isEmpty() ? ProcessHandle.current().pid() : Long.parseLong(pid);
     }
 
     /** Returns the identity of a running or suspended process, or null if it has exited or cannot be inspected. */
-    static String of(final long pid) throws IOException
+    public static String of(final long pid) throws IOException
     {
-        if (!SystemUtil.isLinux())
+        if (!Platform.isLinux())
         {
             return ProcessHandle.of(pid).map(ProcessHandle::info)
                 .filter(info -> info.command().isPresent()) // A zombie has no command.

@@ -1,4 +1,4 @@
-package io.hearsay.internal.host;
+package io.hearsay.internal.platform;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +20,11 @@ public final class TimerSlack
      */
     public static void minimize()
     {
+        if (!Platform.isLinux())
+        {
+            return;
+        }
+
         try
         {
             final Path thread = Files.readSymbolicLink(Path.of("/proc/thread-self")).getFileName();
