@@ -34,3 +34,25 @@ jobs:
         with:
           name: test-reports-jdk-${{ matrix.jdk }}
           path: '**/target/surefire-reports'
+
+  portable:
+    name: ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [windows-latest, macos-latest]
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: mvn -B --fail-at-end verify
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: test-reports-${{ matrix.os }}
+          path: '**/target/surefire-reports'

@@ -2,6 +2,7 @@ package io.hearsay.internal.platform;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.MappedByteBuffer;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -9,7 +10,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Arrays;
 import java.util.UUID;
+
+import org.agrona.IoUtil;
 
 /** The file operations that differ between operating systems. */
 public final class PlatformFiles
@@ -58,6 +62,23 @@ public final class PlatformFiles
         catch (final NoSuchFileException ignore)
         {
             // Another process has deleted the file first.
+        }
+    }
+
+    /** Unmaps a file, and completes the deletions that the mapping has delayed, including that of its directory. */
+    public static void unmap(final MappedByteBuffer mapped, final Path file)
+    {
+        final Path directory = Platform.hasPosixFiles() ? null : file.getParent();
+        final boolean isDelayed = directory != null && hasUnlinkedFiles(directory);
+        IoUtil.unmap(mapped);
+        if (isDelayed)
+        {
+            purge(directory);
+            // A running engine has a lock file. The check protects a link, which could be deleted at any time.
+            if (Arrays.equals(directory.toFile().list(), new String[0]))
+            {
+                directory.toFile().delete();
+            }
         }
     }
 

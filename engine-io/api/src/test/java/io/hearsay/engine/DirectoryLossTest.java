@@ -22,6 +22,8 @@ import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -48,6 +50,7 @@ class DirectoryLossTest
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "An open file cannot be deleted or replaced.")
     void shouldReportDeletedDirectoryOnce()
     {
         IoUtil.delete(directory.toFile(), false);
@@ -57,6 +60,7 @@ class DirectoryLossTest
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "An open file cannot be deleted or replaced.")
     void shouldReportReplacedFile() throws IOException
     {
         final Path file = directory.resolve("table.dat");
@@ -91,6 +95,7 @@ class DirectoryLossTest
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "An open file cannot be deleted or replaced.")
     void shouldNotDeleteFilesOfEngineThatReusedThePath() throws IOException
     {
         Files.move(directory, directory.resolveSibling("moved"));

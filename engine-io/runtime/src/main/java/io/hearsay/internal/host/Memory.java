@@ -1,8 +1,10 @@
 package io.hearsay.internal.host;
 
 import java.nio.MappedByteBuffer;
+import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.hearsay.internal.platform.PlatformFiles;
 import org.agrona.BitUtil;
 import org.agrona.IoUtil;
 import org.agrona.UnsafeApi;
@@ -25,6 +27,12 @@ public final class Memory
     public static Memory of(final MappedByteBuffer mapped)
     {
         return new Memory(new UnsafeBuffer(mapped), () -> IoUtil.unmap(mapped));
+    }
+
+    /** Takes the ownership of a mapping of a file in an engine directory, which may outlive its engine. */
+    public static Memory of(final MappedByteBuffer mapped, final Path file)
+    {
+        return new Memory(new UnsafeBuffer(mapped), () -> PlatformFiles.unmap(mapped, file));
     }
 
     /**

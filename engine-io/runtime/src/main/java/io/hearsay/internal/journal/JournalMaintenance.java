@@ -271,6 +271,7 @@ final class JournalMaintenance implements Agent
             return 0;
         }
         rangeScan.onRemoved(removed);
+        catalog.retryDeletions(); // The scan may have had the segment open.
         return 1;
     }
 

@@ -259,9 +259,10 @@ public final class ClientFile implements AutoCloseable
         {
             for (long offset = 0; offset < deliveryOffset; offset += publicationLength(info))
             {
-                regions.add(Memory.of(channel.map(READ_WRITE, offset, publicationLength(info))));
+                regions.add(Memory.of(channel.map(READ_WRITE, offset, publicationLength(info)), path));
             }
-            regions.add(Memory.of(channel.map(READ_WRITE, deliveryOffset, paddedLength(info.deliveryRingLength()))));
+            regions.add(
+                Memory.of(channel.map(READ_WRITE, deliveryOffset, paddedLength(info.deliveryRingLength())), path));
             return new ClientFile(path, info, PlatformFiles.key(path), regions);
         }
         catch (final IOException ex)

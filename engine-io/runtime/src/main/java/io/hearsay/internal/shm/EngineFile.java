@@ -99,7 +99,7 @@ public final class EngineFile implements AutoCloseable
         final EngineFile file;
         try (FileChannel channel = MappedFiles.create(disk, temporary, length))
         {
-            file = initialize(Memory.of(channel.map(READ_WRITE, 0, length)), info);
+            file = initialize(Memory.of(channel.map(READ_WRITE, 0, length), temporary), info);
         }
 
         try
@@ -206,7 +206,7 @@ public final class EngineFile implements AutoCloseable
         }
 
         return new EngineFile(
-            Memory.of(mapped), commandLength, metadataLength, valuesLength, errorLogLength, (int)statusLength);
+            Memory.of(mapped, path), commandLength, metadataLength, valuesLength, errorLogLength, (int)statusLength);
     }
 
     private static boolean isPowerOfTwo(final int length)

@@ -2,9 +2,7 @@ package io.hearsay.internal.shm;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Arrays;
 
-import io.hearsay.internal.platform.PlatformFiles;
 import org.agrona.CloseHelper;
 
 /**
@@ -50,12 +48,6 @@ public record EngineHandle(Path directory, EngineFile file, TableFile table, Loc
     @Override
     public void close()
     {
-        final boolean hasUnlinkedFiles = PlatformFiles.hasUnlinkedFiles(directory);
         CloseHelper.closeAll(table, file);
-        PlatformFiles.purge(directory);
-        if (hasUnlinkedFiles && Arrays.equals(directory.toFile().list(), new String[0]))
-        {
-            directory.toFile().delete(); // This client's mappings have prevented the engine from deleting it.
-        }
     }
 }

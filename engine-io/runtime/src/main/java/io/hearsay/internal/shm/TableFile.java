@@ -198,7 +198,7 @@ public final class TableFile implements TableMemory, AutoCloseable
                     Warning.KEEP_TABLES);
             }
 
-            return new TableFile(Memory.of(mapped), length, writing);
+            return new TableFile(Memory.of(mapped, path), length, writing);
         }
         catch (final InvalidFileException ex)
         {

@@ -11,6 +11,8 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -107,6 +109,7 @@ class SegmentBoundaryTest
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "An open file cannot be deleted or replaced.")
     void shouldNotReportRemovalOfFullyReadSegment() throws IOException
     {
         try (JournalFixture fixture = new JournalFixture(parent.resolve("journal")))

@@ -6,11 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.platform.Platform;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 class ReceiveBufferLengthTest
@@ -28,7 +28,7 @@ class ReceiveBufferLengthTest
 
             final int address = transport.resolve(NetFixture.addressOf(peer));
             net.connect(transport, peer);
-            assertTrue(transport.isConnected(address));
+            assertEquals(Platform.canSharePorts(), transport.isConnected(address));
             assertEquals(SMALL_LENGTH, transport.receiveBufferLength());
 
             transport.release(address);

@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import io.hearsay.internal.core.testing.Posix;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
@@ -66,6 +68,7 @@ class MappedFilesTest
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Requires file keys.")
     void shouldNotDeleteReplacedClientFile() throws IOException
     {
         try (ClientFile old = ClientFile.create(directory, new ClientInfo(20, 1, 64 * 1024, 64 * 1024, 0, null)))
