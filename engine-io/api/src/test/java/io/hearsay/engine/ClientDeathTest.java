@@ -16,6 +16,7 @@ import io.hearsay.engine.ClientProcess.Mode;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.testing.Posix;
 import io.hearsay.internal.core.testing.Seeded;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -171,6 +172,7 @@ class ClientDeathTest
     @Test
     void shouldPublishAcceptedMessagesOfKilledClientsOnce()
     {
+        Posix.assumeDomainSockets();
         Seeded.run(Seeded.count(1, 3), this::killClientInEachMode);
     }
 

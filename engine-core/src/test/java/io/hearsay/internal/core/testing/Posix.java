@@ -1,6 +1,9 @@
 package io.hearsay.internal.core.testing;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.SocketChannel;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,5 +51,22 @@ public final class Posix
     {
         assume();
         return Files.createSymbolicLink(link, target);
+    }
+
+    /** Skips the rest of the test on a system without Unix domain sockets, which recent versions of Windows have. */
+    public static void assumeDomainSockets()
+    {
+        try
+        {
+            SocketChannel.open(StandardProtocolFamily.UNIX).close();
+        }
+        catch (final UnsupportedOperationException ignore)
+        {
+            assumeTrue(false, "This test requires Unix domain sockets.");
+        }
+        catch (final IOException ex)
+        {
+            throw new UncheckedIOException(ex);
+        }
     }
 }

@@ -22,6 +22,7 @@ import io.hearsay.engine.SharedTable;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Allocation;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.testing.Posix;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 import org.agrona.concurrent.AgentInvoker;
@@ -106,6 +107,7 @@ class WakeUpTest
     @ValueSource(booleans = {true, false})
     void shouldWakeAClientInAnotherProcessEvenWithoutASocket(final boolean hasSocket) throws IOException
     {
+        Posix.assumeDomainSockets();
         final GossipEngine engine = launch("e");
         if (!hasSocket)
         {
@@ -279,6 +281,7 @@ class WakeUpTest
     @Test
     void shouldSurviveGarbageOnTheSocket() throws IOException
     {
+        Posix.assumeDomainSockets();
         final GossipEngine engine = launch("a");
         final GossipClient client = open(engine.newClient(new ClientContext().deliverLocal(true)));
         final Path socket = engine.directory().resolve(EngineFileDescriptor.SOCKET_NAME);

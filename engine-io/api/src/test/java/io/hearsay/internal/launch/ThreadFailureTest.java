@@ -253,7 +253,7 @@ class ThreadFailureTest
         try (GossipClient client = GossipClient.connect(engine.directory(), context))
         {
             engine.close();
-            Files.createDirectory(engine.directory());
+            Files.createDirectories(engine.directory());
             for (int length = 1; length <= 3; length++)
             {
                 Files.write(engine.directory().resolve("engine.dat"), new byte[length]);

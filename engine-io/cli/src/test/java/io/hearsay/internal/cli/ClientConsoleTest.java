@@ -45,7 +45,7 @@ class ClientConsoleTest
     Path directory;
 
     private final StringWriter errors = new StringWriter();
-    private final PrintWriter err = new PrintWriter(errors, true);
+    private final PrintWriter err = new LineFeedWriter(errors);
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
     private GossipEngine.Context context(final String name, final String... peers)

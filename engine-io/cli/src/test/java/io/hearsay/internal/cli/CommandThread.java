@@ -3,15 +3,12 @@ package io.hearsay.internal.cli;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.io.PrintWriter;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.util.concurrent.CompletableFuture;
 
 import org.agrona.CloseHelper;
 import picocli.CommandLine;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 /** Runs a CLI command on a thread of this JVM. Its standard streams are pipes, as those of a child process are. */
 final class CommandThread extends Process
@@ -35,8 +32,8 @@ final class CommandThread extends Process
         final StandardOutput out = new StandardOutput(Channels.newOutputStream(output.sink()));
         final CommandLine commandLine = HearsayCommand.commandLine(new ProcessContext(
             () -> Channels.newInputStream(input.source()), out, () -> false, shutdownHook::complete));
-        commandLine.setOut(new PrintWriter(out, true, UTF_8));
-        commandLine.setErr(new PrintWriter(Channels.newOutputStream(errors.sink()), true, UTF_8));
+        commandLine.setOut(new LineFeedWriter(out));
+        commandLine.setErr(new LineFeedWriter(Channels.newOutputStream(errors.sink())));
         try
         {
             final int code = commandLine.execute(args);

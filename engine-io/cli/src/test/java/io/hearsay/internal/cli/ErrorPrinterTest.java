@@ -1,6 +1,5 @@
 package io.hearsay.internal.cli;
 
-import java.io.PrintWriter;
 import java.io.StringWriter;
 
 import org.junit.jupiter.api.Test;
@@ -13,7 +12,7 @@ class ErrorPrinterTest
 {
     private final StringWriter errors = new StringWriter();
     private long nowNs = Long.MAX_VALUE - MINUTE_NS / 2;
-    private final ErrorPrinter printer = new ErrorPrinter(new PrintWriter(errors, true), () -> nowNs);
+    private final ErrorPrinter printer = new ErrorPrinter(new LineFeedWriter(errors), () -> nowNs);
 
     @Test
     void shouldPrintRepeatedErrorOncePerMinute()

@@ -1,7 +1,6 @@
 package io.hearsay.internal.cli;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,6 +19,8 @@ import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.keys.KeyFile;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
@@ -39,8 +40,8 @@ class HearsayCommandTest
     private int run(final String... args)
     {
         final CommandLine commandLine = HearsayCommand.commandLine();
-        commandLine.setOut(new PrintWriter(out, true));
-        commandLine.setErr(new PrintWriter(err, true));
+        commandLine.setOut(new LineFeedWriter(out));
+        commandLine.setErr(new LineFeedWriter(err));
         return commandLine.execute(args);
     }
 
@@ -127,6 +128,7 @@ class HearsayCommandTest
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "A file name cannot contain quotes.")
     void shouldPrintKeyIdsWithoutKeyMaterial() throws IOException
     {
         final Path key = directory.resolve("a \"key\"");

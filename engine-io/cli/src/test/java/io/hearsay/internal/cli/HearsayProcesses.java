@@ -1,7 +1,6 @@
 package io.hearsay.internal.cli;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -82,8 +81,8 @@ final class HearsayProcesses implements AfterEachCallback
         final StringWriter out = new StringWriter();
         final StringWriter err = new StringWriter();
         final CommandLine commandLine = HearsayCommand.commandLine();
-        commandLine.setOut(new PrintWriter(out, true));
-        commandLine.setErr(new PrintWriter(err, true));
+        commandLine.setOut(new LineFeedWriter(out));
+        commandLine.setErr(new LineFeedWriter(err));
         assertEquals(exitCode, commandLine.execute(args), () -> out + "" + err);
         return (exitCode == 0 ? out : err).toString();
     }

@@ -1,12 +1,12 @@
 package io.hearsay.internal.cli;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.RandomAccessFile;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.wire.BatchFlyweight;
@@ -77,8 +77,8 @@ class JournalCommandTest
         out.getBuffer().setLength(0);
         err.getBuffer().setLength(0);
         final CommandLine commandLine = HearsayCommand.commandLine();
-        commandLine.setOut(new PrintWriter(out, true));
-        commandLine.setErr(new PrintWriter(err, true));
+        commandLine.setOut(new LineFeedWriter(out));
+        commandLine.setErr(new LineFeedWriter(err));
         assertEquals(exitCode, commandLine.execute(args), () -> out + "" + err);
         return out.toString().lines().toList();
     }
@@ -140,7 +140,8 @@ class JournalCommandTest
         assertEquals(153, run(0, "journal", "print", "--since", "2025-12-31", dir()).size());
         run(1, "journal", "print", "--from", "9999999", dir());
         assertTrue(err.toString().matches(
-            "hearsay: Position 9999999 is beyond the end of the journal in " + dir() + ", which ends at [0-9]+\\.\n"),
+            "hearsay: Position 9999999 is beyond the end of the journal in " + Pattern.quote(dir()) +
+            ", which ends at [0-9]+\\.\n"),
             err.toString());
     }
 

@@ -1,7 +1,6 @@
 package io.hearsay.internal.cli;
 
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -43,7 +42,7 @@ class MetricsCommandTest
     {
         err.getBuffer().setLength(0);
         final CommandLine commandLine = HearsayCommand.commandLine();
-        commandLine.setErr(new PrintWriter(err, true));
+        commandLine.setErr(new LineFeedWriter(err));
         assertEquals(exitCode, commandLine.execute(args));
         assertEquals(1, err.toString().lines().count(), err.toString());
         return err.toString();

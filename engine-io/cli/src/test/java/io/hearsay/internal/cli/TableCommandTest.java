@@ -192,7 +192,7 @@ class TableCommandTest
         out.getBuffer().setLength(0);
         final CommandLine commandLine = HearsayCommand.commandLine(
             new ProcessContext(InputStream::nullInputStream, ProcessContext.REAL.output(), () -> isTerminal, h -> {}));
-        commandLine.setOut(new PrintWriter(out));
+        commandLine.setOut(new LineFeedWriter(out));
         commandLine.setErr(new PrintWriter(new StringWriter()));
         return commandLine.execute(all.toArray(new String[0]));
     }

@@ -74,7 +74,7 @@ class TerminalWidthTest
 
     private static void assertHelpFits(final CommandLine command)
     {
-        assertFits(command.getCommandSpec().qualifiedName(), command.getUsageMessage());
+        assertFits(command.getCommandSpec().qualifiedName(), command.getUsageMessage(CommandLine.Help.Ansi.OFF));
         command.getSubcommands().values().forEach(TerminalWidthTest::assertHelpFits);
     }
 }

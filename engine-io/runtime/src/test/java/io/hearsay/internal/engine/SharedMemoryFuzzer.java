@@ -121,8 +121,8 @@ class SharedMemoryFuzzer
         {
             if (!isAttachRequested && channel != null)
             {
+                client.close(); // Windows cannot truncate a mapped file.
                 channel.truncate(Math.min(length, channel.size() - 1));
-                client.close();
                 attach();
                 engine.step(1);
                 client = null;

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.testing.Posix;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +67,7 @@ class DoorbellLinkTest
 
     private ServerSocketChannel listen() throws IOException
     {
+        Posix.assumeDomainSockets();
         return ServerSocketChannel.open(StandardProtocolFamily.UNIX)
             .bind(UnixDomainSocketAddress.of(directory.resolve(EngineFileDescriptor.SOCKET_NAME)));
     }
