@@ -106,6 +106,10 @@ public final class PathCheck
         {
             requireDirectory(directory, false);
         }
+        else if (Files.isRegularFile(directory))
+        {
+            throw new NotDirectoryException(directory.toString());
+        }
     }
 
     private void requireDirectory(final Path directory, final boolean createsMissing) throws IOException

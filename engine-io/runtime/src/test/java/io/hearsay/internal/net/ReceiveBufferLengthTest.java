@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.platform.Platform;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -38,6 +40,7 @@ class ReceiveBufferLengthTest
     }
 
     @Test
+    @EnabledOnOs(OS.LINUX)
     void shouldReportKernelLimitWhenRequestExceedsIt() throws IOException
     {
         final Path file = Path.of("/proc/sys/net/core/rmem_max");
