@@ -56,6 +56,7 @@ class ToolProcessTest
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "The pipe of a CommandThread is a socket.")
     void shouldPipeMessagesInAndOut() throws IOException, InterruptedException
     {
         try (GossipEngine engine = launch();
@@ -243,6 +244,7 @@ class ToolProcessTest
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "The pipe of a CommandThread is a socket.")
     void shouldWatchUntilOutputIsClosed() throws IOException, InterruptedException
     {
         try (GossipEngine engine = launch())

@@ -26,7 +26,8 @@ class ModulesTest
 
     private static final Layer CORE = new Layer(null, internal("core"), "java..", "org.agrona..");
     private static final Layer CRYPTO = new Layer(
-        CORE, internal("crypto"), "javax.crypto..", "javax.security..", "com.sun.security..", "org.bouncycastle..");
+        CORE, internal("crypto|platform"),
+        "javax.crypto..", "javax.security..", "com.sun.security..", "org.bouncycastle..");
     private static final Layer RUNTIME = new Layer(
         CRYPTO, internal("authorization|discovery|engine|host|journal|keys|net|shm|status"),
         "javax.naming..", "net.openhft.chronicle..");
