@@ -180,7 +180,7 @@ public final class Departure
         }
         final Peer dependent = handover.serve(true);
         // Even a lost internal message would be a gap, because its destination cannot know what it contained.
-        final boolean isDrained = isPublished && dependent == null &&
+        final boolean isDrained = isPublished && dependent == null && !streams.broadcast().awaitsJournal() &&
             (!streams.hasUnsettled() && !streams.awaitsDestination() || hasNoRecipient);
         if (isDrained)
         {

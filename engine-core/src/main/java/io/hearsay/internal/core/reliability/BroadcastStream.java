@@ -249,7 +249,8 @@ public final class BroadcastStream extends OutboundStream
         return storedNumber - formerCount;
     }
 
-    boolean awaitsJournal()
+    /** Returns true if the only member is waiting for its journal to write a pending message. */
+    public boolean awaitsJournal()
     {
         return members().isEmpty() && hasUnsettled() && hasWorkingJournal() && vacancy() == Vacancy.ALONE;
     }

@@ -13,11 +13,13 @@ import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
+import io.hearsay.ClearCause;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterKind;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.core.counters.StatusDescriptor;
+import io.hearsay.internal.launch.OwnerView;
 import io.hearsay.internal.shm.EngineFileDescriptor;
 import io.hearsay.internal.status.EngineStatus;
 import io.prometheus.metrics.expositionformats.OpenMetricsTextFormatWriter;
@@ -224,7 +226,9 @@ class EngineMetricsTest
     void shouldExportEveryMetricThatStatusPageReads() throws IOException
     {
         StatusDescriptor.TABLES.forEach(scope -> engine.row(scope, 0, 1, "x", Map.of()));
-        final String text = text(snapshots(EngineFileFixture.START_MS));
+        final OwnerView.CacheCounts cache = new OwnerView.CacheCounts("c", 1, 1, 1, Map.of(ClearCause.GAP, 1L));
+        final String text = text(snapshots(EngineFileFixture.START_MS)) +
+            text(OwnerMetrics.of(new OwnerView(List::of, () -> List.of(cache), List::of)));
         final List<String> names = Pattern.compile("(?<=\\ball\\.|')[a-z]+(_[a-z]+)+").matcher(StatusPage.html())
             .results().map(match -> match.group()).toList();
 
