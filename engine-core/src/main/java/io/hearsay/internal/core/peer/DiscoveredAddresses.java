@@ -74,7 +74,7 @@ public final class DiscoveredAddresses
             {
                 registry.verify(peer, address);
             }
-            else if (!localAddresses.contains(address))
+            else if (!localAddresses.wasLocal(address))
             {
                 addresses.addCandidate(address);
                 probes.add(address, true);

@@ -212,7 +212,7 @@ public final class PeerTable
     private boolean hasRemoteAddress()
     {
         int address = addresses.discovered.nextSetBit(0);
-        while (address >= 0 && (addresses.remembered.get(address) || isLocal(address)))
+        while (address >= 0 && (addresses.remembered.get(address) || wasLocal(address)))
         {
             address = addresses.discovered.nextSetBit(address + 1);
         }
@@ -308,14 +308,10 @@ public final class PeerTable
         return localAddresses.contains(address);
     }
 
-    /**
-     * Returns true if this node is probing one of its previously known local addresses, to check whether the address
-     * still leads to this node.
-     */
-    public boolean isRecheckingLocal(final int address)
+    /** Returns true if this node was the last to respond at an address, even while that is being checked again. */
+    public boolean wasLocal(final int address)
     {
-        return localAddresses.wasLocal(address) &&
-            (isCandidate(address) || addresses.remembered.get(address) && at(address) == null);
+        return localAddresses.wasLocal(address);
     }
 
     /** Returns the exclusive upper bound of the address handles in this table. */

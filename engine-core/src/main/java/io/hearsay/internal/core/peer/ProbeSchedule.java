@@ -124,11 +124,7 @@ final class ProbeSchedule
             address = localAddresses.pollExpired(nowNs))
         {
             // This address belonged to this node when it was last checked. Probe it again in case another node has
-            // taken it over. No node is expected at a remembered address, so receipts must not wait for that probe.
-            if (!addresses.remembered.get(address))
-            {
-                addresses.addCandidate(address);
-            }
+            // taken it over. No other node is expected there, so the address does not become a candidate.
             add(address, true);
         }
 

@@ -112,8 +112,7 @@ public final class StatusTables
 
     private void updatePeerRow(final int address)
     {
-        if (!peers.contains(address) || peers.isLocal(address) || peers.isRecheckingLocal(address) ||
-            peers.isAlias(address))
+        if (!peers.contains(address) || peers.wasLocal(address) || peers.isAlias(address))
         {
             peerRows.free(address);
             return;

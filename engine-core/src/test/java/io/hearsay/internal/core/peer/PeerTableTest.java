@@ -410,7 +410,7 @@ class PeerTableTest
         table.onReflected(3, nowNs);
         assertTrue(probesUntil(endNs).isEmpty());
         assertEquals(1, probesUntil(endNs + 10 * MS_NS).size(), "further reflections do not extend the pause");
-        assertTrue(table.isCandidate(3));
+        assertFalse(table.isCandidate(3), "no other node is expected during the check");
         table.onReflected(3, nowNs);
         receiveFrom(3, 77);
         assertTrue(table.isCandidate(3), "another node now uses the address");

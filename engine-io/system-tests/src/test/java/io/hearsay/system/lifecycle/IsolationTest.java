@@ -24,6 +24,7 @@ import io.hearsay.internal.member.MemberSnapshot;
 import io.hearsay.internal.metrics.StatusPage;
 import io.hearsay.internal.node.Node;
 import io.hearsay.internal.sim.SimulatedHost;
+import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.system.fixture.SimulatedFixture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,23 @@ class IsolationTest extends SimulatedFixture
 
         assertState(Hearsay.State.RUNNING, a);
         assertEquals(1, get(a.table("limits").put("EURUSD", "1")).memberCount());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = { false, true })
+    void shouldConfirmAloneWhileRecheckingItsOwnSeedAddress(final boolean hasSilentSeed)
+    {
+        final Hearsay a = start("a", hasSilentSeed ? bothSeeds : addressA, Map.of());
+        a.topic("orders").publish("This message times out if a seed is silent.");
+        simulation.run(ofSeconds(31));
+        simulation.network().link(addressA, addressA, SimulatedLink.LAN.withLoss(1));
+
+        for (int i = 0; i < 30; i++)
+        {
+            assertEquals(1, get(a.topic("orders").publish("order")).memberCount());
+            assertEquals(hasSilentSeed ? 1 : 0, GossipEngine.of(a).counter("silent-seeds"));
+            simulation.run(Duration.ofMillis(500));
+        }
     }
 
     @Test
