@@ -48,6 +48,7 @@ public final class Handover
     private final TableSync tables;
     private final MemberSync members;
     private final long peerTimeoutNs;
+    private final long probeIntervalNs;
     /** The index of the stream with which the statuses in the next query begin. */
     private int nextOrigin;
     private long lastUndeliveredId;
@@ -73,6 +74,7 @@ public final class Handover
         this.tables = tables;
         this.members = members;
         peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
+        probeIntervalNs = env.settings().get(EngineOption.PROBE_INTERVAL);
     }
 
     void begin()
@@ -97,7 +99,9 @@ public final class Handover
             if (state.role() == HandoverState.Role.UNINVOLVED && mayDepend(peer, isFinal))
             {
                 // An idle member can have been silent for a second, so it gets the time to reply to three queries.
-                state.begin(Math.max(peer.lastSeenNs(), clock.nowNs() - MAX_SILENCE_NS + 3 * intervalNs));
+                // Queries may not reach an unverified member until it has repeated its probe.
+                final long reachableNs = peer.lastSeenNs() + (peer.isVerified() ? 0 : probeIntervalNs);
+                state.begin(Math.max(reachableNs, clock.nowNs() - MAX_SILENCE_NS + 3 * intervalNs));
             }
             if (isDependent(peer, isFinal))
             {
