@@ -20,7 +20,9 @@ public final class PeerProgress
         /** The member is missing messages that settled without it. The log retains them, but receipts do not wait. */
         CATCHING_UP,
         /** The member has exceeded <code>maxLag</code>, so neither receipts nor the log wait for it. */
-        LAGGING
+        LAGGING,
+        /** The member was lagging, but too few others remain. It is not in sync, yet receipts and the log wait. */
+        REQUIRED
     }
 
     private static final long UNKNOWN = -1;

@@ -79,7 +79,7 @@ final class LagLimit
     void update()
     {
         final long elapsedNs = clock.nowNs() - updatedNs;
-        if (elapsedNs < INTERVAL_NS)
+        if (elapsedNs < INTERVAL_NS && laggingCount <= Math.max(0, maxLaggingCount()))
         {
             return;
         }
@@ -130,9 +130,9 @@ final class LagLimit
 
         final Sync next = switch (progress.sync())
         {
-            case IN_SYNC, CATCHING_UP ->
+            case IN_SYNC, CATCHING_UP, REQUIRED ->
                 roundNs > maxLagNs && mayDropMember() ? Sync.LAGGING : isShort ? Sync.IN_SYNC : progress.sync();
-            case LAGGING -> laggingCount > maxLaggingCount() ? Sync.CATCHING_UP :
+            case LAGGING -> laggingCount > maxLaggingCount() ? Sync.REQUIRED :
                 nowNs - progress.setbackNs() >= maxLagNs && !progress.isBehind() ? Sync.IN_SYNC : Sync.LAGGING;
         };
         if (next != progress.sync())

@@ -80,6 +80,8 @@ class SwarmTest
         "892199, a restarted cluster did not wait for the members that its journals remembered",
         "893212, the checker rejected a receipt that failed in a group that had timed out",
         "893227, the only member expected another node at its own remembered address",
+        "894067, a closing seed left just before a joining node repeated its probe",
+        "894182, receipts omitted lagging members that were no longer a minority",
         "604823, advertisements flooded a starved member",
         "500474, a restart repeated messages for the faster of two listeners",
         "500607, a loss failed the receipts of later evicted messages",

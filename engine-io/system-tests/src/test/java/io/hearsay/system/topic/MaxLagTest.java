@@ -97,6 +97,23 @@ class MaxLagTest extends SimulatedFixture
     }
 
     @Test
+    void shouldWaitForALaggingMemberThatIsNoLongerAMinority()
+    {
+        start(1);
+        freeze();
+        publish(1);
+        assertEquals(2, get(a.topic("bulk").publish("")).memberCount());
+        b.close();
+        simulation.run(ofMillis(100));
+
+        final var receipt = a.topic("bulk").publish("");
+        simulation.run(MAX_LAG);
+        assertFalse(receipt.isDone());
+        release();
+        assertEquals(2, get(receipt).memberCount());
+    }
+
+    @Test
     void shouldWaitForAMemberThatMinMembersRequires()
     {
         start(3);
