@@ -21,6 +21,7 @@ import io.hearsay.HearsayBuilder;
 import io.hearsay.cache.KeyFunction;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.host.Host;
 import io.hearsay.internal.keys.KeyTable;
 import io.hearsay.internal.metrics.StatusPage;
 import io.hearsay.internal.node.Node;
@@ -223,7 +224,7 @@ class CachingTest
         cache.clear();
 
         final String metrics = new StatusPage(
-            GossipEngine.of(node(0)).directory(), System::currentTimeMillis, Node.of(node(0)).ownerView()).metrics();
+            GossipEngine.of(node(0)).directory(), Host.REAL, Node.of(node(0)).ownerView()).metrics();
 
         assertTrue(metrics.contains("hearsay_cache_reads_total{cache=\"c\",result=\"hit\"} 2"), metrics);
         assertTrue(metrics.contains("hearsay_cache_clears_total{cache=\"c\",cause=\"invalidation\"} 1"), metrics);
