@@ -12,6 +12,7 @@ import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -138,10 +139,11 @@ class ClassLoaderTest extends HearsayFixture
 
         // Fingerprints of cache keys are derived through static state, which must not tie a record class to the loader.
         final Class<?> type = loader.loadClass("io.hearsay.internal.cache.Fingerprints");
-        final Constructor<?> constructor = type.getDeclaredConstructor(UnaryOperator.class);
+        final Constructor<?> constructor = type.getDeclaredConstructor(UnaryOperator.class, List.class, Consumer.class);
         final Method of = type.getDeclaredMethod("of", Object.class);
         AccessibleObject.setAccessible(new AccessibleObject[]{constructor, of}, true);
-        of.invoke(constructor.newInstance(UnaryOperator.identity()), new Key(7));
+        final Consumer<Class<?>> onUnknown = unknown -> {};
+        of.invoke(constructor.newInstance(UnaryOperator.identity(), List.of(), onUnknown), new Key(7));
         return new WeakReference<>(loader);
     }
 
