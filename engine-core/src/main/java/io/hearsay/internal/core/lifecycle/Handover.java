@@ -210,6 +210,10 @@ public final class Handover
         if (sender.isReady(clock.nowNs()))
         {
             final int verdict = dependsOn(peer) ? RangeFlyweight.DEPEND : RangeFlyweight.RELEASE;
+            if (verdict == RangeFlyweight.RELEASE)
+            {
+                peer.handover().onReleaseSent();
+            }
             writer.begin();
             writer.addHandover(verdict | (tables.isClosing() ? RangeFlyweight.CLOSING : 0));
             writer.addDigests();

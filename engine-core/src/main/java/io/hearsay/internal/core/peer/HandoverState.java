@@ -22,6 +22,7 @@ public final class HandoverState
     private long closingNs = NEVER;
     private long reconciledNs;
     private long suppliedNs;
+    private boolean isReleaseSent;
 
     public Role role()
     {
@@ -88,6 +89,17 @@ public final class HandoverState
     public long closingNs()
     {
         return closingNs;
+    }
+
+    public void onReleaseSent()
+    {
+        isReleaseSent = true;
+    }
+
+    /** Returns true if this node has released the closing peer, which then no longer serves its sync sessions. */
+    public boolean isReleaseSent()
+    {
+        return isReleaseSent;
     }
 
     /** Records that the peer has supplied missing messages. */

@@ -34,7 +34,7 @@ final class SyncRequester
     private final SyncChannel channel;
     private final Reconciliation reconciliation;
     private final TableHealth health;
-    private final LongPredicate isLive;
+    private final LongPredicate isAvailable;
     private final EngineCounters counters;
     private State state = State.IDLE;
     private long activeNs;
@@ -55,14 +55,14 @@ final class SyncRequester
         final SyncChannel channel,
         final Reconciliation reconciliation,
         final TableHealth health,
-        final LongPredicate isLive)
+        final LongPredicate isAvailable)
     {
         clock = env.clock();
         budget = env.budget();
         this.channel = channel;
         this.reconciliation = reconciliation;
         this.health = health;
-        this.isLive = isLive;
+        this.isAvailable = isAvailable;
         counters = env.counters();
     }
 
@@ -189,7 +189,8 @@ final class SyncRequester
             state = check(reconciliation.beginSweep()) ? State.SWEEPING : State.FAILED;
             return 1;
         }
-        if (channel.outbox().isBroken() || !isLive.test(channel.peerId()) || clock.nowNs() - activeNs >= TIMEOUT_NS)
+        if (channel.outbox().isBroken() || !isAvailable.test(channel.peerId()) ||
+            clock.nowNs() - activeNs >= TIMEOUT_NS)
         {
             state = State.FAILED;
             return 0;

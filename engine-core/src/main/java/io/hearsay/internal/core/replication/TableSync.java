@@ -141,7 +141,7 @@ public final class TableSync
         reconciliation = new Reconciliation(table, sources::isDenied);
         final SyncChannel channel = new SyncChannel(publisher);
         comparison = new ComparisonRequester(clock, timer, channel, new ReplicaComparison(table));
-        requester = new SyncRequester(env, channel, reconciliation, health, isLive);
+        requester = new SyncRequester(env, channel, reconciliation, health, this::isAvailable);
         responder = new SyncResponder(env, topology, table, publisher, this::hasReleased, health);
         reader = new BatchReader(
             TableSyncFlyweight.BODY_OFFSET + EntryFlyweight.MAX_LENGTH,
@@ -322,7 +322,7 @@ public final class TableSync
     /** Returns true if a closing peer may have entries that this node is missing, and cannot obtain elsewhere. */
     public boolean dependsOn(final Peer closing)
     {
-        if (!sources.contains(closing.id()) || closing.handover().isReconciled())
+        if (!sources.contains(closing.id()) || closing.handover().isReconciled() || closing.handover().isReleaseSent())
         {
             return false;
         }
@@ -363,6 +363,13 @@ public final class TableSync
     public boolean isLastCopy()
     {
         return table.isComplete() && table.valueCount() > 0 && livePeers.stream().allMatch(Peer::isNew);
+    }
+
+    /** A released peer can stay for other members, so waiting for its departure could outlast the remaining source. */
+    private boolean isAvailable(final long peerId)
+    {
+        final Peer peer = peers.find(peerId);
+        return isLive.test(peerId) && peer != null && !peer.handover().isReleaseSent();
     }
 
     private boolean hasReleased(final long peerId)

@@ -82,6 +82,7 @@ class SwarmTest
         "893227, the only member expected another node at its own remembered address",
         "894067, a closing seed left just before a joining node repeated its probe",
         "894182, receipts omitted lagging members that were no longer a minority",
+        "895208, two joining nodes kept waiting for the tables of the sources that they had released",
         "604823, advertisements flooded a starved member",
         "500474, a restart repeated messages for the faster of two listeners",
         "500607, a loss failed the receipts of later evicted messages",
