@@ -117,7 +117,10 @@ record SilenceChecker(History history, Consumer<Violation> report)
             case SYNC_INCOMPLETE -> excuses.add(Excuse.WARNING_SYNC_SOURCE_LOST, history.hasLastSourceCrashed(node));
             case OLDER_CLUSTER -> excuses
                 .add(Excuse.WARNING_OLDER_CLUSTER, node.seed() == null &&
-                    memberOf(warning).filter(member -> member.startNs() < node.startNs()).isPresent());
+                    memberOf(warning).filter(member -> member.startNs() < node.startNs()).isPresent())
+                .add(Excuse.WARNING_OLDER_CLUSTER_UNREACHABLE, wasSeedReplacedBeforeReady(node) &&
+                    memberOf(warning).filter(member -> member.startNs() < node.startNs() &&
+                    faults.hasOutage(node, member, Interval.at(node.readyNs()), 0)).isPresent());
             case EXCLUDED -> excuses
                 .add(Excuse.WARNING_EXCLUDED_BY_CLOCK, faults.has(node, Fault.Kind.EXCESSIVE_SKEW, period) ||
                     node.readyNs() > period.startNs() && faults.any(Fault.Kind.EXCESSIVE_SKEW, period));
@@ -166,6 +169,14 @@ record SilenceChecker(History history, Consumer<Violation> report)
     private boolean hasImpairedMember(final NodeHistory node, final Interval period)
     {
         return history.nodes.stream().anyMatch(member -> member != node && isImpaired(node, member, period));
+    }
+
+    /** The successor of a seed responds at its address, but may not have the tables. */
+    private boolean wasSeedReplacedBeforeReady(final NodeHistory node)
+    {
+        return node.seed() != null && node.readyNs() != History.NEVER && history.nodes.stream().anyMatch(other ->
+            other != node && other.addresses.stream().anyMatch(node.seed().addresses::contains) &&
+            node.seed().stopNs() <= other.startNs() && other.startNs() <= node.readyNs());
     }
 
     private static boolean hasSeedStopped(final NodeHistory node, final Interval period)

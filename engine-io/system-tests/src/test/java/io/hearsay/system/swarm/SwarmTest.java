@@ -83,6 +83,7 @@ class SwarmTest
         "894067, a closing seed left just before a joining node repeated its probe",
         "894182, receipts omitted lagging members that were no longer a minority",
         "895208, two joining nodes kept waiting for the tables of the sources that they had released",
+        "895262, the checker rejected the warning of a cluster that had formed during a partition",
         "604823, advertisements flooded a starved member",
         "500474, a restart repeated messages for the faster of two listeners",
         "500607, a loss failed the receipts of later evicted messages",
