@@ -86,6 +86,7 @@ public final class Gauges
     /** Publishes the latest values before the agent sleeps, unless the status tables have to be updated first. */
     public void onIdle()
     {
+        lag.renewCacheLease(); // After a late wake-up, the timer runs before the socket is known to be empty.
         if (tables.nextUpdateNs() > clock.nowNs())
         {
             update();

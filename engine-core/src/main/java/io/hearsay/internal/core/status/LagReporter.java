@@ -69,15 +69,21 @@ public final class LagReporter
     void onCycle()
     {
         reportSelf(); // Only the publisher may have the option.
-        if (maxLagNs > 0 && clock.receiveDelayNs() == 0)
-        {
-            counters.set(EngineField.CURRENT_AT, clock.nowMs());
-        }
+        renewCacheLease();
         if (clock.nowNs() >= dueNs)
         {
             dueNs = clock.nowNs() + Math.min(MAX_INTERVAL_NS, maxLagNs / EngineField.UPDATES_PER_LAG);
             reportLagging();
             reportReturned();
+        }
+    }
+
+    /** Publishes the current time, unless datagrams that arrived during a pause may still be unread. */
+    void renewCacheLease()
+    {
+        if (maxLagNs > 0 && clock.receiveDelayNs() == 0)
+        {
+            counters.set(EngineField.CURRENT_AT, clock.nowMs());
         }
     }
 
