@@ -138,7 +138,15 @@ record ClientChecker(History history, ClientHistory client, Consumer<Violation> 
             .add(Excuse.COMMITTED_ENGINE_ENDED_WITHOUT_CONTACT, hasCrashed ?
                 history.faults.hasOutage(node, engine, new Interval(commit.timeNs(), engine.endNs()), 0) :
                 !engine.isRunning() && !history.hadToServe(engine, node))
+            .addFallback(Excuse.COMMITTED_HOLDERS_CRASHED_WITHOUT_CONTACT, () -> history.nodes.stream()
+                .filter(holder -> holder == engine || hasReceived(holder, commit))
+                .allMatch(holder -> holder.killedNs() != History.NEVER && holder.presenceOf(node).isEmpty()))
             .accept();
+    }
+
+    private boolean hasReceived(final NodeHistory node, final Event commit)
+    {
+        return node.clientTraces.get(ClientTraces.Kind.MESSAGE).contains(client + " " + commit.text());
     }
 
     /** A client must report the end of its engine without waiting for a timeout. */
