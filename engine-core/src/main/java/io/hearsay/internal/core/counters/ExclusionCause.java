@@ -5,7 +5,8 @@ public enum ExclusionCause
 {
     NONE(""),
     KEY_MISMATCH("the node will not start a new cluster, because a node at a discovery address uses another key, " +
-        "cipher or cluster name. Give both nodes the same settings"),
+        "cipher or cluster name. Give both nodes the same settings, or, if they belong to separate clusters, " +
+        "different hearsay.cluster names and no common seeds"),
     CLOCK_SKEW("the node will not start a new cluster, because its clock differs too much from that of a node at a " +
         "discovery address. Synchronize the clocks"),
     CLOCK_STEP("the node lost all members after its clock jumped. Correct the clock"),

@@ -28,7 +28,7 @@ import org.agrona.ErrorHandler;
 public final class Isolation
 {
     /** This time is long enough to probe each discovered address several times. */
-    private static final long FIRST_CONTACT_NS = CycleClock.START_NS + 10_000 * CycleClock.MS_NS;
+    private static final long FIRST_CONTACT_NS = 10_000 * CycleClock.MS_NS;
     /** Rejections for a shorter time are normal, for example until a restarted node has new sessions. */
     private static final long MIN_REJECTING_NS = 1_500 * CycleClock.MS_NS;
     private static final long INTERVAL_NS = 100 * CycleClock.MS_NS;
@@ -41,7 +41,7 @@ public final class Isolation
     private final ErrorHandler errorHandler;
     /** The time without packets after which a series of rejections, or the contact with all members, has ended. */
     private final long silenceNs;
-    private long warningNs = FIRST_CONTACT_NS;
+    private long warningNs = CycleClock.START_NS + FIRST_CONTACT_NS;
     private ExclusionCause rejection = ExclusionCause.NONE;
     private long firstRejectionNs;
     private long lastRejectionNs;
@@ -96,6 +96,10 @@ public final class Isolation
         timer.armDeferrable(INTERVAL_NS);
         final boolean isAlone = !peers.hasHadContact() && peers.expectsOtherNodes();
         counters.set(EngineField.SILENT_SEEDS, isAlone ? Math.max(1, peers.discovery().silentSeedCount()) : 0);
+        if (isAlone && warningNs != CycleClock.NEVER && !peers.discovery().hasConfiguredAddress())
+        {
+            warningNs = clock.nowNs() + FIRST_CONTACT_NS; // Discovery reports its own failures.
+        }
         if (timer.await(warningNs))
         {
             warningNs = CycleClock.NEVER;

@@ -170,6 +170,12 @@ public final class DiscoveredAddresses
         return localAddresses.wasAnyLocal(addresses.configured);
     }
 
+    /** Returns true if the configured discovery lists any address. */
+    public boolean hasConfiguredAddress()
+    {
+        return !addresses.configured.isEmpty();
+    }
+
     public int silentSeedCount()
     {
         int count = 0;

@@ -50,6 +50,7 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 public final class EngineInputs
 {
     private static final Pattern NODE_NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,99}");
+    private static final Pattern DATABASE_URL = Pattern.compile("(?i)\\bjdbc:[a-z]|(?<!file)://.*[@?]");
     private static final long MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(1);
     private static final long MAX_PARK_NS = TimeUnit.MICROSECONDS.toNanos(100);
     private static final long SLEEP_NS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -211,6 +212,12 @@ public final class EngineInputs
         return algorithm;
     }
 
+    /** Returns true if the concluded options have any discovery source. */
+    public boolean hasDiscovery()
+    {
+        return hasJdbcDiscovery || !discovery.isEmpty();
+    }
+
     public boolean hasWarmUp()
     {
         return hasWarmUp;
@@ -248,6 +255,12 @@ public final class EngineInputs
         if (idleStrategy == null)
         {
             idleStrategy = idleStrategy(get(EngineProperty.IDLE_STRATEGY));
+        }
+        if (DATABASE_URL.matcher(get(EngineProperty.DISCOVERY)).find())
+        {
+            throw new IllegalArgumentException("Invalid " + EngineProperty.DISCOVERY.key() + ": it contains a URL, " +
+                "which is not shown because it may include a password. With Spring Boot, set the option to jdbc and " +
+                "put the URL in spring.datasource.url. Otherwise, pass a DataSource to jdbcDiscovery().");
         }
         discovery = new ArrayList<>(parse(EngineProperty.DISCOVERY, get(EngineProperty.DISCOVERY), Discoveries::parse));
         if (customDiscovery != null)

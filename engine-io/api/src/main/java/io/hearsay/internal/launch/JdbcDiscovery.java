@@ -94,6 +94,12 @@ final class JdbcDiscovery implements AddressSource
         }
     }
 
+    @Override
+    public String stallRemedy()
+    {
+        return "Check that the database is reachable and that its pool has a free connection.";
+    }
+
     private String[] lookUp(final Connection connection, final ErrorHandler errorHandler) throws SQLException
     {
         final String address = localAddress.get();

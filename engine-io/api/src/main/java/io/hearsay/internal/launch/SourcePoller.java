@@ -239,8 +239,8 @@ final class SourcePoller implements Service
         {
             countFailure.run();
             report(new Warning(Warning.Code.DISCOVERY_FAILED, "Lookup of " + source + " has not completed after " +
-                TimeUnit.NANOSECONDS.toSeconds(STALL_THRESHOLD_NS) + " s. Check the DNS server or registry. " +
-                "The node continues with the addresses found so far."));
+                TimeUnit.NANOSECONDS.toSeconds(STALL_THRESHOLD_NS) + " s. " + source.stallRemedy() +
+                " The node continues with the addresses found so far."));
         }
     }
 

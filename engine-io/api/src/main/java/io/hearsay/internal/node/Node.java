@@ -388,6 +388,12 @@ public final class Node implements Hearsay
         return lifecycle.phase();
     }
 
+    /** Returns true if the node owns its engine, and that engine has no discovery source. */
+    public boolean isMissingDiscovery()
+    {
+        return engine.isMissingDiscovery();
+    }
+
     /** Returns the engine that the started node owns, or null if the node is attached to another engine. */
     private GossipEngine ownedEngine()
     {

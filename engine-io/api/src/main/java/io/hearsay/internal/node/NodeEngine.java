@@ -89,8 +89,14 @@ final class NodeEngine implements Component
         direct.onEngineStarted(owned::wake);
         client.start(attachment[0], launched[0].table().generation());
         errors.onEvent("Started node " + Amounts.nodeId(owned.nodeId()) + " at " + owned.localAddress() +
-            " with directory " + owned.directory() + ".");
+            " with directory " + owned.directory() + "." + (isMissingDiscovery() ?
+            " It has no discovery (hearsay.discovery), so it runs alone until another node contacts it." : ""));
         return launched[0].journal();
+    }
+
+    boolean isMissingDiscovery()
+    {
+        return options.engine() != null && !options.engine().hasDiscovery();
     }
 
     /** Waits until the local node appears in its member list. */

@@ -55,7 +55,6 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.ResolvableType;
-import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
@@ -82,13 +81,9 @@ public final class HearsayAutoConfiguration
 
     @Bean
     @ConditionalOnMissingBean
-    Hearsay hearsay(
-        final ConfigurableEnvironment environment,
-        final ObjectProvider<HearsayBuilder> builders,
-        final ObjectProvider<DiscoveryDatabase> database)
+    Hearsay hearsay(final ConfigurableApplicationContext context, final ObjectProvider<DiscoveryDatabase> database)
     {
-        final HearsayBuilder builder = builders.getIfAvailable(Hearsay::builder);
-        HearsayOptions.apply(environment, builder);
+        final HearsayBuilder builder = HearsayOptions.builder(context);
         if (builder instanceof NodeBuilder real)
         {
             real.defaultDatabase(() -> database.getObject().dataSource());

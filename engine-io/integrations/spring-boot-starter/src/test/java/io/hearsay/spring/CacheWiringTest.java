@@ -16,8 +16,11 @@ import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.CachingConfigurer;
 import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
+import org.springframework.cache.interceptor.CacheResolver;
+import org.springframework.cache.interceptor.SimpleCacheResolver;
 import org.springframework.cache.transaction.TransactionAwareCacheManagerProxy;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -36,9 +39,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Timeout(120)
 class CacheWiringTest
 {
+    private static final String NO_DISCOVERY = "Property hearsay.discovery is not set.*";
+
     private static ConfigurableApplicationContext start(final Class<?> source, final String... properties)
     {
-        return new SpringApplicationBuilder(Shop.class, source).web(WebApplicationType.NONE).properties(
+        final Class<?> base = CachingConfigurer.class.isAssignableFrom(source) ? Caching.class : Shop.class;
+        return new SpringApplicationBuilder(base, source).web(WebApplicationType.NONE).properties(
             "spring.main.banner-mode=off", "logging.level.root=off", "hearsay.bind=127.0.0.1:0",
             "hearsay.insecure=true", "hearsay.probeInterval=20ms").properties(properties).run();
     }
@@ -65,7 +71,7 @@ class CacheWiringTest
             }
 
             assertEquals(1, loads.get());
-            assertEquals(List.of(), shop.getBean(CacheWiring.class).warnings());
+            assertLinesMatch(List.of(NO_DISCOVERY), shop.getBean(CacheWiring.class).warnings());
         }
     }
 
@@ -110,15 +116,32 @@ class CacheWiringTest
         assertTrue(cause.getMessage().contains(remedy), cause::toString);
     }
 
-    @Test
-    void shouldWarnAboutLocalManagersAndUnusedSettings()
+    @ParameterizedTest
+    @ValueSource(classes = {CaffeineCacheManager.class, LocalManager.class, LocalResolver.class})
+    void shouldWarnAboutALocalManagerAndRejectCacheSettings(final Class<?> source)
     {
-        assertWarnings(start(CaffeineCacheManager.class, "hearsay.cache.await=1s"),
-            "Hearsay does not invalidate .*", "Property hearsay.cache.await has no effect.*");
-        assertWarnings(start(Proxied.class, "hearsay.cache.spec=maximumSize=1"), "Property hearsay.cache.spec has .*");
+        assertWarnings(start(source), "Hearsay does not invalidate .*");
+
+        final Throwable failure =
+            assertThrows(IllegalStateException.class, () -> start(source, "hearsay.cache.await=1s").close());
+        assertTrue(failure.getMessage().contains("create a HearsayCacheManager"), failure::toString);
+    }
+
+    @Test
+    void shouldAcceptCacheSettingsIfAnAnnotationNamesTheStartersManager()
+    {
+        assertWarnings(start(Mixed.class, "hearsay.cache.await=1s"), "Hearsay does not invalidate .*", NO_DISCOVERY);
+    }
+
+    @Test
+    void shouldWarnAboutUnusedSettings()
+    {
+        assertWarnings(
+            start(Proxied.class, "hearsay.cache.spec=maximumSize=1"),
+            NO_DISCOVERY, "Property hearsay.cache.spec has .*");
         assertWarnings(
             start(Shop.class, "hearsay.cache.specs.prices=maximumSize=1", "hearsay.cache.specs.prizes=maximumSize=1"),
-            "Property hearsay.cache.specs.prizes has no effect.*prices.*");
+            NO_DISCOVERY, "Property hearsay.cache.specs.prizes has no effect.*prices.*");
     }
 
     private static void assertWarnings(final ConfigurableApplicationContext shop, final String... patterns)
@@ -131,7 +154,34 @@ class CacheWiringTest
 
     @EnableCaching
     @ImportAutoConfiguration(HearsayAutoConfiguration.class)
-    @Import({CachingTest.Prices.class, CachingTest.Transactions.class})
+    static class Caching
+    {
+    }
+
+    static class LocalManager implements CachingConfigurer
+    {
+        @Override
+        public CacheManager cacheManager()
+        {
+            return new CaffeineCacheManager();
+        }
+    }
+
+    static class LocalResolver implements CachingConfigurer
+    {
+        @Override
+        public CacheResolver cacheResolver()
+        {
+            return new SimpleCacheResolver(new CaffeineCacheManager());
+        }
+    }
+
+    @Import(CachingTest.Prices.class)
+    static class Mixed extends LocalManager
+    {
+    }
+
+    @Import({Caching.class, CachingTest.Prices.class, CachingTest.Transactions.class})
     static class Shop
     {
     }

@@ -52,6 +52,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.data.domain.Limit;
 import org.springframework.data.domain.PageRequest;
 import org.springframework.data.domain.Pageable;
+import org.springframework.data.domain.ScrollPosition;
 import org.springframework.data.domain.Sort;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
@@ -205,6 +206,9 @@ class CachingTest
             SimpleKey.EMPTY, PageRequest.of(0, 5), PageRequest.of(1, 5), PageRequest.of(1, 5, Sort.by("id")),
             Sort.by("id"), Sort.by("id").descending(), Pageable.unpaged(), Limit.of(1), Limit.of(2),
             new SimpleKey("a", Limit.unlimited()), ClassUtils.getMethod(Prices.class, "clear"),
+            ScrollPosition.offset(), ScrollPosition.offset(0), ScrollPosition.offset(1), ScrollPosition.keyset(),
+            ScrollPosition.forward(Map.of("id", 1)), ScrollPosition.forward(Map.of("id", 2)),
+            ScrollPosition.backward(Map.of("id", 1)),
             new SimpleKey(1, Path.of("a")), new SimpleKey(1, Path.of("b")));
         a.clear();
         for (final Object key : keys)

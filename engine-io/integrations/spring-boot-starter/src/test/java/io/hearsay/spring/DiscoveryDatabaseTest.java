@@ -8,18 +8,22 @@ import java.util.List;
 import javax.sql.DataSource;
 
 import io.hearsay.Hearsay;
+import io.hearsay.HearsayBuilder;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.spring.CacheWiring;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.boot.jdbc.autoconfigure.DataSourceInitializationAutoConfiguration;
+import org.springframework.cache.annotation.EnableCaching;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.core.NestedExceptionUtils;
 import org.springframework.jdbc.core.JdbcTemplate;
 
@@ -42,13 +46,24 @@ class DiscoveryDatabaseTest
     @ImportAutoConfiguration({
         HearsayAutoConfiguration.class, DataSourceAutoConfiguration.class,
         DataSourceInitializationAutoConfiguration.class})
+    @EnableCaching
     static class WithDatabase
     {
     }
 
+    static class WithBuilder extends WithDatabase
+    {
+        @Bean
+        HearsayBuilder builder(final DataSource database)
+        {
+            return Hearsay.builder().jdbcDiscovery(database);
+        }
+    }
+
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldRegisterAfterSchemaExistsAndDeregisterBeforePoolCloses(final boolean isLazy) throws IOException
+    @CsvSource({"false, false", "true, false", "false, true"})
+    void shouldRegisterAfterSchemaExistsAndDeregisterBeforePoolCloses(final boolean isLazy, final boolean hasBuilder)
+        throws IOException
     {
         final String guide = Files.readString(Path.of("../../docs/operations/DISCOVERY.md"));
         final Path schema = Files.writeString(directory.resolve("schema.sql"), guide.split("```sql")[1].split("`")[0]);
@@ -58,11 +73,13 @@ class DiscoveryDatabaseTest
 
         try (ConfigurableApplicationContext first = start(WithDatabase.class, properties))
         {
-            try (ConfigurableApplicationContext second = start(WithDatabase.class, properties))
+            try (ConfigurableApplicationContext second =
+                start(hasBuilder ? WithBuilder.class : WithDatabase.class, properties))
             {
                 assertTrue(second.getBean(Hearsay.class).awaitMembers(2, Duration.ofSeconds(30)));
             }
 
+            assertEquals(List.of(), first.getBean(CacheWiring.class).warnings());
             final Hearsay node = first.getBean(Hearsay.class);
             assertEquals(0, GossipEngine.of(node).counter("discovery-failures"));
             assertEquals(List.of(node.self().address()), new JdbcTemplate(first.getBean(DataSource.class))

@@ -2,12 +2,14 @@ package io.hearsay.spring;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.cache.CacheSettings;
+import io.hearsay.internal.spring.CacheWiring;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.cache.annotation.EnableCaching;
@@ -45,6 +47,7 @@ class TestContextsTest
         try
         {
             assertStandalone(application.getApplicationContext().getBean(Hearsay.class));
+            assertEquals(List.of(), application.getApplicationContext().getBean(CacheWiring.class).warnings());
 
             final ConfigurableApplicationContext beans = (ConfigurableApplicationContext)slice.getApplicationContext();
             assertFalse(beans.getBeanFactory().containsSingleton("hearsay"));

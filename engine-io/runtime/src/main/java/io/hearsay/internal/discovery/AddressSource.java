@@ -35,6 +35,12 @@ public interface AddressSource
         return true;
     }
 
+    /** Returns the advice for a lookup that does not complete, as a sentence. */
+    default String stallRemedy()
+    {
+        return "Check the DNS server, file system or registry.";
+    }
+
     /** Returns the interval between lookups in nanoseconds, or 0 if the seed addresses never change. */
     default long refreshIntervalNs()
     {

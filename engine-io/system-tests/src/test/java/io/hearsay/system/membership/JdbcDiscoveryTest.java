@@ -176,6 +176,18 @@ class JdbcDiscoveryTest
         assertTrue(assertThrows(IllegalArgumentException.class, builder::build).getMessage().contains("jdbcDiscovery"));
     }
 
+    @Test
+    void shouldNotEchoDatabaseUrl()
+    {
+        for (final String seed : List.of("jdbc:postgresql://a,b/c?password=secret", "a:1, postgres://u:secret@b/c"))
+        {
+            final Throwable failure =
+                assertThrows(IllegalArgumentException.class, TestEngines.builder(directory).seeds(seed)::build);
+            assertTrue(failure.getMessage().contains("spring.datasource.url"), failure::toString);
+            assertTrue(failure.getCause() == null && !failure.getMessage().contains("secret"), failure::toString);
+        }
+    }
+
     private void assertRecoversWith(final String keyword)
     {
         final Hearsay node = start();

@@ -5,13 +5,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import io.hearsay.Hearsay;
@@ -24,14 +25,23 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
+import org.springframework.cache.caffeine.CaffeineCache;
 import org.springframework.cache.caffeine.CaffeineCacheManager;
+import org.springframework.cache.concurrent.ConcurrentMapCache;
 import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
+import org.springframework.cache.interceptor.AbstractCacheResolver;
+import org.springframework.cache.interceptor.CacheAspectSupport;
+import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheOperationSource;
+import org.springframework.cache.interceptor.CacheResolver;
 import org.springframework.cache.support.NoOpCacheManager;
+import org.springframework.cache.support.SimpleCacheManager;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationContextAware;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.core.env.Environment;
@@ -56,7 +66,7 @@ public final class CacheWiring implements BeanPostProcessor, PriorityOrdered, Ap
         "javax.cache.CacheManager");
 
     private final Map<Node, Shared> nodes = new ConcurrentHashMap<>();
-    private ApplicationContext context;
+    private ConfigurableApplicationContext context;
     private CacheSettings settings;
     private volatile boolean isStarted;
 
@@ -129,7 +139,7 @@ public final class CacheWiring implements BeanPostProcessor, PriorityOrdered, Ap
     @Override
     public void setApplicationContext(final ApplicationContext applicationContext)
     {
-        context = applicationContext;
+        context = (ConfigurableApplicationContext)applicationContext;
     }
 
     @Override
@@ -179,28 +189,62 @@ public final class CacheWiring implements BeanPostProcessor, PriorityOrdered, Ap
         nodes.forEach(NODES::remove);
     }
 
-    /** Describes the cache managers that stay local, and the cache settings that nothing uses. */
+    /**
+     * Describes the caches that stay local, and the cache settings that nothing uses.
+     *
+     * @throws IllegalStateException if the application configures Hearsay's caches, but uses only local managers.
+     */
     public List<String> warnings()
     {
         final Map<CacheManager, String> managers = new HashMap<>();
         context.getBeanProvider(Hearsay.class).stream().map(NODES::get).filter(Objects::nonNull)
             .forEach(shared -> managers.putAll(shared.managers));
         final List<String> warnings = new ArrayList<>();
+        final Map<CacheManager, String> used = new LinkedHashMap<>();
         context.getBeansOfType(CacheManager.class).forEach((name, manager) ->
         {
-            final boolean isLocal = manager instanceof CaffeineCacheManager ||
-                manager instanceof ConcurrentMapCacheManager;
+            if (managers.containsKey(manager) && isBypassed(name, manager))
+            {
+                managers.remove(manager);
+            }
+            else
+            {
+                used.put(manager, "the bean " + name);
+            }
+        });
+        resolvers().map(CacheWiring::managerOf).filter(Objects::nonNull)
+            .forEach(manager -> used.putIfAbsent(manager, "the manager from a CachingConfigurer or CacheResolver"));
+        used.forEach((manager, source) ->
+        {
             final boolean canBeLocal = !(manager instanceof NoOpCacheManager) &&
                 manager.getClass().getName().startsWith("org.springframework.cache.");
-            if (isLocal ? !managers.containsKey(manager) : canBeLocal && managers.isEmpty())
+            if (isLocal(manager) ? !managers.containsKey(manager) : canBeLocal && managers.isEmpty())
             {
-                warnings.add("Hearsay does not invalidate the caches of the bean " + name + " (" +
-                    manager.getClass().getName() + "), so other instances may keep stale values. Remove that bean " +
+                warnings.add("Hearsay does not invalidate the caches of " + source + " (" +
+                    manager.getClass().getName() + "), so other instances may keep stale values. Remove that manager " +
                     "and spring.cache.type, or create a HearsayCacheManager instead.");
             }
         });
 
         final boolean hasRegions = !properties().usedNames().isEmpty();
+        if (!TestNodes.isStandalone(context.getEnvironment()))
+        {
+            // Hibernate may still be starting in the background.
+            if (hasRegions || !managers.isEmpty() || HearsayOptions.providesHibernateCache(context.getEnvironment()))
+            {
+                if (nodes.keySet().stream().anyMatch(Node::isMissingDiscovery))
+                {
+                    warnings.add("Property hearsay.discovery is not set, so this instance does not look for other " +
+                        "instances, and their changes may leave stale values in its caches. If you run several " +
+                        "instances, set it to jdbc or to their addresses.");
+                }
+            }
+            else if (!used.isEmpty() && used.keySet().stream().allMatch(CacheWiring::isLocal) && hasCacheProperties())
+            {
+                throw new IllegalStateException("The properties " + CacheSettings.PREFIX + "* have no effect. " +
+                    String.join(" ", warnings) + " To keep local caches, remove the properties.");
+            }
+        }
         if (!hasRegions && !managers.containsValue(properties().spec()))
         {
             Stream.of(CacheSettings.SPEC, CacheSettings.AWAIT).filter(context.getEnvironment()::containsProperty)
@@ -215,16 +259,61 @@ public final class CacheWiring implements BeanPostProcessor, PriorityOrdered, Ap
         return warnings;
     }
 
+    private boolean hasCacheProperties()
+    {
+        return !properties().specs().isEmpty() ||
+            Stream.of(CacheSettings.SPEC, CacheSettings.AWAIT).anyMatch(context.getEnvironment()::containsProperty);
+    }
+
+    /** Returns true if all resolvers use other managers, and the application neither names nor injects a bean. */
+    private boolean isBypassed(final String name, final CacheManager manager)
+    {
+        return resolvers().findAny().isPresent() &&
+            resolvers().map(CacheWiring::managerOf).allMatch(other -> other != null && other != manager) &&
+            operations().allMatch(operation -> operation.getCacheManager().isEmpty()) &&
+            Stream.of(context.getBeanFactory().getDependentBeans(name))
+                .map(dependent -> context.containsBean(dependent) ? context.getType(dependent, false) : null)
+                .allMatch(type -> type != null && type.getName().startsWith("org.springframework.boot."));
+    }
+
+    private Stream<CacheResolver> resolvers()
+    {
+        return Stream.concat(
+            context.getBeanProvider(CacheAspectSupport.class).stream().map(CacheAspectSupport::getCacheResolver),
+            context.getBeansOfType(CacheResolver.class, false, true).values().stream()).filter(Objects::nonNull);
+    }
+
+    /** Returns the manager of a resolver, or null if the resolver does not expose it. */
+    private static CacheManager managerOf(final CacheResolver resolver)
+    {
+        return resolver instanceof AbstractCacheResolver known ? known.getCacheManager() : null;
+    }
+
+    private static boolean isLocal(final CacheManager manager)
+    {
+        return manager instanceof CaffeineCacheManager || manager instanceof ConcurrentMapCacheManager ||
+            manager instanceof SimpleCacheManager && !manager.getCacheNames().isEmpty() &&
+            manager.getCacheNames().stream().map(manager::getCache).allMatch(CacheWiring::isLocalCache);
+    }
+
+    static boolean isLocalCache(final Cache cache)
+    {
+        return !(cache instanceof HearsayCache) &&
+            (cache instanceof CaffeineCache || cache instanceof ConcurrentMapCache);
+    }
+
     private Set<String> annotatedCacheNames()
     {
-        final Set<String> names = new HashSet<>();
-        context.getBeanProvider(CacheOperationSource.class).forEach(source ->
+        return operations().flatMap(operation -> operation.getCacheNames().stream()).collect(Collectors.toSet());
+    }
+
+    private Stream<CacheOperation> operations()
+    {
+        return context.getBeanProvider(CacheOperationSource.class).stream().flatMap(source ->
             Stream.of(context.getBeanDefinitionNames()).map(name -> context.getType(name, false))
                 .filter(Objects::nonNull).map(ClassUtils::getUserClass)
                 .flatMap(type -> methodsOf(type).map(method -> source.getCacheOperations(method, type)))
-                .filter(Objects::nonNull).flatMap(Collection::stream)
-                .forEach(operation -> names.addAll(operation.getCacheNames())));
-        return names;
+                .filter(Objects::nonNull).flatMap(Collection::stream));
     }
 
     private static Stream<Method> methodsOf(final Class<?> type)

@@ -4,11 +4,13 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.hearsay.internal.spring.HearsayCache.Use;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.cache.Cache;
+import org.springframework.cache.interceptor.AbstractCacheResolver;
 import org.springframework.cache.interceptor.CacheInterceptor;
 import org.springframework.cache.interceptor.CacheOperation;
 import org.springframework.cache.interceptor.CacheOperationInvocationContext;
@@ -26,6 +28,8 @@ import org.springframework.core.ReactiveAdapterRegistry;
 @SuppressWarnings("serial")
 public final class HearsayCacheInterceptor extends CacheInterceptor
 {
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+
     /** Replaces Spring's interceptor. It has priority, because other post-processors can create that bean early. */
     public record Installer(BeanFactory beans) implements BeanPostProcessor, PriorityOrdered
     {
@@ -66,6 +70,14 @@ public final class HearsayCacheInterceptor extends CacheInterceptor
             // A HearsayCache follows transactions itself, and must receive a put before the commit.
             final Cache target = cache instanceof TransactionAwareCacheDecorator aware ? aware.getTargetCache() : cache;
             adapted.add(target instanceof HearsayCache shared ? new HearsayCache(shared, use) : cache);
+            // Other resolvers do not expose their manager, so they cannot be checked at startup.
+            if (!(resolver instanceof AbstractCacheResolver) && !hasWarned.get() && CacheWiring.isLocalCache(target) &&
+                hasWarned.compareAndSet(false, true))
+            {
+                CacheWiring.warn("Hearsay does not invalidate the cache " + cache.getName() + " from the resolver " +
+                    resolver.getClass().getName() + ", so other instances may keep stale values. Resolve the " +
+                    "caches from a HearsayCacheManager instead.");
+            }
         }
         return adapted;
     }

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
+import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
 import io.hearsay.internal.cache.CacheSettings;
 import io.hearsay.internal.core.options.EngineOption;
@@ -25,6 +26,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyN
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
@@ -40,6 +42,7 @@ public final class HearsayOptions
     public static final String ENABLED = "hearsay.enabled";
     static final String PASSPHRASE = "hearsay.passphrase";
 
+    private static final String HIBERNATE_CACHE = "spring.jpa.properties.hibernate.cache.";
     private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("hearsay");
     private static final ConfigurationPropertyName CACHE = PREFIX.append("cache");
 
@@ -63,6 +66,18 @@ public final class HearsayOptions
     public static ConfigurationPropertyName name(final String key)
     {
         return ConfigurationPropertyName.of(key.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT));
+    }
+
+    /** Returns the configured builder. The beans that it uses, such as a connection pool, will outlive the node. */
+    public static HearsayBuilder builder(final ConfigurableApplicationContext context)
+    {
+        final HearsayBuilder builder = context.getBeanProvider(HearsayBuilder.class).getIfAvailable(Hearsay::builder);
+        for (final String name : context.getBeanNamesForType(HearsayBuilder.class, true, false))
+        {
+            context.getBeanFactory().registerDependentBean(name, "hearsay");
+        }
+        apply(context.getEnvironment(), builder);
+        return builder;
     }
 
     /**
@@ -101,12 +116,16 @@ public final class HearsayOptions
     /** Turns off Hibernate's second-level cache if Hearsay provides it. */
     public static void disableHibernateCache(final ConfigurableEnvironment environment)
     {
-        final String prefix = "spring.jpa.properties.hibernate.cache.";
-        if (environment.getProperty(prefix + "region.factory_class", "").contains("hearsay"))
+        if (providesHibernateCache(environment))
         {
             environment.getPropertySources().addFirst(
-                new MapPropertySource("hearsayDisabled", Map.of(prefix + "use_second_level_cache", "false")));
+                new MapPropertySource("hearsayDisabled", Map.of(HIBERNATE_CACHE + "use_second_level_cache", "false")));
         }
+    }
+
+    static boolean providesHibernateCache(final Environment environment)
+    {
+        return environment.getProperty(HIBERNATE_CACHE + "region.factory_class", "").contains("hearsay");
     }
 
     /** Reads the settings of the caches. */

@@ -52,8 +52,7 @@ public final class SliceBeans implements BeanDefinitionRegistryPostProcessor
     /** Creates the node's bean. */
     public Hearsay startNode()
     {
-        final HearsayBuilder builder = context.getBeanProvider(HearsayBuilder.class).getIfAvailable(Hearsay::builder);
-        HearsayOptions.apply(context.getEnvironment(), builder);
+        final HearsayBuilder builder = HearsayOptions.builder(context);
         NodeBuilder.of(builder).defaultDatabase(new DiscoveryDatabase(context.getBeanFactory())::dataSource);
         final Hearsay node = builder.build().start();
         node.awaitInitialSync(HearsayLifecycle.SYNC_WAIT);

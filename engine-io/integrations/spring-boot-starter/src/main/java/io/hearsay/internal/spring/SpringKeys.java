@@ -4,7 +4,9 @@ import java.lang.reflect.Field;
 import java.util.List;
 
 import org.springframework.cache.interceptor.SimpleKey;
+import org.springframework.data.domain.KeysetScrollPosition;
 import org.springframework.data.domain.Limit;
+import org.springframework.data.domain.OffsetScrollPosition;
 import org.springframework.data.domain.PageRequest;
 import org.springframework.data.domain.Pageable;
 import org.springframework.data.domain.Sort;
@@ -47,6 +49,14 @@ final class SpringKeys
             {
                 return List.of(
                     order.getProperty(), order.getDirection(), order.isIgnoreCase(), order.getNullHandling());
+            }
+            if (key instanceof OffsetScrollPosition position)
+            {
+                return position.isInitial() ? List.of("offset") : List.of("offset", position.getOffset());
+            }
+            if (key instanceof KeysetScrollPosition position)
+            {
+                return List.of(position.getKeys(), position.getDirection());
             }
             if (key instanceof Limit limit)
             {
