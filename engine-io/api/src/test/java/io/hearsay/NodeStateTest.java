@@ -88,6 +88,7 @@ class NodeStateTest extends HearsayFixture
             Await.until(() -> events.toString().matches(".*INFO Member b \\(.*\\) left. Live members: 1.*"), "the log");
             assertTrue(events.toString()
                 .contains("at " + GossipEngine.of(nodes.get(0)).localAddress() + " with directory"));
+            assertEquals(1, events.stream().filter(event -> event.contains("no discovery")).count());
         }
         finally
         {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class SourcePollerTest implements AddressSource
 {
@@ -31,6 +32,7 @@ class SourcePollerTest implements AddressSource
 
         assertEquals(1, errors.size(), errors::toString);
         assertInstanceOf(Warning.class, errors.get(0));
+        assertTrue(errors.get(0).getMessage().contains(stallRemedy()), errors::toString);
         assertEquals(1, failureCount.get());
         assertEquals(List.of("127.0.0.1:7400"), List.copyOf(poller.state().addresses()));
     }

@@ -185,6 +185,24 @@ class RetransmissionScenarioTest
     }
 
     @Test
+    void shouldNotBlameTheNetworkBeforeDiscoveryReturnsAnAddress()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(11);
+        final SimulatedNode node = cluster.add();
+        cluster.add();
+        cluster.crash(1);
+        cluster.run(15 * SECOND_NS);
+        cluster.discoverAll();
+        cluster.run(9 * SECOND_NS);
+        cluster.assertNoErrors();
+
+        cluster.run(2 * SECOND_NS);
+
+        assertEquals(
+            List.of(Warning.Code.NO_CONTACT), node.errors().stream().map(error -> ((Warning)error).code()).toList());
+    }
+
+    @Test
     void shouldLogOnceThatNoPeerIsReachable()
     {
         final SimulatedCluster cluster = startWithPeerDown(11);
