@@ -239,7 +239,7 @@ public final class CacheWiring implements BeanPostProcessor, PriorityOrdered, Ap
                         "instances, set it to jdbc or to their addresses.");
                 }
             }
-            else if (!used.isEmpty() && used.keySet().stream().allMatch(CacheWiring::isLocal) && hasCacheProperties())
+            else if (!used.isEmpty() && used.keySet().stream().allMatch(CacheWiring::isLocal) && expectsHearsayCaches())
             {
                 throw new IllegalStateException("The properties " + CacheSettings.PREFIX + "* have no effect. " +
                     String.join(" ", warnings) + " To keep local caches, remove the properties.");
@@ -259,10 +259,12 @@ public final class CacheWiring implements BeanPostProcessor, PriorityOrdered, Ap
         return warnings;
     }
 
-    private boolean hasCacheProperties()
+    /** A profile that sets <code>spring.cache.type</code> has chosen its provider, whatever settings it inherits. */
+    private boolean expectsHearsayCaches()
     {
-        return !properties().specs().isEmpty() ||
-            Stream.of(CacheSettings.SPEC, CacheSettings.AWAIT).anyMatch(context.getEnvironment()::containsProperty);
+        final Environment environment = context.getEnvironment();
+        return !environment.containsProperty("spring.cache.type") && (!properties().specs().isEmpty() ||
+            Stream.of(CacheSettings.SPEC, CacheSettings.AWAIT).anyMatch(environment::containsProperty));
     }
 
     /** Returns true if all resolvers use other managers, and the application neither names nor injects a bean. */
