@@ -54,19 +54,28 @@ final class ClientPublication implements ControlledMessageHandler
 
     /** True if the current message was split in two and only its first fragment has been published. */
     private boolean isHalfPublished;
-    private boolean isTableWrite;
     private boolean isReceiptFailed;
 
     /** One read takes either table writes or other messages, so that a refused write fails no other receipt. */
     private boolean areTableWrites;
-    private boolean hasRead;
-    private boolean isKindChanged;
+    private ReadState readState = ReadState.EMPTY;
     private boolean isAdvertising;
     private long numberBeforeAdvertisement;
 
     /** True once the client is known to have left a record incomplete. Later records are then ignored. */
     private boolean isAbandoned;
     private long abandonedEnd;
+
+    private enum ReadState
+    {
+        EMPTY,
+
+        /** A message has determined the kind of this read. */
+        STARTED,
+
+        /** A record of another kind has ended this read, and begins the next. */
+        KIND_CHANGED
+    }
 
     ClientPublication(
         final Env env,
@@ -108,8 +117,7 @@ final class ClientPublication implements ControlledMessageHandler
         {
             final long before = isAdvertising ? numberBeforeAdvertisement : fragmented.numberBefore();
             isReceiptFailed = false;
-            hasRead = false;
-            isKindChanged = false;
+            readState = ReadState.EMPTY;
             final int count = budget.hasRemaining() ? reader.read(this, Integer.MAX_VALUE) : 0;
             if (count <= 0)
             {
@@ -121,7 +129,7 @@ final class ClientPublication implements ControlledMessageHandler
                 isReceiptFailed ? ReceiptMarks.UNCONFIRMED : before, publisher.lastNumber(), reader.position(),
                 areTableWrites);
         }
-        while (isKindChanged);
+        while (readState == ReadState.KIND_CHANGED);
 
         return total;
     }
@@ -261,13 +269,13 @@ final class ClientPublication implements ControlledMessageHandler
             return reject();
         }
 
-        if (hasRead && areTableWrites != (topic == BatchFlyweight.TABLE_TOPIC))
+        if (readState != ReadState.EMPTY && areTableWrites != (topic == BatchFlyweight.TABLE_TOPIC))
         {
-            isKindChanged = true;
+            readState = ReadState.KIND_CHANGED;
             return Action.ABORT;
         }
 
-        hasRead = true;
+        readState = ReadState.STARTED;
         areTableWrites = topic == BatchFlyweight.TABLE_TOPIC;
         destination = isPointToPoint ? buffer.getLong(payload - PublicationDescriptor.TO_LENGTH) : localNode.id();
         if ((flags & PublicationDescriptor.FRAGMENT) != 0)
@@ -295,9 +303,9 @@ final class ClientPublication implements ControlledMessageHandler
     /** An advertisement stays in the ring until it is in the stream, so that its receipt covers the member record. */
     private Action onAdvertisement(final MutableDirectBuffer buffer, final int payload, final int length)
     {
-        if (hasRead)
+        if (readState != ReadState.EMPTY)
         {
-            isKindChanged = true;
+            readState = ReadState.KIND_CHANGED;
             return Action.ABORT;
         }
         if (!isAdvertising)
@@ -404,15 +412,12 @@ final class ClientPublication implements ControlledMessageHandler
 
         final Admission admission =
             isScheduled ? Admission.SCHEDULED : isBestEffort ? Admission.BEST_EFFORT : Admission.RELIABLE;
-        final boolean isAppended = stream != null &&
-            publisher.append(stream, clientId, topic, admission, buffer, payload, payloadLength);
-        isTableWrite = isAppended && topic == BatchFlyweight.TABLE_TOPIC;
-        return isAppended;
+        return stream != null && publisher.append(stream, clientId, topic, admission, buffer, payload, payloadLength);
     }
 
     private Action onAppended(final int length)
     {
-        return isTableWrite ? storeEntry(length) : Action.CONTINUE;
+        return topic == BatchFlyweight.TABLE_TOPIC ? storeEntry(length) : Action.CONTINUE;
     }
 
     private Action storeEntry(final int length)

@@ -65,10 +65,7 @@ public final class Origin
     private final int index;
     private long wireId;
     private long publisher;
-    private boolean isPointToPoint;
-    private boolean isOutbound;
-    /** True if this outbound stream has skipped the sequence numbers up to its base, because they may be in use. */
-    private boolean isRestarted;
+    private Kind kind = Kind.BROADCAST;
     private long lowestRetained;
     private int retainedCount;
     /**
@@ -83,6 +80,20 @@ public final class Origin
     private boolean isStartVerified;
     private long startAdvertiserId;
     private long rereadFrom;
+
+    private enum Kind
+    {
+        BROADCAST,
+
+        /** A point-to-point stream to this node, which may also be its publisher. */
+        INBOUND,
+
+        /** A point-to-point stream to another node. */
+        OUTBOUND,
+
+        /** An outbound stream that has skipped the sequence numbers up to its base, because they may be in use. */
+        OUTBOUND_RESTARTED
+    }
 
     Origin(final int index, final RetainedIndex retainedIndex, final boolean isJournaled)
     {
@@ -100,9 +111,7 @@ public final class Origin
         }
         wireId = originId;
         publisher = originId;
-        isPointToPoint = false;
-        isOutbound = false;
-        isRestarted = false;
+        kind = Kind.BROADCAST;
         sendWindow = null;
         createdNs = UNKNOWN_TIME;
         latestNs = nowNs;
@@ -211,9 +220,8 @@ public final class Origin
     {
         publisher = from;
         wireId = to;
-        isPointToPoint = true;
-        isOutbound = isToOther;
-        isRestarted = hasRestarted;
+        assert isToOther || !hasRestarted;
+        kind = hasRestarted ? Kind.OUTBOUND_RESTARTED : isToOther ? Kind.OUTBOUND : Kind.INBOUND;
     }
 
     /**
@@ -223,7 +231,7 @@ public final class Origin
      */
     public long destinationStart(final long acked)
     {
-        return Math.max(acked, isRestarted ? window.base() : MAX_SEQUENCE);
+        return Math.max(acked, kind == Kind.OUTBOUND_RESTARTED ? window.base() : MAX_SEQUENCE);
     }
 
     /**
@@ -232,7 +240,7 @@ public final class Origin
      */
     public long id()
     {
-        return isPointToPoint ? OriginTable.pointToPointId(publisher, wireId) : publisher;
+        return isPointToPoint() ? OriginTable.pointToPointId(publisher, wireId) : publisher;
     }
 
     /**
@@ -291,7 +299,7 @@ public final class Origin
 
     public boolean isPointToPoint()
     {
-        return isPointToPoint;
+        return kind != Kind.BROADCAST;
     }
 
     /**
@@ -300,14 +308,14 @@ public final class Origin
      */
     public boolean isOutbound()
     {
-        return isOutbound;
+        return kind == Kind.OUTBOUND || kind == Kind.OUTBOUND_RESTARTED;
     }
 
     /** Writes this origin's statistics to a row of the status table. */
     public void writeStatus(final CounterTable table, final int row)
     {
         // Point-to-point sequence numbers have an internal offset, which monitoring tools must not show.
-        final long offset = isPointToPoint ? MAX_SEQUENCE : 0;
+        final long offset = isPointToPoint() ? MAX_SEQUENCE : 0;
         table.set(row, CounterDescriptor.ORIGIN_CONTIGUOUS, window.contiguous() - offset);
         table.set(row, CounterDescriptor.ORIGIN_MISSING, window.missingCount());
         table.set(row, CounterDescriptor.ORIGIN_LOST, window.lostCount());

@@ -20,10 +20,15 @@ public final class AckState
     private long sentNs;
     private int quickAcks;
     private boolean isQueued;
-    private boolean isPending;
-    private boolean isUrgent;
+    private PendingAck pending = PendingAck.NONE;
     private boolean isWindowClosed;
     private boolean isPeerOverloaded;
+
+    /** The constants are in ascending order of urgency. */
+    private enum PendingAck
+    {
+        NONE, DELAYED, URGENT
+    }
 
     /** Records a packet that must be acknowledged. The length is 0 unless the packet carries messages. */
     public void onPacket(final long number, final int length, final boolean requestsAck, final long nowNs)
@@ -35,14 +40,21 @@ public final class AckState
         }
         received += length;
         unackedCount++;
-        isPending = true;
-        isUrgent |= requestsAck;
+        raiseTo(requestsAck ? PendingAck.URGENT : PendingAck.DELAYED);
     }
 
     /** Records that a cumulative ACK for the peer has advanced. */
     public void onProgress()
     {
-        isPending = true;
+        raiseTo(PendingAck.DELAYED);
+    }
+
+    private void raiseTo(final PendingAck urgency)
+    {
+        if (urgency.ordinal() > pending.ordinal())
+        {
+            pending = urgency;
+        }
     }
 
     /**
@@ -97,13 +109,13 @@ public final class AckState
     /** Returns the time at which the pending ACK is due, or <code>Long.MAX_VALUE</code> if none is pending. */
     public long dueNs(final long intervalNs)
     {
-        return !isPending ? Long.MAX_VALUE : isUrgent || quickAcks > 0 && unackedCount > 0 ?
+        return !isPending() ? Long.MAX_VALUE : pending == PendingAck.URGENT || quickAcks > 0 && unackedCount > 0 ?
             Long.MIN_VALUE : sentNs + intervalNs;
     }
 
     public boolean isPending()
     {
-        return isPending;
+        return pending != PendingAck.NONE;
     }
 
     /** Returns true if the pending ACK covers a packet, and not only messages that other nodes have forwarded. */
@@ -128,8 +140,7 @@ public final class AckState
         quickAcks = wasAwaited ? quickAckCount : Math.max(0, quickAcks - 1);
         unackedCount = 0;
         sentNs = nowNs;
-        isPending = false;
-        isUrgent = false;
+        pending = PendingAck.NONE;
         isWindowClosed = isClosed;
     }
 

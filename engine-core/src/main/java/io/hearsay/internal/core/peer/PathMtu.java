@@ -47,8 +47,18 @@ public final class PathMtu
     private long probeNumber;
     private long controlNumber;
     private long probedNs;
-    private boolean isProbeAcked;
-    private boolean isControlAcked;
+    private Outcome outcome = Outcome.PENDING;
+
+    /** The outcome of the latest padded probe. */
+    private enum Outcome
+    {
+        PENDING,
+
+        /** Only the control probe has been acknowledged so far. */
+        MISSED,
+
+        ACKED
+    }
 
     /**
      * Starts path MTU discovery for a peer.
@@ -124,7 +134,7 @@ public final class PathMtu
     /** Returns true if the next path MTU probe can be sent, because the outcome of any previous probe is known. */
     public boolean isReady()
     {
-        return probed == 0 || isProbeAcked || isControlAcked;
+        return probed == 0 || outcome != Outcome.PENDING;
     }
 
     /**
@@ -147,16 +157,15 @@ public final class PathMtu
      */
     public int next()
     {
-        if (isProbeAcked)
+        if (outcome == Outcome.ACKED)
         {
             onResult(true);
         }
-        else if (isControlAcked && ++misses >= (isLengthFound() ? MAX_BASE_MISSES : MAX_MISSES))
+        else if (outcome == Outcome.MISSED && ++misses >= (isLengthFound() ? MAX_BASE_MISSES : MAX_MISSES))
         {
             onResult(false);
         }
-        isProbeAcked = false;
-        isControlAcked = false;
+        outcome = Outcome.PENDING;
 
         probed = choose();
         isSearching = probed != FOUND;
@@ -170,8 +179,7 @@ public final class PathMtu
         probeNumber = packetNumber;
         controlNumber = NOT_SENT;
         probedNs = nowNs;
-        isProbeAcked = false;
-        isControlAcked = false;
+        outcome = Outcome.PENDING;
     }
 
     /** Handles a probe ACK. Returns false if the probe does not belong to the current path MTU search. */
@@ -183,8 +191,14 @@ public final class PathMtu
             return false;
         }
 
-        isProbeAcked |= packetNumber == probeNumber;
-        isControlAcked |= packetNumber == controlNumber;
+        if (packetNumber == probeNumber)
+        {
+            outcome = Outcome.ACKED;
+        }
+        else if (packetNumber == controlNumber && outcome == Outcome.PENDING)
+        {
+            outcome = Outcome.MISSED;
+        }
         return true;
     }
 

@@ -48,9 +48,7 @@ public final class Peer extends Liveness<Peer>
      * response is in progress.
      */
     private byte responseSlot = NONE;
-    /** True if the peer has not yet finished its initial sync of the replicated table. */
-    private boolean isNew;
-    private boolean hasBeenNew;
+    private InitialSync initialSync = InitialSync.UNOBSERVED;
     private boolean isResumed;
     /** The peer's wall clock minus this node's monotonic clock. It is too low by the one-way delay. */
     private long clockOffsetUs = UNKNOWN_OFFSET;
@@ -68,6 +66,12 @@ public final class Peer extends Liveness<Peer>
 
     /** The total time for which publishing has waited for this peer. */
     private long limitingNs;
+
+    /** The peer's initial sync of the replicated table, as far as its packets have shown it. */
+    private enum InitialSync
+    {
+        UNOBSERVED, RUNNING, FINISHED
+    }
 
     Peer(final long id, final int address, final NetworkPath path)
     {
@@ -299,13 +303,13 @@ public final class Peer extends Liveness<Peer>
 
     public boolean isNew()
     {
-        return isNew;
+        return initialSync == InitialSync.RUNNING;
     }
 
     /** Returns true if this node had contact with the peer during the peer's initial sync. */
     public boolean hasBeenNew()
     {
-        return hasBeenNew;
+        return initialSync != InitialSync.UNOBSERVED;
     }
 
     /** Returns true if the peer's latest ACK was sent during its initial sync after resuming from a journal. */
@@ -341,8 +345,10 @@ public final class Peer extends Liveness<Peer>
      */
     public void onNewFlag(final boolean isSet)
     {
-        isNew = isSet;
-        hasBeenNew |= isSet;
+        if (isSet != isNew())
+        {
+            initialSync = isSet ? InitialSync.RUNNING : InitialSync.FINISHED;
+        }
     }
 
     /**

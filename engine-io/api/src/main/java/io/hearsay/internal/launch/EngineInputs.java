@@ -83,8 +83,12 @@ public final class EngineInputs
     boolean isExternalAgent;
 
     private final Map<EngineProperty, String> texts = new EnumMap<>(EngineProperty.class);
-    private boolean isConcluded;
-    private boolean isUsed;
+    private Stage stage = Stage.OPEN;
+
+    private enum Stage
+    {
+        OPEN, CONCLUDED, USED
+    }
 
     public EngineInputs(final Function<String, String> properties)
     {
@@ -236,7 +240,7 @@ public final class EngineInputs
     /** Applies defaults and validates all options. Repeated calls have no effect. */
     public void conclude()
     {
-        if (isConcluded)
+        if (stage != Stage.OPEN)
         {
             return;
         }
@@ -277,7 +281,7 @@ public final class EngineInputs
         hasWarmUp = flag(EngineProperty.WARM_UP);
         concludeDirectory();
         concludeJournal();
-        isConcluded = true;
+        stage = Stage.CONCLUDED;
     }
 
     /**
@@ -287,12 +291,12 @@ public final class EngineInputs
     void use()
     {
         conclude();
-        if (isUsed)
+        if (stage == Stage.USED)
         {
             throw new IllegalStateException("This context has already launched an engine. Create a new context.");
         }
 
-        isUsed = true;
+        stage = Stage.USED;
     }
 
     private static <T> T parse(final EngineProperty property, final String text, final Function<String, T> parser)

@@ -80,11 +80,15 @@ public final class Invalidations implements Component
     private long lateStartCount;
     private Member self;
     private volatile boolean hasContactedMember;
-    private boolean hasBeenUsable;
     private boolean hasReportedClosed;
-    private boolean wasUsedBeforeStart;
-    private volatile boolean isUsable;
+    private volatile Usability usability = Usability.NEW;
     private volatile CompletableFuture<Receipt> latestReceipt = CompletableFuture.completedFuture(null);
+
+    /** A node that has been usable alternates between the last two states. */
+    private enum Usability
+    {
+        NEW, USED_BEFORE_START, USABLE, SUSPENDED
+    }
 
     /** A later failure restarts the schedule of this failure only if it has cleared the same caches. */
     private record Failure(String address, String identity, long clearedNs, long intervalNs)
@@ -164,13 +168,16 @@ public final class Invalidations implements Component
      */
     public boolean isUsable()
     {
-        return lease.isValid() && (isUsable || update() || isUsableBeforeStart());
+        return lease.isValid() && (usability == Usability.USABLE || update() || isUsableBeforeStart());
     }
 
     private synchronized boolean isUsableBeforeStart()
     {
         final boolean isNew = client.isNew();
-        wasUsedBeforeStart |= isNew;
+        if (isNew && usability == Usability.NEW)
+        {
+            usability = Usability.USED_BEFORE_START;
+        }
         return isNew;
     }
 
@@ -388,7 +395,7 @@ public final class Invalidations implements Component
         removeReplaced(member);
 
         // The members that have left an older cluster before this node reached it have no stream that could start late.
-        if (!hasContactedMember && hasBeenUsable && (self == null || !member.startedAt().isAfter(self.startedAt())))
+        if (!hasContactedMember && hasBeenUsable() && (self == null || !member.startedAt().isAfter(self.startedAt())))
         {
             onMissed(ClearCause.LATE_CONTACT);
         }
@@ -398,7 +405,7 @@ public final class Invalidations implements Component
     @Override
     public int doWork(final long nowNs)
     {
-        if (isUsable || !caches.isEmpty())
+        if (usability == Usability.USABLE || !caches.isEmpty())
         {
             update();
         }
@@ -472,22 +479,31 @@ public final class Invalidations implements Component
     {
         final boolean isNowUsable = client.isStarted() && isReceiving.getAsBoolean() && !isAlone();
         final long count = isNowUsable ? client.field(EngineField.LATE_STARTS) : lateStartCount;
-        if (count != lateStartCount && hasBeenUsable)
+        if (count != lateStartCount && hasBeenUsable())
         {
             onMissed(ClearCause.LATE_CONTACT);
         }
         lateStartCount = count;
-        if (isNowUsable && !hasBeenUsable)
+        if (isNowUsable && !hasBeenUsable())
         {
             // The events of the members that have synchronized this node may not have been read yet.
             hasContactedMember |= client.field(EngineField.PEERS_LIVE) > 0;
-            hasBeenUsable = true;
+            final boolean wasUsedBeforeStart = usability == Usability.USED_BEFORE_START;
+            usability = Usability.SUSPENDED; // No thread may read a cache before it has been cleared.
             if (hasContactedMember && wasUsedBeforeStart)
             {
                 onMissed(ClearCause.LATE_CONTACT);
             }
         }
-        isUsable = isNowUsable;
+        if (hasBeenUsable())
+        {
+            usability = isNowUsable ? Usability.USABLE : Usability.SUSPENDED;
+        }
         return isNowUsable;
+    }
+
+    private boolean hasBeenUsable()
+    {
+        return usability.compareTo(Usability.USABLE) >= 0;
     }
 }

@@ -45,13 +45,10 @@ public final class Mailbox
     private ArrayDeque<Call> calls = new ArrayDeque<>(0);
     private volatile long queuedLength;
     private Call running;
-
-    /** True from the submission of a turn until a turn finds no call. There is at most one turn at a time. */
-    private boolean isScheduled;
+    private Turn turn = Turn.NONE;
     private boolean isActive;
     private boolean isRejected;
     private boolean isEnded;
-    private volatile boolean isHeld;
     private volatile boolean affectsHealth = true;
     private Suspension suspension = Suspension.NONE;
 
@@ -64,6 +61,18 @@ public final class Mailbox
 
     /** The bytes per second of the latest sample, or 0 if there has been none since the mailbox was empty. */
     private double sampledRate;
+
+    /** There is at most one turn at a time. */
+    private enum Turn
+    {
+        NONE,
+
+        /** This state lasts from the submission of a turn until a turn finds no call. */
+        SCHEDULED,
+
+        /** A direct turn is waiting, because the output of the previous call is backed up. */
+        HELD
+    }
 
     private enum Suspension
     {
@@ -130,7 +139,7 @@ public final class Mailbox
                 calls.addLast(call);
             }
             account(CALL_OVERHEAD + length);
-            if (!isScheduled)
+            if (turn == Turn.NONE)
             {
                 schedule();
             }
@@ -176,7 +185,7 @@ public final class Mailbox
         {
             next(false);
         }
-        return wasParked && isScheduled;
+        return wasParked && turn != Turn.NONE;
     }
 
     public synchronized boolean isSuspended()
@@ -233,7 +242,7 @@ public final class Mailbox
      */
     public synchronized long stalledNs()
     {
-        if (!isScheduled || running == null && executor == null && !isHeld && !owner.isPoolSaturated())
+        if (turn == Turn.NONE || running == null && executor == null && turn != Turn.HELD && !owner.isPoolSaturated())
         {
             return 0;
         }
@@ -260,7 +269,7 @@ public final class Mailbox
         final int length = current == null ? CALL_OVERHEAD : current.length;
         final double rate = sampledRate > 0 ? sampledRate :
             (processedLength - sampleLength + length) * SECOND_NS / Math.max(1, owner.clockNs() - sampleNs);
-        final long waitedNs = isScheduled ? owner.clockNs() - (running == null ? sampleNs : progressNs) : 0;
+        final long waitedNs = turn != Turn.NONE ? owner.clockNs() - (running == null ? sampleNs : progressNs) : 0;
         final long returnedLength = running == null ? processedLength - sampleLength : 0;
         return waitedNs < SAMPLE_NS ? rate : Math.min(rate, (returnedLength + length) * SECOND_NS / waitedNs);
     }
@@ -353,7 +362,7 @@ public final class Mailbox
     private void schedule()
     {
         submitTurn();
-        isScheduled = true;
+        turn = Turn.SCHEDULED;
         progressNs = owner.clockNs();
         sampleNs = progressNs;
         sampleLength = processedLength;
@@ -377,7 +386,10 @@ public final class Mailbox
     {
         if (mustWait(0))
         {
-            isHeld = true;
+            synchronized (this)
+            {
+                turn = Turn.HELD;
+            }
             direct.hold(this);
             return;
         }
@@ -405,7 +417,7 @@ public final class Mailbox
         }
         synchronized (this)
         {
-            isHeld = false;
+            turn = Turn.SCHEDULED;
             submitTurn();
         }
         return true;
@@ -514,7 +526,7 @@ public final class Mailbox
         }
         else if (calls.isEmpty())
         {
-            isScheduled = false;
+            turn = Turn.NONE;
         }
         else
         {
