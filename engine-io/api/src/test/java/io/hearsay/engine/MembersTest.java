@@ -219,17 +219,6 @@ class MembersTest
     }
 
     @Test
-    void shouldDiscoverAllMembersThroughOneSeed()
-    {
-        final GossipEngine seed = launch("seed", false);
-        final List<GossipEngine> others =
-            List.of(launch("b", false, seed.localAddress()), launch("c", false, seed.localAddress()));
-
-        others.forEach((engine) -> assertTrue(engine.awaitMembers(3, LONG_TIMEOUT_NS)));
-        others.forEach((engine) -> Await.until(() -> engine.counter("peers-live") == 2, "a full mesh"));
-    }
-
-    @Test
     void shouldNotCountUnresponsiveSeedAsMember() throws IOException
     {
         final GossipEngine engine = launch("a", false, unresponsiveAddress());

@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 import io.hearsay.Discovery;
@@ -33,7 +32,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class ExamplesTest
 {
     private static final String MAIN = "engine-io/examples/src/main/java/io/hearsay/examples/";
-    private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
     private static final String TEST = "engine-io/examples/src/test/java/io/hearsay/examples/";
     private static final String DIRECTORY = "hearsay.directory";
 

@@ -67,9 +67,4 @@ final class SimulatedAddresses
     {
         return names.get(index);
     }
-
-    int count()
-    {
-        return names.size();
-    }
 }

@@ -75,11 +75,6 @@ final class FuzzedNode
             .conclude();
     }
 
-    long count(final CounterDescriptor counter)
-    {
-        return counters.get(counter);
-    }
-
     /** Asserts the invariants that must hold after every duty cycle. */
     void assertInvariants()
     {

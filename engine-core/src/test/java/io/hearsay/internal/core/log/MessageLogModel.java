@@ -42,11 +42,6 @@ final class MessageLogModel implements EvictionHandler
         private boolean isMoved;
     }
 
-    MessageLog log()
-    {
-        return log;
-    }
-
     int evictedCount()
     {
         return evictedCount;

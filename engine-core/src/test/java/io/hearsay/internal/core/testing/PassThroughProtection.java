@@ -13,19 +13,12 @@ public final class PassThroughProtection implements PacketProtection
     public static final int TAG_LENGTH = 16;
 
     private int openResult;
-    private int openCount;
     private boolean isClosed;
 
     /** Makes {@link #open} return the given error code, or succeed if the argument is 0. */
     public void openResult(final int result)
     {
         openResult = result;
-    }
-
-    /** Returns the number of calls to {@link #open}. */
-    public int openCount()
-    {
-        return openCount;
     }
 
     public boolean isClosed()
@@ -62,7 +55,6 @@ public final class PassThroughProtection implements PacketProtection
     @Override
     public int open(final MutableDirectBuffer packet, final int offset, final int length, final boolean discovered)
     {
-        openCount++;
         final int bodyLength = length - PacketFlyweight.BODY_OFFSET - TAG_LENGTH;
         return openResult < 0 ? openResult : bodyLength < 0 ? MALFORMED : bodyLength;
     }

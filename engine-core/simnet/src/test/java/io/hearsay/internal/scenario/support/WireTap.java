@@ -85,11 +85,6 @@ public final class WireTap implements NetworkObserver
         return packets.stream().filter(condition).toList();
     }
 
-    public void clear()
-    {
-        packets.clear();
-    }
-
     public static byte type(final byte[] packet)
     {
         return packet[PacketFlyweight.TYPE_OFFSET];

@@ -29,7 +29,6 @@ public class ClearProtection implements PacketProtection
     private final long maxClockSkewUs;
     private final Long2ObjectHashMap<ReplayWindow> windows = new Long2ObjectHashMap<>();
     private long nowUs;
-    private boolean isClosed;
 
     /**
      * Creates the packet protection of one node.
@@ -41,11 +40,6 @@ public class ClearProtection implements PacketProtection
     {
         this.keyId = keyId;
         this.maxClockSkewUs = maxClockSkewUs;
-    }
-
-    public boolean isClosed()
-    {
-        return isClosed;
     }
 
     /**
@@ -157,7 +151,6 @@ public class ClearProtection implements PacketProtection
     @Override
     public void close()
     {
-        isClosed = true;
     }
 
     /** Returns true if the checksum of a datagram is valid. The datagram must be at least as long as a checksum. */

@@ -4,14 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntFunction;
 
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.simnet.SimulatedTransport;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * The configuration that a {@link SimulatedCluster} applies to each node that it starts.
@@ -30,7 +28,6 @@ final class NodeOptions
     int deliveryLength = 256 * 1024;
     boolean hasClients = true;
     boolean keepsMessages = true;
-    IntFunction<UnsafeBuffer> logMemory = (length) -> null;
     boolean signsBroadcasts;
 
     /** Creates a node's settings with reduced memory limits, then applies the test's overrides. */

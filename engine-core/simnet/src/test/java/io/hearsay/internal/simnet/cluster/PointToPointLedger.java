@@ -42,14 +42,6 @@ public final class PointToPointLedger
             .filter((entry) -> entry.getKey().from == from).mapToLong((entry) -> entry.getValue().fragmentCount).sum();
     }
 
-    /** Returns the number of point-to-point messages that a client received from a node. */
-    public long receivedCount(final SimulatedClient client, final long from)
-    {
-        final Account account =
-            accounts.getOrDefault(new Route(from, client.node().nodeId()), Map.of()).get(client);
-        return account == null ? 0 : account.receivedCount;
-    }
-
     /** Registers a point-to-point message that a scripted peer sends. */
     public void onOffered(final long from, final long to, final int topic, final byte[] payload)
     {

@@ -92,15 +92,6 @@ final class SequenceSet
         return next;
     }
 
-    /** Returns the number of sequences that are in this set but not in the other. */
-    long totalWithout(final SequenceSet other)
-    {
-        final long[] shared = {0};
-        forEach((first, last) ->
-            other.forEach((from, to) -> shared[0] += Math.max(0, Math.min(last, to) - Math.max(first, from) + 1)));
-        return total() - shared[0];
-    }
-
     /** Passes each range to the consumer in ascending order. */
     void forEach(final LongLongConsumer consumer)
     {

@@ -7,7 +7,6 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntFunction;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.options.EngineOption;
@@ -145,17 +144,6 @@ public final class SimulatedCluster
     public SimulatedCluster discardMessages()
     {
         options.keepsMessages = false;
-        return this;
-    }
-
-    /**
-     * Sets the allocator for message logs, so that a large cluster can use sparse memory.
-     *
-     * @param memory returns a zeroed, 8-byte aligned buffer of the given length, or null to let the agent allocate it.
-     */
-    public SimulatedCluster logMemory(final IntFunction<UnsafeBuffer> memory)
-    {
-        options.logMemory = memory;
         return this;
     }
 
