@@ -63,6 +63,7 @@
         <agrona.version>2.6.0</agrona.version>
         <aeron.version>1.51.0</aeron.version>
         <jacoco.version>0.8.16</jacoco.version>
+        <japicmp.version>0.27.0</japicmp.version>
         <jcstress.version>0.16</jcstress.version>
         <jmh.version>1.37</jmh.version>
         <junit.version>6.1.3</junit.version>
@@ -481,7 +482,7 @@
             </build>
         </profile>
         <!-- mvn -q -Prun,NAME builds without tests and checks, and runs the program of a module's profile: bench,
-             stress, swarm, faults, upgrade, example, example-spring or demo-aeron. -->
+             stress, swarm, faults, upgrade, api, example, example-spring or demo-aeron. -->
         <profile>
             <id>run</id>
             <modules>

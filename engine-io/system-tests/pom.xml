@@ -357,5 +357,54 @@
                 </plugins>
             </build>
         </profile>
+        <!-- mvn -q -Prun,api -Dapi.baseline=COMMIT compares the public API with that of a commit. -->
+        <profile>
+            <!-- mvn -q -Prun,api -Dapi.baseline=COMMIT apis a cluster from that commit and rolls it back. -->
+            <id>api</id>
+            <properties>
+                <api.baseline>HEAD</api.baseline>
+                <api.main>-classpath %classpath release.ApiCheck</api.main>
+            </properties>
+            <dependencies>
+                <dependency>
+                    <groupId>com.github.siom79.japicmp</groupId>
+                    <artifactId>japicmp</artifactId>
+                    <version>${japicmp.version}</version>
+                    <classifier>jar-with-dependencies</classifier>
+                    <scope>test</scope>
+                    <exclusions>
+                        <exclusion>
+                            <groupId>*</groupId>
+                            <artifactId>*</artifactId>
+                        </exclusion>
+                    </exclusions>
+                </dependency>
+            </dependencies>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.codehaus.mojo</groupId>
+                        <artifactId>exec-maven-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>api</id>
+                                <phase>verify</phase>
+                                <goals>
+                                    <goal>exec</goal>
+                                </goals>
+                                <configuration>
+                                    <executable>${java.home}/bin/java</executable>
+                                    <workingDirectory>${hearsay.root}</workingDirectory>
+                                    <classpathScope>test</classpathScope>
+                                    <commandlineArgs>
+                                        ${hearsay.jvm.flags} ${api.main} ${api.baseline}
+                                    </commandlineArgs>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
     </profiles>
 </project>

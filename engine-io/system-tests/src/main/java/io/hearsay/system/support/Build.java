@@ -65,11 +65,18 @@ public record Build(String label, List<String> flags)
      */
     public static String packageCommit(final String revision, final Path directory) throws IOException
     {
+        return packageCommit(revision, directory, ":hearsay-cli");
+    }
+
+    /** Builds a commit's modules, which are separated by commas, and returns the abbreviated ID of the commit. */
+    public static String packageCommit(final String revision, final Path directory, final String modules)
+        throws IOException
+    {
         final String commit = commitId(revision);
         execute(WORKING_TREE, "git", "clone", "--quiet", "--shared", "--no-checkout", ".", directory.toString());
         execute(directory, "git", "checkout", "--quiet", "--detach", commit);
         execute(
-            directory, File.separatorChar == '\\' ? "mvn.cmd" : "mvn", "-B", "-q", "-Dquick", "-pl", ":hearsay-cli",
+            directory, File.separatorChar == '\\' ? "mvn.cmd" : "mvn", "-B", "-q", "-Dquick", "-pl", modules,
             "-am", "package");
         return commit;
     }
