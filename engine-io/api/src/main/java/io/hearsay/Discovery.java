@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Supplies node addresses from a custom source, such as a service registry. For static lists, files and DNS, use
- * {@link HearsayBuilder#seeds} instead.
+ * {@link HearsayBuilder#discovery(String...)} instead.
  * <p>
  * Lookups run one at a time outside the engine's duty cycle, and may block. A blocked lookup delays the launch by at
  * most half a second and does not affect other sources. A failed lookup is retried within five seconds.

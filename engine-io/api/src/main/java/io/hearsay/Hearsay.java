@@ -13,7 +13,7 @@ import io.hearsay.internal.node.callback.DirectCallbacks;
 /**
  * A cluster node. Build it, register its listeners, and then start it:
  * <pre>{@code
- * Hearsay node = Hearsay.builder().name("pricing-3").seeds("10.0.0.5:7400").keyFile(path).build();
+ * Hearsay node = Hearsay.builder().nodeName("pricing-3").discovery("10.0.0.5:7400").keyFile(path).build();
  * Topic<Order> orders = node.topic("orders", Codec.json(Order.class));
  * orders.subscribe(message -> book.add(message.value()));
  * node.start();

@@ -15,9 +15,10 @@ import io.hearsay.internal.core.wire.MemberTags;
 /**
  * Configures a {@link Hearsay} node. Each setter overrides the corresponding <code>hearsay.*</code> system property. A
  * node needs a {@linkplain #keyFile key}, a {@linkplain #passphrase passphrase} or
- * {@linkplain #certificates certificates}, and all but the first node of a cluster need {@linkplain #seeds seeds}. An
- * invalid value causes an {@link IllegalArgumentException} in its setter or in {@link #build()}. A builder creates one
- * node and is not thread-safe. {@link io.hearsay.engine.GossipEngine#configure} sets the options of the engine thread.
+ * {@linkplain #certificates certificates}, and all but the first node of a cluster need
+ * {@linkplain #discovery(String...) seeds}. An invalid value causes an {@link IllegalArgumentException} in its setter
+ * or in {@link #build()}. A builder creates one node and is not thread-safe.
+ * {@link io.hearsay.engine.GossipEngine#configure} sets the options of the engine thread.
  */
 public interface HearsayBuilder
 {
@@ -40,7 +41,7 @@ public interface HearsayBuilder
      * @param name 1 to 100 letters, digits, underscores, hyphens or dots, not starting with a dot.
      * @return this builder.
      */
-    default HearsayBuilder name(final String name)
+    default HearsayBuilder nodeName(final String name)
     {
         return option(EngineProperty.NODE_NAME.key(), name);
     }
@@ -70,17 +71,17 @@ public interface HearsayBuilder
     /**
      * Sets the nodes through which this node joins the cluster. One reachable seed is enough.
      *
-     * @param seeds entries in the form <code>host:port</code>, <code>file:PATH</code>, <code>dns:NAME:PORT</code>
+     * @param sources entries in the form <code>host:port</code>, <code>file:PATH</code>, <code>dns:NAME:PORT</code>
      *     or <code>dns:SERVICE</code>.
      * @return this builder.
      */
-    default HearsayBuilder seeds(final String... seeds)
+    default HearsayBuilder discovery(final String... sources)
     {
-        return option(EngineProperty.DISCOVERY.key(), String.join(",", seeds));
+        return option(EngineProperty.DISCOVERY.key(), String.join(",", sources));
     }
 
     /**
-     * Sets a custom source of addresses, which is used in addition to the {@linkplain #seeds seeds}.
+     * Sets a custom source of addresses, which is used in addition to the {@linkplain #discovery(String...) seeds}.
      *
      * @param discovery the source.
      * @return this builder.
@@ -89,7 +90,7 @@ public interface HearsayBuilder
 
     /**
      * Finds the other nodes through the database table <code>hearsay_discovery</code>, in addition to the
-     * {@linkplain #seeds seeds}. The node borrows a connection every two seconds to register its advertised address. If
+     * seeds. The node borrows a connection every two seconds to register its advertised address. If
      * the table or a permission is missing, the node reports the statement to run and keeps retrying.
      *
      * @param dataSource the database that all nodes share. Close it after the node, which deletes its row.

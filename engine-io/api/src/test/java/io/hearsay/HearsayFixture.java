@@ -69,7 +69,7 @@ public abstract class HearsayFixture
     /** Creates a node that is closed after the test, without starting it. */
     protected Hearsay build(final String name, final UnaryOperator<GossipEngine.Context> options)
     {
-        final HearsayBuilder builder = TestEngines.builder(parent.resolve(name)).name(name);
+        final HearsayBuilder builder = TestEngines.builder(parent.resolve(name)).nodeName(name);
         GossipEngine.configure(builder, context -> options.apply(context.errorHandler(errors::add)));
         if (nodes.isEmpty())
         {
@@ -78,7 +78,7 @@ public abstract class HearsayFixture
         }
         else
         {
-            builder.seeds(GossipEngine.of(nodes.get(0)).localAddress());
+            builder.discovery(GossipEngine.of(nodes.get(0)).localAddress());
         }
         final Hearsay node = builder.build();
         nodes.add(node);

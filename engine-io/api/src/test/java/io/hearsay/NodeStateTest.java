@@ -72,7 +72,7 @@ class NodeStateTest extends HearsayFixture
         assertThrows(IllegalStateException.class, builder::build);
         assertThrows(IllegalArgumentException.class, () -> Hearsay.builder().build());
         assertThrows(IllegalArgumentException.class, () -> Hearsay.builder().peerTimeout(Duration.ZERO));
-        assertThrows(IllegalArgumentException.class, () -> Hearsay.builder().attach(parent).name("a").build());
+        assertThrows(IllegalArgumentException.class, () -> Hearsay.builder().attach(parent).nodeName("a").build());
     }
 
     @Test

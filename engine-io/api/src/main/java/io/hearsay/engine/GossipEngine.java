@@ -180,7 +180,7 @@ public interface GossipEngine extends AutoCloseable
      * @param text the new metadata.
      * @throws IllegalArgumentException if the text exceeds 1,024 bytes in UTF-8.
      */
-    void metadata(String text);
+    void updateMetadata(String text);
 
     /**
      * Replaces the {@linkplain Member#tags() tags} that this node advertises. Every member then reports an
@@ -189,7 +189,7 @@ public interface GossipEngine extends AutoCloseable
      * @param tags the new tags, as described for {@link Context#tags}.
      * @throws IllegalArgumentException if a tag is invalid or the tags are too long.
      */
-    void tags(Map<String, String> tags);
+    void updateTags(Map<String, String> tags);
 
     /**
      * Queries all discovery sources in the calling thread, for example after the cluster has changed. Blocks until
@@ -521,18 +521,6 @@ public interface GossipEngine extends AutoCloseable
         public Context logLength(final long bytes)
         {
             return option(EngineOption.LOG_LENGTH.key(), bytes);
-        }
-
-        /**
-         * Sets the maximum length of a datagram into which messages are batched.
-         *
-         * @param bytes the length in bytes, or 0 to derive it from the MTU of the network interface.
-         * @return this context.
-         * @throws IllegalArgumentException if the value is out of range.
-         */
-        public Context maxDatagramLength(final int bytes)
-        {
-            return option(EngineOption.MAX_DATAGRAM_LENGTH.key(), bytes);
         }
 
         /**

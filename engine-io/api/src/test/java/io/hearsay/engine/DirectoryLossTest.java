@@ -111,7 +111,8 @@ class DirectoryLossTest
     {
         final Path full = directory.resolveSibling("full");
         Host.CURRENT.set(new FullHost());
-        try (Hearsay node = TestEngines.builder(full).seeds(engine.localAddress()).onError(errors::add).build().start();
+        try (Hearsay node = TestEngines.builder(full).discovery(engine.localAddress()).onError(errors::add)
+            .build().start();
             GossipClient client = GossipEngine.of(node).newClient();
             EngineStatus status = EngineStatus.open(full))
         {

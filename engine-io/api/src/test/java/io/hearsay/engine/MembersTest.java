@@ -117,7 +117,7 @@ class MembersTest
             events.addAll(member.nodeId() == b.nodeId() ? List.of(event + " " + member.tags()) : List.of())));
         pollUntil(client, events, 1);
 
-        b.tags(Map.of("zone", "b", "role", "web"));
+        b.updateTags(Map.of("zone", "b", "role", "web"));
         pollUntil(client, events, 2);
 
         assertEquals(List.of("JOINED {zone=a}", "UPDATED {role=web, zone=b}"), events);
@@ -173,7 +173,7 @@ class MembersTest
         final GossipEngine b = launch("b", false, a.localAddress());
         publish(b, "1");
         Await.until(() -> client.poll(handler, 10) > 0, "the first message");
-        b.metadata("zone=b");
+        b.updateMetadata("zone=b");
         Await.until(() -> client.poll(handler, 10) == 0 && events.size() == 4, "the change");
         publish(b, "2");
         b.close();
@@ -211,8 +211,8 @@ class MembersTest
     void shouldListLiveMembersThatHaveNoStatusRow()
     {
         final GossipEngine b = launch("b", false);
-        final Hearsay a = opened(Hearsay.builder().name("a").directory(parent.resolve("a")).bind("127.0.0.1:0")
-            .insecure(true).seeds(b.localAddress()).option(EngineOption.STATUS_ROWS.key(), "1").build().start());
+        final Hearsay a = opened(Hearsay.builder().nodeName("a").directory(parent.resolve("a")).bind("127.0.0.1:0")
+            .insecure(true).discovery(b.localAddress()).option(EngineOption.STATUS_ROWS.key(), "1").build().start());
 
         Await.until(() -> a.member("b").isPresent(), "the other member");
         assertEquals(List.of("a", "b"), a.members().stream().map(Member::name).sorted().toList());
@@ -239,8 +239,8 @@ class MembersTest
     void shouldRejectOversizedMetadata()
     {
         final GossipEngine engine = launch("a", false);
-        assertThrows(IllegalArgumentException.class, () -> engine.metadata("x".repeat(1_025)));
-        engine.metadata("x".repeat(1_024));
+        assertThrows(IllegalArgumentException.class, () -> engine.updateMetadata("x".repeat(1_025)));
+        engine.updateMetadata("x".repeat(1_024));
         Await.until(
             () -> engine.members().stream().anyMatch((member) -> member.metadata().length() == 1_024),
             "the metadata update");

@@ -57,7 +57,7 @@ class PortablePathTest
                 peer.start();
                 for (final String run : List.of("1", "2"))
                 {
-                    try (Hearsay node = TestEngines.builder(parent.resolve("engine")).seeds(peer.self().address())
+                    try (Hearsay node = TestEngines.builder(parent.resolve("engine")).discovery(peer.self().address())
                         .journal(parent.resolve("journal")).build().start())
                     {
                         Await.until(() -> node.members().size() == 2, "the peer");

@@ -21,7 +21,7 @@ final class DiscoveryExample
         // begin
         final Set<String> registry = ConcurrentHashMap.newKeySet(); // Represents your service registry.
         try (Hearsay node = Hearsay.builder().bind("127.0.0.1:0").passphrase(secret)
-            .seeds("127.0.0.1:7401", "localhost:7402", "file:" + file, "dns:localhost:7403")
+            .discovery("127.0.0.1:7401", "localhost:7402", "file:" + file, "dns:localhost:7403")
             .discovery(() -> registry) // The node polls this source every second.
             .build().start())
         {

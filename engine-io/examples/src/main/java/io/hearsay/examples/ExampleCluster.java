@@ -28,10 +28,10 @@ final class ExampleCluster implements AutoCloseable
     Hearsay build(final String name)
     {
         final HearsayBuilder builder =
-            Hearsay.builder().name(name).bind("127.0.0.1:0").directory(directory.resolve(name));
+            Hearsay.builder().nodeName(name).bind("127.0.0.1:0").directory(directory.resolve(name));
         if (!nodes.isEmpty())
         {
-            builder.seeds(nodes.getLast().self().address());
+            builder.discovery(nodes.getLast().self().address());
         }
         nodes.push(builder.insecure(true).build());
         return nodes.getFirst();

@@ -59,7 +59,8 @@ class CertificateGuideTest
         for (final String name : List.of("a", "b", "c"))
         {
             nodes.add(Hearsay.builder().bind("127.0.0.1:0").directory(directory.resolve("engine-" + name))
-                .seeds(nodes.stream().limit(1).map(node -> GossipEngine.of(node).localAddress()).toArray(String[]::new))
+                .discovery(nodes.stream().limit(1).map(node -> GossipEngine.of(node).localAddress())
+                    .toArray(String[]::new))
                 .certificates(directory.resolve(name)).allowedIdentities(pattern).build());
             nodes.get(nodes.size() - 1).start();
         }

@@ -191,7 +191,8 @@ class TestClusterTest
     private static Hearsay production()
     {
         return Hearsay.builder()
-            .bind("10.0.0.5:7999").name("pricing-3").keyFile(Path.of("/keys/cluster.key")).seeds("10.0.0.6:7999")
+            .bind("10.0.0.5:7999").nodeName("pricing-3").keyFile(Path.of("/keys/cluster.key"))
+            .discovery("10.0.0.6:7999")
             .build().start();
     }
 

@@ -76,7 +76,7 @@ final class HearsayProduct implements Product
                 {
                     final boolean isReceiver = i >= spec.publishers() || spec.publishers() > 1;
                     final GossipEngine.Context context = context(i, layout, !"NONE".equals(words[0]), certificates)
-                        .maxDatagramLength(Integer.parseInt(words[1]))
+                        .option("hearsay.maxDatagramLength", Integer.parseInt(words[1]))
                         .externalAgent(!hasThreads)
                         .option(EngineProperty.MULTICAST.key(), group);
                     nodes[i] = new Node(i, context, hasThreads, isReceiver, deliveryHandler);

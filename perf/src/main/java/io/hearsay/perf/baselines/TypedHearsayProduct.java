@@ -42,8 +42,8 @@ final class TypedHearsayProduct implements Product
         {
             KeyFile.generate(keyFile);
         }
-        node = builder.name("node-" + spec.index()).bind(NodeSpec.text(spec.address()))
-            .seeds(NodeSpec.text(spec.seed())).keyFile(keyFile)
+        node = builder.option("hearsay.nodeName", "node-" + spec.index()).bind(NodeSpec.text(spec.address()))
+            .option("hearsay.discovery", NodeSpec.text(spec.seed())).keyFile(keyFile)
             .directory(spec.directory().resolve("node-" + spec.index())).build();
         topic = node.topic("events", Codec.bytes());
         echoes = node.topic("echoes", Codec.bytes());

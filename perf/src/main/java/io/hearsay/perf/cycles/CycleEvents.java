@@ -242,7 +242,7 @@ public final class CycleEvents
 
     private GossipEngine.Context context()
     {
-        return new GossipEngine.Context().keyFile(cluster.path("key")).maxDatagramLength(8_192);
+        return new GossipEngine.Context().keyFile(cluster.path("key")).option("hearsay.maxDatagramLength", 8_192);
     }
 
     private GossipEngine.Context tableContext()

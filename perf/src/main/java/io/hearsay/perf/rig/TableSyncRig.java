@@ -113,7 +113,7 @@ public final class TableSyncRig implements Rig
     {
         final long startNs = System.nanoTime();
         try (Hearsay node = builder(directory.resolve("node"), count)
-            .journal(directory.resolve("journal")).seeds(seed).build().start())
+            .journal(directory.resolve("journal")).option("hearsay.discovery", seed).build().start())
         {
             final long joinedNs = System.nanoTime();
             final boolean isSynced = node.awaitInitialSync(TIMEOUT);

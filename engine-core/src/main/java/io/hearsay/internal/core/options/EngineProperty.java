@@ -135,7 +135,7 @@ public enum EngineProperty
             Arrays.stream(EngineOption.values()).map(EngineOption::key)).toList();
         if (!known.contains(key))
         {
-            // Two builder methods are not named after their properties.
+            // Users of other libraries expect these names.
             final String intended = switch (key)
             {
                 case "hearsay.seeds" -> DISCOVERY.key();

@@ -149,13 +149,13 @@ public final class EmbeddedEngine implements GossipEngine
     }
 
     @Override
-    public void metadata(final String text)
+    public void updateMetadata(final String text)
     {
         member.metadata(text);
     }
 
     @Override
-    public void tags(final Map<String, String> tags)
+    public void updateTags(final Map<String, String> tags)
     {
         member.tags(tags);
     }

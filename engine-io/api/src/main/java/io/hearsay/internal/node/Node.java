@@ -317,7 +317,7 @@ public final class Node implements Hearsay
     @Override
     public void updateTags(final Map<String, String> tags)
     {
-        engine().tags(tags);
+        engine().updateTags(tags);
     }
 
     @Override

@@ -184,7 +184,7 @@ public final class WarmUp implements AutoCloseable
         new SecureRandom().nextBytes(key);
         Host.CURRENT.set(host);
         try (Hearsay sender = builder(directory.resolve("a"), key).build().start();
-            Hearsay receiver = builder(directory.resolve("b"), key).seeds(sender.self().address()).build().start())
+            Hearsay receiver = builder(directory.resolve("b"), key).discovery(sender.self().address()).build().start())
         {
             return exchange(host, sender, receiver);
         }

@@ -45,7 +45,7 @@ class TerminalWidthTest
                 .nodeName("n".repeat(100)).discovery(engine.localAddress()));
             GossipClient client = GossipClient.connect(a))
         {
-            other.metadata("zone=" + "m".repeat(1_000));
+            other.updateMetadata("zone=" + "m".repeat(1_000));
             assertTrue(engine.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
             assertTrue(client.offer(new UnsafeBuffer(new byte[]{'x'}), 0, 1) > 0);
             Await.until(() -> call(0, "members", "--dir", a.toString()).contains("zone=m"), "the long name");

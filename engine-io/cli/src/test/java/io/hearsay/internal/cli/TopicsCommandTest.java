@@ -27,7 +27,7 @@ class TopicsCommandTest
     void shouldListTopicsOnPublisherAndOnNodeWithoutSubscription() throws Exception
     {
         try (Hearsay a = TestEngines.builder(directory.resolve("a")).build().start();
-            Hearsay b = TestEngines.builder(directory.resolve("b")).seeds(GossipEngine.of(a).localAddress()).build()
+            Hearsay b = TestEngines.builder(directory.resolve("b")).discovery(GossipEngine.of(a).localAddress()).build()
                 .start())
         {
             assertTrue(a.awaitMembers(2, Duration.ofSeconds(30)) && b.awaitMembers(2, Duration.ofSeconds(30)));

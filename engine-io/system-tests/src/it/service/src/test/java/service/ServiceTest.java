@@ -82,7 +82,7 @@ class ServiceTest
 
     private Hearsay join(final String name, final String... seeds)
     {
-        return Hearsay.builder().bind("127.0.0.1:0").directory(directory.resolve(name)).insecure(true).seeds(seeds)
+        return Hearsay.builder().bind("127.0.0.1:0").directory(directory.resolve(name)).insecure(true).discovery(seeds)
             .build().start();
     }
 

@@ -34,7 +34,8 @@ final class ReplacementWorkload
     private ReplacementWorkload(final int generation)
     {
         this.generation = generation;
-        node = Hearsay.builder().name(Integer.toString(generation)).onError(error -> log("ERROR", error)).build();
+        node = Hearsay.builder().nodeName(Integer.toString(generation))
+            .onError(error -> log("ERROR", error)).build();
         node.onGap(gap -> log("ERROR", gap));
         topic = node.topic("events");
         topic.subscribe(message -> log("DELIVERED", Payloads.nameOf(message.value())));

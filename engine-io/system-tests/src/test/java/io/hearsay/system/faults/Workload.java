@@ -72,7 +72,7 @@ final class Workload
         hasCertificates = System.getProperty("hearsay.certificates") != null;
         log = new EventLog(logFile);
         random = new Random(name.hashCode());
-        hearsay = Hearsay.builder().seeds(seed).onError(log::addError).build();
+        hearsay = Hearsay.builder().option("hearsay.discovery", seed).onError(log::addError).build();
         probe = new IsolationProbe(hearsay);
         clients = new ClientObserver(hearsay, (kind, text) -> log.add(EventLog.Type.CLIENT_TRACE, kind, text));
         topic = hearsay.topic(Subscriber.EVENTS);

@@ -288,7 +288,7 @@ class DurableSubscriptionTest extends SimulatedFixture
         node.close();
         publish(replaced, 0, 1);
         replaced.close();
-        create("replaced", builder -> builder.name("successor")).start();
+        create("replaced", builder -> builder.nodeName("successor")).start();
         simulation.run(ofSeconds(10));
 
         startListening();

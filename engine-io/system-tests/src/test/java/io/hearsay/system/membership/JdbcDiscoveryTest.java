@@ -172,7 +172,7 @@ class JdbcDiscoveryTest
     @Test
     void shouldRequireDataSource()
     {
-        final HearsayBuilder builder = TestEngines.builder(directory).seeds("jdbc");
+        final HearsayBuilder builder = TestEngines.builder(directory).discovery("jdbc");
         assertTrue(assertThrows(IllegalArgumentException.class, builder::build).getMessage().contains("jdbcDiscovery"));
     }
 
@@ -182,7 +182,7 @@ class JdbcDiscoveryTest
         for (final String seed : List.of("jdbc:postgresql://a,b/c?password=secret", "a:1, postgres://u:secret@b/c"))
         {
             final Throwable failure =
-                assertThrows(IllegalArgumentException.class, TestEngines.builder(directory).seeds(seed)::build);
+                assertThrows(IllegalArgumentException.class, TestEngines.builder(directory).discovery(seed)::build);
             assertTrue(failure.getMessage().contains("spring.datasource.url"), failure::toString);
             assertTrue(failure.getCause() == null && !failure.getMessage().contains("secret"), failure::toString);
         }

@@ -56,7 +56,7 @@ class CertificateClusterTest
     {
         final Hearsay a = start("a", ca.issue(PREFIX + "web"));
         final Hearsay b = start("b", ca.issue("EC", TestCa.START, TestCa.END, PREFIX + "db"));
-        final Hearsay impostor = start(builder("m", ca.issue(PREFIX + "batch")).name("b"));
+        final Hearsay impostor = start(builder("m", ca.issue(PREFIX + "batch")).nodeName("b"));
         final BlockingQueue<String> senders = new LinkedBlockingQueue<>();
         a.topic("events").subscribe(message -> senders.add(message.sender().identity()));
         b.endpoint("who").serveSync(request -> "db serves " + request.sender().name());
@@ -215,8 +215,8 @@ class CertificateClusterTest
 
     private HearsayBuilder builder(final String name)
     {
-        return Hearsay.builder().name(name).bind("127.0.0.1:0").directory(parent.resolve(name))
-            .seeds(nodes.stream().map(node -> GossipEngine.of(node).localAddress()).limit(1).toArray(String[]::new))
+        return Hearsay.builder().nodeName(name).bind("127.0.0.1:0").directory(parent.resolve(name))
+            .discovery(nodes.stream().map(node -> GossipEngine.of(node).localAddress()).limit(1).toArray(String[]::new))
             .onError(error -> errors.add(error.getMessage()));
     }
 }

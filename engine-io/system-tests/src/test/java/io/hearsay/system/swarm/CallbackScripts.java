@@ -167,7 +167,7 @@ final class CallbackScripts
         other.put("key", 100);
         other.request(node, Responder.ECHO, 100);
         other.request(node, Responder.THROWING, 100);
-        GossipEngine.of(other.hearsay()).metadata(Long.toString(cluster.nowNs()));
+        GossipEngine.of(other.hearsay()).updateMetadata(Long.toString(cluster.nowNs()));
         node.publish(2, 100);
         node.request(other, Responder.ECHO, 100);
         cluster.run(ofSeconds(10));

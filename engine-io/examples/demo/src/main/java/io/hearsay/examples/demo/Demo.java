@@ -83,7 +83,7 @@ public final class Demo
                 .option("hearsay.injectedLossPercent", Long.toString(loss));
             if (i > 0)
             {
-                builder.seeds(seedAddress());
+                builder.discovery(seedAddress());
             }
 
             final String name = "node-" + i;
