@@ -243,7 +243,7 @@ public final class JournalReader implements AutoCloseable
         {
             handler.onSkip(cursor.position(), cursor.nextPosition(), SkipCause.CORRUPT);
         }
-        else if (!cursor.isStreamPosition() && cursor.timeMs() >= fromMs)
+        else if (!cursor.isStreamPosition() && !cursor.isOptional() && cursor.timeMs() >= fromMs)
         {
             fromMs = Long.MIN_VALUE;
             if (cursor.kind() == RecordDescriptor.BATCH)

@@ -176,7 +176,7 @@ final class RecordCursor
                 return bodyLength() == 0 ? END : CORRUPT;
 
             default:
-                return CORRUPT;
+                return isOptional() ? RECORD : CORRUPT;
         }
     }
 
@@ -225,6 +225,12 @@ final class RecordCursor
     boolean isStreamPosition()
     {
         return kind() == RecordDescriptor.START || kind() == RecordDescriptor.SKIPPED;
+    }
+
+    /** Returns true if the record's kind is 128 or higher. A later release may write such records for its own use. */
+    boolean isOptional()
+    {
+        return kind() < 0;
     }
 
     boolean isLocal()

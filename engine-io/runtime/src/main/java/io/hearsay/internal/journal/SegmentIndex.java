@@ -173,7 +173,7 @@ final class SegmentIndex
             if (!SegmentDescriptor.isLength(length) || header.getLong(FIRST_OFFSET, BIG_ENDIAN) != firstPosition ||
                 end < firstPosition + SegmentDescriptor.HEADER_LENGTH || end > firstPosition + length ||
                 stored < 0 || stored > MAX_COUNT || known < 0 || known > MAX_COUNT ||
-                channel.size() != fileLength(stored, known))
+                channel.size() < fileLength(stored, known) || channel.size() > fileLength(stored, known) + length)
             {
                 throw invalid(path, "is corrupt: the index header is invalid.");
             }
@@ -208,6 +208,7 @@ final class SegmentIndex
         {
             isValid &= new StreamState(in.readLong()).read(in);
         }
+        in.skipNBytes(channel.size() - fileLength(storedCount, historyCount)); // Skip a later release's extensions.
 
         if ((int)checked.getChecksum().getValue() != in.readInt())
         {

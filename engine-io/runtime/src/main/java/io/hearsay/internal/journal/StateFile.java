@@ -46,7 +46,7 @@ final class StateFile
     /** The temporary file, or null if no replacement is in progress. */
     private RandomAccessFile file;
 
-    /** Decodes the contents of a file whose checksum is correct. They are not trusted. */
+    /** Decodes the contents of a file whose checksum is correct. They are not trusted, and can end with extensions. */
     interface Decoder
     {
         void decode(DataInputStream contents) throws IOException;

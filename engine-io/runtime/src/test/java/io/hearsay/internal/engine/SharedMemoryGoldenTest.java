@@ -5,6 +5,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
 
 import io.hearsay.internal.core.counters.EngineField;
@@ -20,6 +21,7 @@ import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.ClientInfo;
 import io.hearsay.internal.shm.CommandDescriptor;
 import io.hearsay.internal.shm.EngineFile;
+import io.hearsay.internal.shm.EngineFileDescriptor;
 import io.hearsay.internal.shm.EngineInfo;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -27,6 +29,8 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -81,14 +85,20 @@ class SharedMemoryGoldenTest
         GoldenFiles.check(FORMAT, files);
     }
 
-    @Test
-    void shouldServeGoldenClientFile() throws IOException
+    @ParameterizedTest
+    @ValueSource(bytes = {0, -1})
+    void shouldServeGoldenClientFileWithAnyReservedBytes(final byte reserved) throws IOException
     {
         final Map<String, byte[]> files = GoldenFiles.read(FORMAT);
         final Path path = directory.resolve("engine");
         final FakeEngine engine = new FakeEngine(path);
         final ClientRegistry registry = engine.newRegistry(engine.protocol);
-        Files.write(path.resolve(CLIENT_FILE), files.get(CLIENT_FILE));
+        final byte[] bytes = files.get(CLIENT_FILE);
+        bytes[ClientFileDescriptor.FLAGS_OFFSET + 1] = reserved;
+        Arrays.fill(
+            bytes, ClientFileDescriptor.TOPIC_COUNT_OFFSET + Integer.BYTES, ClientFileDescriptor.STATE_OFFSET,
+            reserved);
+        Files.write(path.resolve(CLIENT_FILE), bytes);
         final UnsafeBuffer command = new UnsafeBuffer(new byte[CommandDescriptor.LENGTH]);
         command.putLong(CommandDescriptor.CLIENT_ID_OFFSET, 7);
         registry.onMessage(CommandDescriptor.ATTACH_TYPE_ID, command, 0, CommandDescriptor.LENGTH);
@@ -106,10 +116,15 @@ class SharedMemoryGoldenTest
         engine.agent.onClose();
     }
 
-    @Test
-    void shouldOpenGoldenEngineFile() throws IOException
+    @ParameterizedTest
+    @ValueSource(bytes = {0, -1})
+    void shouldOpenGoldenEngineFileWithAnyReservedBytes(final byte reserved) throws IOException
     {
-        Files.write(directory.resolve("engine.dat"), GoldenFiles.read(FORMAT).get("engine.dat"));
+        final byte[] bytes = GoldenFiles.read(FORMAT).get("engine.dat");
+        Arrays.fill(
+            bytes, EngineFileDescriptor.CLIENT_ROWS_OFFSET + Integer.BYTES, EngineFileDescriptor.ACTIVITY_OFFSET,
+            reserved);
+        Files.write(directory.resolve("engine.dat"), bytes);
         try (EngineFile file = EngineFile.open(directory))
         {
             assertEquals(ENGINE, file.info());

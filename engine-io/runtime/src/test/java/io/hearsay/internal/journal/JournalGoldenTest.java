@@ -1,18 +1,25 @@
 package io.hearsay.internal.journal;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.CRC32C;
 
 import io.hearsay.internal.core.spi.TableArchive;
 import io.hearsay.internal.formats.GoldenFiles;
+import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -61,12 +68,16 @@ class JournalGoldenTest
         GoldenFiles.check(FORMAT, GoldenFiles.filesOf(directory));
     }
 
-    @Test
-    void shouldRecoverAndAppendToGoldenJournal() throws IOException
+    @ParameterizedTest
+    @ValueSource(strings = {"no file", "members", "subscriptions", "table.checkpoint", ".index", ".journal"})
+    void shouldRecoverAndAppendToGoldenJournalDespiteExtensions(final String extendedSuffix) throws IOException
     {
         for (final Map.Entry<String, byte[]> file : GoldenFiles.read(FORMAT).entrySet())
         {
-            Files.write(directory.resolve(file.getKey()), file.getValue());
+            final String name = file.getKey();
+            Files.write(
+                directory.resolve(name),
+                name.endsWith(extendedSuffix) ? extend(name, file.getValue()) : file.getValue());
         }
 
         try (JournalFixture fixture = new JournalFixture(directory))
@@ -76,6 +87,7 @@ class JournalGoldenTest
             assertEquals(1, fixture.restored(5).incompleteFrom());
             assertEquals(List.of("10.0.0.2:7400"), fixture.journal.rememberedAddresses());
             assertEquals(POSITIONS, fixture.journal.restorePositions());
+            assertEquals(List.of("frame"), framesOf(fixture.journal.tables()));
             assertEquals(131, fixture.readRange(3, 1, 200).size());
             fixture.append(1, 3, 1, 5);
             fixture.runMaintenance();
@@ -85,6 +97,52 @@ class JournalGoldenTest
             assertEquals(List.of("3/131+1", "5/1+1", "5/2+1", "1/3+1 local"), found.subList(134, found.size()));
             assertEquals(List.of(), fixture.errors);
         }
+    }
+
+    private static byte[] extend(final String name, final byte[] bytes)
+    {
+        if (name.endsWith(".journal"))
+        {
+            return name.equals(SegmentDescriptor.segmentName(0)) ? bytes : appendOptionalRecord(bytes);
+        }
+
+        final ByteBuffer extended = ByteBuffer.allocate(bytes.length + Long.BYTES)
+            .put(bytes, 0, bytes.length - Integer.BYTES).putLong(-1);
+        final CRC32C crc = new CRC32C();
+        crc.update(extended.array(), 0, extended.position());
+        return extended.putInt((int)crc.getValue()).array();
+    }
+
+    private static byte[] appendOptionalRecord(final byte[] bytes)
+    {
+        final int at = bytes.length;
+        final int length = 32;
+        final UnsafeBuffer segment = new UnsafeBuffer(Arrays.copyOf(bytes, at + length));
+        segment.putInt(at + RecordDescriptor.LENGTH_OFFSET, length);
+        segment.setMemory(at + RecordDescriptor.KIND_OFFSET, length - RecordDescriptor.KIND_OFFSET, (byte)-1);
+        segment.putInt(
+            at + RecordDescriptor.CRC_OFFSET,
+            new RecordChecksum().of(segment.byteArray(), at, length, segment.getInt(SegmentDescriptor.CRC_OFFSET)));
+        return segment.byteArray();
+    }
+
+    private static List<String> framesOf(final TableArchive tables)
+    {
+        final List<String> frames = new ArrayList<>();
+        tables.restore(new TableArchive.Handler()
+        {
+            @Override
+            public void onFrame(final byte type, final DirectBuffer buffer, final int offset, final int length)
+            {
+                frames.add(buffer.getStringWithoutLengthAscii(offset, length));
+            }
+
+            @Override
+            public void onBatch(final long timeMs, final DirectBuffer buffer, final int offset)
+            {
+            }
+        });
+        return frames;
     }
 
     private List<String> readAll() throws IOException

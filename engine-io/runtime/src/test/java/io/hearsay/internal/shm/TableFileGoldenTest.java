@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 
 import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.table.EntryFlyweight;
@@ -15,6 +16,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -25,6 +28,7 @@ class TableFileGoldenTest
 {
     private static final String FORMAT = "table";
     private static final int TABLE_LENGTH = 64 * 1024;
+    private static final int RESERVED_OFFSET = 16;
     private static final long NOW_US = 1_700_000_000_000_000L;
 
     @TempDir
@@ -54,12 +58,15 @@ class TableFileGoldenTest
         GoldenFiles.check(FORMAT, GoldenFiles.filesOf(directory));
     }
 
-    @Test
-    void shouldReadGoldenFile() throws IOException
+    @ParameterizedTest
+    @ValueSource(bytes = {0, -1})
+    void shouldReadGoldenFileWithAnyReservedBytes(final byte reserved) throws IOException
     {
         final Path path = directory.resolve(TableFile.FILE_NAME);
         Files.createFile(path, MappedFiles.ownerOnly(path, "rw-------"));
-        Files.write(path, GoldenFiles.read(FORMAT).get(TableFile.FILE_NAME));
+        final byte[] bytes = GoldenFiles.read(FORMAT).get(TableFile.FILE_NAME);
+        Arrays.fill(bytes, RESERVED_OFFSET, PageAlignment.PAGE_SIZE, reserved);
+        Files.write(path, bytes);
         try (TableFile file = TableFile.openReadOnly(directory))
         {
             final UnsafeBuffer value = new UnsafeBuffer(new byte[8]);

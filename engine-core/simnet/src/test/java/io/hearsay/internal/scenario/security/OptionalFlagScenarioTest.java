@@ -21,7 +21,7 @@ import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Tests a cluster in which one node, like a later release, sets every free optional flag of packets and batches. */
+/** Tests a cluster in which one node, like a later release, sets every free optional flag and extends its packets. */
 class OptionalFlagScenarioTest
 {
     private static final int KEY_ID = 1;
@@ -122,7 +122,11 @@ class OptionalFlagScenarioTest
                     offset + PacketFlyweight.BODY_OFFSET + bodyLength - PacketFlyweight.padding(packet, offset),
                     batch -> set(packet, batch + BatchFlyweight.FLAGS_OFFSET, FREE_BATCH_FLAGS));
             }
-            return super.seal(packet, offset, bodyLength);
+
+            final int extensionLength = bodyLength < BatchFlyweight.MAX_PAYLOAD_LENGTH ? 7 : 0;
+            packet.setMemory(offset + PacketFlyweight.BODY_OFFSET + bodyLength, extensionLength, (byte)-1);
+            PacketFlyweight.padding(packet, offset, PacketFlyweight.padding(packet, offset) + extensionLength);
+            return super.seal(packet, offset, bodyLength + extensionLength);
         }
 
         private static void set(final MutableDirectBuffer packet, final int index, final int flags)

@@ -124,7 +124,7 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
         {
             if (length < Long.BYTES || buffer.getLong(offset, BIG_ENDIAN) != id)
             {
-                final boolean hasKey = length == KEY_MESSAGE_LENGTH &&
+                final boolean hasKey = length >= KEY_MESSAGE_LENGTH &&
                     buffer.getInt(offset + SCHEME_OFFSET, BIG_ENDIAN) == fingerprints.scheme();
                 enqueue(hasKey ? buffer.getLong(offset + FINGERPRINT_OFFSET, BIG_ENDIAN) : ClearCause.INVALIDATION);
             }

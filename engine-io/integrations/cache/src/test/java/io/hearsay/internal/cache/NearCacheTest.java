@@ -2,6 +2,7 @@ package io.hearsay.internal.cache;
 
 import java.net.URI;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Date;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,8 +18,10 @@ import java.util.stream.Stream;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hearsay.BackPressureException;
 import io.hearsay.ClearCause;
+import io.hearsay.Codec;
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayFixture;
+import io.hearsay.Topic;
 import io.hearsay.cache.KeyFunction;
 import io.hearsay.cache.NearCache;
 import io.hearsay.cache.NearCacheStats;
@@ -117,6 +120,26 @@ class NearCacheTest extends HearsayFixture
         Await.until(() -> b.getIfPresent(List.of(Region.EUROPE, 1)) == null, "the invalidation");
         assertEquals("kept", b.getIfPresent(List.of(Region.EUROPE, 2)));
         assertEquals("new", a.getIfPresent(List.of(Region.EUROPE, 1)));
+    }
+
+    @Test
+    void shouldIgnoreTheExtensionOfAnInvalidation()
+    {
+        List.of("a", "b").forEach(this::join);
+        final NearCache<String, String> cache = cache(nodes.get(0));
+        final Topic<byte[]> topic = synced(nodes.get(1)).topic("hearsay.cache.c", Codec.bytes());
+        final CompletableFuture<byte[]> sent = new CompletableFuture<>();
+        get(topic.subscribe(message -> sent.complete(message.value())).ready());
+        get(cache.invalidate("k"));
+        final byte[] extended = Arrays.copyOf(get(sent), 32);
+        extended[0]++; // A cache ignores the messages that have its own ID.
+        cache.get("k", key -> "old");
+        cache.get("other", key -> "kept");
+
+        get(topic.publish(extended));
+
+        Await.until(() -> cache.getIfPresent("k") == null, "the invalidation");
+        assertEquals("kept", cache.getIfPresent("other"));
     }
 
     @Test
