@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -50,7 +49,6 @@ class NodeStateTest extends HearsayFixture
     @Test
     void shouldHaveASetterForEverySupportedOption()
     {
-        final Map<String, String> renamed = Map.of("nodeName", "name");
         final Set<String> setters =
             Arrays.stream(HearsayBuilder.class.getMethods()).map(Method::getName).collect(Collectors.toSet());
 
@@ -58,7 +56,7 @@ class NodeStateTest extends HearsayFixture
             Arrays.stream(EngineProperty.values()).filter(EngineProperty::isSupported).map(EngineProperty::key),
             Arrays.stream(EngineOption.values()).filter(EngineOption::isSupported).map(EngineOption::key))
             .map(key -> key.substring(EngineOption.PREFIX.length()))
-            .filter(name -> !setters.contains(renamed.getOrDefault(name, name))).toList());
+            .filter(name -> !setters.contains(name)).toList());
     }
 
     @Test
