@@ -363,21 +363,14 @@
             <id>api</id>
             <properties>
                 <api.baseline>HEAD</api.baseline>
-                <api.main>-classpath %classpath release.ApiCheck</api.main>
+                <api.main>-classpath %classpath io.hearsay.system.packaging.ApiCheck</api.main>
             </properties>
             <dependencies>
                 <dependency>
                     <groupId>com.github.siom79.japicmp</groupId>
                     <artifactId>japicmp</artifactId>
                     <version>${japicmp.version}</version>
-                    <classifier>jar-with-dependencies</classifier>
                     <scope>test</scope>
-                    <exclusions>
-                        <exclusion>
-                            <groupId>*</groupId>
-                            <artifactId>*</artifactId>
-                        </exclusion>
-                    </exclusions>
                 </dependency>
             </dependencies>
             <build>

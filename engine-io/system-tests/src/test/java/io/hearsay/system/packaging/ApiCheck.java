@@ -1,14 +1,17 @@
-package release;
+package io.hearsay.system.packaging;
 
-import io.hearsay.system.support.Build;
-import org.agrona.IoUtil;
-
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
+
+import io.hearsay.system.support.Build;
+import org.agrona.IoUtil;
 
 /** Compares the public API of the working tree with that of a commit, and fails if it is not binary compatible. */
 public final class ApiCheck
@@ -25,15 +28,16 @@ public final class ApiCheck
     public static void main(final String[] args) throws Exception
     {
         // The tool needs its own class path, on which it cannot mistake the current classes for those of the commit.
-        final Path tool =
-            Path.of(Class.forName("japicmp.JApiCmp").getProtectionDomain().getCodeSource().getLocation().toURI());
+        final String classPath = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
+            .filter(entry -> entry.endsWith(".jar") && !new File(entry).getName().startsWith("hearsay"))
+            .collect(Collectors.joining(File.pathSeparator));
         final Path directory = Files.createTempDirectory("hearsay-api");
         try
         {
             final Path baseline = directory.resolve("baseline");
             final String commit = Build.packageCommit(args[0], baseline, String.join(",", MODULES));
             final int exitCode = new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-jar", tool.toString(),
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp", classPath, "japicmp.JApiCmp",
                 "--old", archive(baseline, directory.resolve("old")),
                 "--new", archive(Path.of("."), directory.resolve("new")),
                 "--exclude", "io.hearsay.internal", "--only-modified", "--ignore-missing-classes",
