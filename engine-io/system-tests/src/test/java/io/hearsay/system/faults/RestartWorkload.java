@@ -7,8 +7,8 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.hearsay.Endpoint;
@@ -59,10 +59,11 @@ final class RestartWorkload
         echo = node.endpoint("echo");
         final SubscriptionOptions options = SubscriptionOptions.defaults();
         final boolean failsAtRandom = Boolean.getBoolean(FAILURES_PROPERTY);
+        final SplittableRandom random = new SplittableRandom(name.hashCode());
         topic.subscribe(message ->
         {
             RealTime.pass(ofMillis(1));
-            if (failsAtRandom && ThreadLocalRandom.current().nextInt(50) == 0)
+            if (failsAtRandom && random.nextInt(50) == 0)
             {
                 throw new IllegalStateException("The listener fails at random.");
             }
