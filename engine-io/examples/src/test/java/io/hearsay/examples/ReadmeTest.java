@@ -102,6 +102,27 @@ class ReadmeTest
     }
 
     @Test
+    void shouldCompileTheSnippetsOfTheEngineAndTheCache(@TempDir final Path directory) throws IOException
+    {
+        final List<String> snippets = Pattern.compile("(?s)```java\n(?!import)(.*?)```").matcher(README).results()
+            .map((snippet) -> snippet.group(1)).toList();
+        assertEquals(4, snippets.size());
+
+        GuideProgram.compile(directory, """
+            import com.github.benmanes.caffeine.cache.Caffeine; import io.hearsay.cache.NearCache;
+            import io.hearsay.engine.*; import java.nio.file.Path; import org.agrona.concurrent.*;
+            public class Snippets {
+                record Product() { }
+                interface Repository { Product load(long id); void save(Product product); }
+                io.hearsay.Hearsay node; Repository repository; UnsafeBuffer price;
+                io.hearsay.engine.MessageHandler handler;
+                Agent newService(GossipClient client) { return null; }
+                void run() { {%s} }
+            }
+            """.formatted(String.join("} {", snippets)));
+    }
+
+    @Test
     void shouldShowCurrentVersion()
     {
         final String version = found("<artifactId>hearsay</artifactId>\\s+(<version>.*?</version>)");

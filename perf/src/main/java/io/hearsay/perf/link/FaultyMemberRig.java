@@ -2,6 +2,8 @@ package io.hearsay.perf.link;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -26,7 +28,8 @@ import io.hearsay.system.support.SwitchedNetwork;
  * <li><code>rounds</code> (3) and <code>warmup</code> (4): the repetitions, and the seconds before the first
  * phase;</li>
  * <li><code>thinSeconds</code> (7) and <code>seconds</code> (2): the durations of the thin link and of each other
- * phase. The thin link lasts longer so that the backlog exceeds the buffers of every system.</li>
+ * phase. The thin link lasts longer so that the backlog exceeds the buffers of every system;</li>
+ * <li><code>chart</code> (none): the SVG file to which the medians are plotted.</li>
  * </ul>
  */
 public final class FaultyMemberRig implements Rig
@@ -87,6 +90,14 @@ public final class FaultyMemberRig implements Rig
                 }
             }
             Collections.rotate(protocols, 1);
+        }
+
+        final String chart = options.text("chart", "");
+        if (!chart.isEmpty())
+        {
+            final String title = "A stream of 5 kB messages at 5 MB/s while one of " + nodes +
+                " members is faulty: medians of " + options.number("rounds", 3) + " rounds";
+            Files.writeString(Path.of(chart), FaultyMemberChart.plot(results.rows(), title));
         }
     }
 

@@ -9,10 +9,12 @@ import java.util.Optional;
 
 import io.hearsay.perf.rig.Results;
 import io.hearsay.perf.rig.RigOptions;
+import io.hearsay.perf.rig.Row;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 class FaultyMemberRigTest
@@ -39,6 +41,22 @@ class FaultyMemberRigTest
 
         assertEquals(2, phase.lost(latenciesNs));
         assertEquals(Double.POSITIVE_INFINITY, phase.latencyMs(latenciesNs, 99));
+    }
+
+    @Test
+    void shouldPlotMediansAndMarkLostMessagesAndUnknownValues()
+    {
+        final String svg = FaultyMemberChart.plot(
+            List.of(crash("a", 10), crash("b", Double.POSITIVE_INFINITY), crash("a", 350), crash("a", 70)), "Title");
+
+        List.of(">70<", "width='70'", ">∞<", "width='350'", ">–<")
+            .forEach((expected) -> assertTrue(svg.contains(expected), expected + " is missing from " + svg));
+    }
+
+    private static Row crash(final String system, final double maxMs)
+    {
+        return new Row().of("system", system).of("fault", "crash")
+            .metric("max ms", maxMs).metric("MB/s", 5).metric("faulty lost", Double.NaN);
     }
 
     @Test
