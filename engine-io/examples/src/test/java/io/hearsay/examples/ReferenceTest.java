@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
@@ -41,7 +42,8 @@ class ReferenceTest
         expected = withTable(
             expected, "## Metrics", header("Prometheus name", "Counter", "Description"), supportedMetrics());
         expected = withTable(expected, "## Diagnostic options", OPTION_HEADER, options(false));
-        for (final CounterScope scope : CounterScope.values())
+        // The command "stat NAME" describes the diagnostic counters of the engine.
+        for (final CounterScope scope : EnumSet.complementOf(EnumSet.of(CounterScope.ENGINE)))
         {
             final String heading = "### Per-" + scope.name().toLowerCase(Locale.ROOT) + " counters";
             final List<String> rows = CounterDescriptor.of(scope).stream().filter(counter -> !counter.isSupported())
