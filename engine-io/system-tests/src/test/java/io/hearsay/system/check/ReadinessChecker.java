@@ -124,6 +124,18 @@ record ReadinessChecker(History history, Consumer<Violation> report)
             .flatMap(other -> other.lineage().skip(1)).anyMatch(earlier -> earlier.listener().hasReceived(message));
     }
 
+    /** A node "waits about five seconds for members that it cannot reach" (JOURNAL.md), and not for failed ones. */
+    private boolean wereAllHoldersUnreachable(final NodeHistory node, final Operation message)
+    {
+        final long readyNs = node.readyNs();
+        final List<NodeHistory> holders = history.nodes.stream()
+            .filter(other -> other.startNs() <= readyNs && readyNs < other.endNs())
+            .filter(other -> other == message.node() || history.storedNs(other, message) <= readyNs).toList();
+        return !holders.isEmpty() && holders.stream().allMatch(holder ->
+            history.faults.outages(node, holder, Interval.at(readyNs)).stream()
+            .anyMatch(outage -> outage.covers(readyNs - Timeouts.PEER_NS, readyNs)));
+    }
+
     /** The messages from before the start must not still be arriving from a reachable publisher a second later. */
     private void checkCatchUp(final NodeHistory node)
     {
@@ -137,6 +149,7 @@ record ReadinessChecker(History history, Consumer<Violation> report)
                 message.period().endNs() < node.startNs() && !history.excuses()
                 .add(Excuse.READY_BEFORE_HOLDER_RESTARTED, hasAnyNodeWaited(node.readyNs()) &&
                     wasOnlyInClosedJournal(message, new Interval(node.readyNs(), delivery.timeNs())))
+                .add(Excuse.READY_HOLDERS_UNREACHABLE, wereAllHoldersUnreachable(node, message))
                 .accept())
             {
                 report.accept(new Violation(Rule.READY_BEFORE_CATCH_UP, node, message.node(), message, period,
