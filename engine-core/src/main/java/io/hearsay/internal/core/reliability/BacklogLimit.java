@@ -44,7 +44,7 @@ final class BacklogLimit
     private long updatedNs;
     private double limit = Double.POSITIVE_INFINITY;
 
-    /** What is known about the slowest member. */
+    /** The reason why the slowest member trails. */
     private enum Pace
     {
         /** The member keeps up, is paused, or receives nothing at all, so publishing less would not help it. */

@@ -23,7 +23,7 @@ import org.agrona.ErrorHandler;
  * Registers this node in a database table, and reads the addresses of its cluster from that table.
  * <p>
  * Each statement commits by itself and changes at most one row, so nodes cannot deadlock. A node commits its row before
- * it reads, so of two nodes that start together, at least one finds the other at once. Times are epoch seconds from the
+ * it reads, so of two nodes that start together, at least one finds the other. Times are epoch seconds from the
  * database's clock, which no time zone affects. This class is not thread-safe.
  */
 final class JdbcDiscovery implements AddressSource

@@ -62,6 +62,10 @@ record CacheChecker(History history, Consumer<Violation> report)
                 history.faults.has(node, EnumSet.of(Fault.Kind.LATE_TIMERS, Fault.Kind.SLOW_CPU), period))
             .add(Excuse.CLEAR_READER_STALLED, history.faults.hasStalledReader(node, period))
             .add(Excuse.CLEAR_AT_VERDICT, changes.stream().anyMatch(change -> change.event() == Member.Event.FAILED))
+            .addFallback(Excuse.CLEAR_STARVED_UNDER_LOAD, () -> history.maxLagNs() > 0 &&
+                history.load().backlogs(period).findAny().isPresent() &&
+                history.faults.at(node, EnumSet.of(Fault.Kind.SLOW_CPU), period)
+                    .anyMatch(fault -> period.endNs() - fault.period().startNs() >= history.maxLagNs() / 2))
             .addFallback(Excuse.CLEAR_NEAR_MAX_LAG, () -> history.lag().mayBeNotified(node, period))
             .addFallback(Excuse.CLEAR_FAILED_MEMBER_REPLACED, () ->
                 changes.stream().anyMatch(change -> verdicts.stream().anyMatch(verdict -> ends(verdict, change))))

@@ -86,6 +86,7 @@ class SwarmTest
         "894182, receipts omitted lagging members that were no longer a minority",
         "895208, two joining nodes kept waiting for the tables of the sources that they had released",
         "895262, the checker rejected the warning of a cluster that had formed during a partition",
+        "895989, the checker rejected the cache bypass of a starved node with maxLag",
         "895858, the checker expected a restarted node to fetch messages from a partitioned publisher",
         "604823, advertisements flooded a starved member",
         "500474, a restart repeated messages for the faster of two listeners",
