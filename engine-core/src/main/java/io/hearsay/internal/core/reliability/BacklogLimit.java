@@ -9,7 +9,7 @@ import io.hearsay.internal.core.peer.PeerProgress;
 /**
  * Limits the broadcasts that the log admits beside a slow member. Every receipt waits for that member's backlog, so it
  * is limited to one window plus what the member acknowledges in a short time. While the backlog is longer, publishing
- * continues at half of the member's rate, or at an eighth if receipts would take over a second.
+ * continues at half of the member's rate, or at a fifth if receipts would take over a second.
  * <p>
  * A member that makes no progress may be paused, so the limit then keeps growing at the member's previous rate. If the
  * member had been keeping up, that rate says nothing about its capacity, so a longer silence lifts the limit.
@@ -90,7 +90,7 @@ final class BacklogLimit
         }
         else
         {
-            final double rate = rateOf(slowest.path());
+            final double rate = Math.max(MIN_RATE, rateOf(slowest.path()));
             final double draining = limit - released + drainRate(slowest, pace, rate, retained) * (nowNs - updatedNs);
             limit = Math.max(target(slowest, pace, rate, nowNs), Math.min(draining, retained + rate * BURST_NS));
         }
@@ -134,14 +134,14 @@ final class BacklogLimit
         final double windowRate =
             path.isCongested() ? (double)path.congestionWindow() / path.rtt().smoothedNs() : Double.MAX_VALUE;
         final double currentRate = (double)intervalLength / Math.min(previousIntervalNs, 2 * BACKLOG_NS);
-        return Math.max(MIN_RATE, Math.min(windowRate, Math.max(previousRate, currentRate)));
+        return Math.min(windowRate, Math.max(previousRate, currentRate));
     }
 
     /** Returns the rate at which publishing continues while the backlog is above its target. */
-    private static double drainRate(final Peer member, final Pace pace, final double rate, final long retained)
+    private double drainRate(final Peer member, final Pace pace, final double rate, final long retained)
     {
         final boolean isUrgent = member.broadcastProgress().isInSync() && retained > rate * URGENT_NS;
-        return Math.max(pace == Pace.CONGESTED ? 0 : MIN_RATE / 2, rate / (isUrgent ? 8 : 2));
+        return Math.max(pace == Pace.CONGESTED ? 0 : MIN_RATE / 2, isUrgent ? rateOf(member.path()) / 5 : rate / 2);
     }
 
     private double target(final Peer member, final Pace pace, final double rate, final long nowNs)

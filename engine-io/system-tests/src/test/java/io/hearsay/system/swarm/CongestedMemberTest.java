@@ -37,11 +37,11 @@ class CongestedMemberTest
             {
                 cluster.node(i).publish(240 / publisherCount, 20_000);
             }
-            // The windows from before the slowdown hold about five messages, which have to cross the slow link first.
+            // The window and the send queue admit ten messages before the slowdown shows, which have to cross first.
             cluster.run(ofSeconds(3));
             assertTrue(cluster.runUntil(() -> cluster.history().operations.stream().filter(operation ->
                 operation.node() == cluster.node(0).node() && operation.length() == 20_000 &&
-                operation.isConfirmed()).count() >= 5));
+                operation.isConfirmed()).count() >= 10));
             for (int i = 0; i < 34; i++)
             {
                 cluster.node(0).put("key", 100);
