@@ -136,7 +136,8 @@ class DurableListenerTest
                 assertTrue(positive.matcher(registry.scrape()).find(), metric);
                 assertTrue(positive.matcher(page.metrics()).find(), metric);
             }
-            assertTrue(page.status().text().lines().findFirst().orElseThrow().contains("IOException: Refused"));
+            assertTrue(page.status().text().lines().findFirst().orElseThrow().contains("java.io.IOException"));
+            assertEquals(-1, page.status().text().indexOf("Refused"));
             Await.until(() -> page.status().isReady(), "readiness");
 
             topic(context).subscribe(message -> {}, SubscriptionOptions.defaults().durable("audit")).close();

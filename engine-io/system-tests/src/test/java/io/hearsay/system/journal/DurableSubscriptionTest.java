@@ -524,10 +524,10 @@ class DurableSubscriptionTest extends SimulatedFixture
         publish(publisher, 1_000, 2_000);
         simulation.run(ofSeconds(60));
         assertEquals(Hearsay.State.RUNNING, node.state());
-        assertTrue(node.health().notices().get(0).matches(".*billing.*orders.*from publisher.*database is down"));
+        assertTrue(node.health().notices().get(0).matches(".*billing.*orders.*from publisher.*: java\\S+Exception"));
         assertEquals(13, node.durableSubscriptions().get(0).retryCount());
         assertEquals(60, node.durableSubscriptions().get(0).lag().toSeconds());
-        awaitError("It retries the message");
+        awaitError("database is down. It retries the message");
         isDown.set(false);
         await(() -> processed.size() >= 2_000, "the backlog");
         simulation.run(ofSeconds(1));

@@ -176,11 +176,12 @@ final class DurableSubscription
 
         final ReceivedMessage<byte[]> message = broadcast.message();
         final String description = key + " has failed in attempt " + attempt + " to process message " +
-            broadcast.sequence() + " from " + message.sender() + ", published at " + message.publishedAt() + ": " +
-            ErrorLogger.describe(error);
-        if (endWithFailure(description) || isLast)
+            broadcast.sequence() + " from " + message.sender() + ", published at " + message.publishedAt() + ": ";
+        // The status page is not authenticated, and an exception's text can contain payloads or passwords.
+        if (endWithFailure(description + error.getClass().getName()) || isLast)
         {
-            source.errors.onError(new Warning(Warning.Code.LISTENER_FAILED, "The " + description + (isLast ?
+            final String text = "The " + description + ErrorLogger.describe(error);
+            source.errors.onError(new Warning(Warning.Code.LISTENER_FAILED, text + (isLast ?
                 ". It skips the message, because it has reached maxAttempts." :
                 ". It retries the message. If that cannot succeed, fix the listener or set maxAttempts."), error));
         }
