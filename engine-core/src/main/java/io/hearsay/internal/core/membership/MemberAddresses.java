@@ -157,8 +157,14 @@ public final class MemberAddresses
     private boolean isWanted(final KnownMember member)
     {
         final Peer peer = peers.find(member.id());
-        final boolean isLiveAtOtherAddress =
-            peer != null && peers.isLive(peer) && !member.address().equals(transport.describe(peer.address()));
+        final boolean isAtAddress = peer != null && member.address().equals(transport.describe(peer.address()));
+        if (!member.hasRecord() && !(isAtAddress && peer.isVerified()))
+        {
+            // The address is only the source of a packet, and selecting it would lift the anti-amplification limit.
+            return false;
+        }
+
+        final boolean isLiveAtOtherAddress = peer != null && peers.isLive(peer) && !isAtAddress;
         // The records of this node's former IDs and processes have this node's address.
         final KnownMember self = registry.find(localNode.id());
         final boolean isLocal = self != null && self.address().equals(member.address());

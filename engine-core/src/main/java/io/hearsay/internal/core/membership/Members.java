@@ -292,6 +292,7 @@ public final class Members
         {
             if (wasListedWithoutRecord)
             {
+                addresses.onChange();
                 sharedOptions.reportDifferences(announcer.entry(), member.entry());
             }
             rows.onDescriptionChanged(member);

@@ -10,6 +10,7 @@ import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.testing.ProtectedCluster;
 import io.hearsay.internal.crypto.testing.TestProtection;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
@@ -157,6 +158,32 @@ class ReplayScenarioTest
             assertTrue(peer.client().texts().contains("for the peer"));
             assertEquals(0, victim.counter(CounterDescriptor.PEERS_MOVED));
             assertEquals(diverted.size(), victim.counter(CounterDescriptor.REJECTED_REPLAYED));
+        }
+    }
+
+    @Test
+    void shouldSendSpoofedAddressNoMoreBytesThanTheReplayedPacketHas()
+    {
+        try (ProtectedCluster cluster = new ProtectedCluster(6).start(2, Algorithm.AES_256_OCB))
+        {
+            cluster.takeCaptured();
+            cluster.node(1).client().offer("x".repeat(1_000));
+            cluster.run(MS_NS);
+            final byte[] recorded = toVictim(cluster, PacketFlyweight.PUSH_MESSAGE, cluster.node(0)).get(0);
+            cluster.crash(1);
+            cluster.crash(0);
+            final SimulatedNode restarted = cluster.restart(0);
+
+            cluster.inject(ProtectedCluster.ATTACKER, restarted, recorded);
+            for (int i = 0; i < 30; i++)
+            {
+                restarted.client().offer("x".repeat(1_000));
+                cluster.run(SECOND_NS);
+            }
+
+            final List<byte[]> sent = select(cluster, captured -> captured.to().equals(ProtectedCluster.ATTACKER));
+            final int length = sent.stream().mapToInt(packet -> packet.length).sum();
+            assertTrue(length > 0 && length <= recorded.length, length + " bytes for " + recorded.length);
         }
     }
 
