@@ -207,7 +207,7 @@ class HostileFilesTest
         try (var files = Files.list(directory))
         {
             final List<Path> all = files.toList();
-            assertTrue(all.size() >= 3, all.toString());
+            assertTrue(all.size() >= 3 && all.contains(directory.resolve("table.dat")), all.toString());
             for (final Path file : all)
             {
                 Posix.assertPermissions("rw-------", file);

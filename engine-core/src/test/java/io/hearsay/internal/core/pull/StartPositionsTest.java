@@ -2,6 +2,7 @@ package io.hearsay.internal.core.pull;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 
 import io.hearsay.internal.core.agent.ComponentFixture;
 import io.hearsay.internal.core.agent.NodeComponents;
@@ -14,6 +15,7 @@ import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.spi.MessageJournal;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.AcceptingJournal;
 import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.junit.jupiter.api.BeforeEach;
@@ -222,6 +224,21 @@ class StartPositionsTest
         status(BEFORE_NS, 5, NO_START, fixture.nowNs());
 
         assertFalse(origin.window.isStarted());
+    }
+
+    @Test
+    void shouldNameEachOfSixteenAdvertisersOnce()
+    {
+        final UnverifiedGaps gaps = new UnverifiedGaps(node.env, true);
+
+        for (int i = 0; i < 40; i++)
+        {
+            gaps.report(100 + i / 2, origin, 1, 2);
+        }
+
+        assertEquals(
+            LongStream.range(100, 116).boxed().toList(),
+            fixture.environment.errors.stream().map(error -> ((Warning)error).memberId()).toList());
     }
 
     @Test

@@ -211,6 +211,7 @@ class AttackScenarioTest
         assertFalse(packets.isEmpty());
         for (final byte[] packet : packets)
         {
+            assertFalse(new String(packet, ISO_8859_1).contains("secret"));
             assertEquals(
                 PacketProtection.UNKNOWN_KEY,
                 cluster.members.get(M).protection.open(new UnsafeBuffer(packet), 0, packet.length, true));
@@ -257,6 +258,25 @@ class AttackScenarioTest
         assertEquals(2, cluster.livePeers(1));
         assertHonestNodesWork();
         assertEquals(0, responses.size());
+    }
+
+    @Test
+    void shouldReserveHalfOfHandshakeQueueForKnownAddresses()
+    {
+        cluster.nodes.run(3 * SECOND_NS);
+        final TestNode victim = cluster.members.get(0);
+        victim.handshakeThread = task -> {};
+        for (int port = 1_000; port < 1_200; port++)
+        {
+            cluster.sendHandshake("10.9.9.9:" + port, 0, ControlFlyweight.HANDSHAKE_REQUEST, randomBytes(300));
+            cluster.nodes.run(MS_NS);
+        }
+        assertEquals(64, victim.credentials.pendingCount());
+
+        cluster.sendHandshake(cluster.node(M).address(), 0, ControlFlyweight.HANDSHAKE_REQUEST, randomBytes(300));
+
+        assertHonestNodesWork();
+        assertEquals(65, victim.credentials.pendingCount());
     }
 
     @Test
@@ -491,6 +511,19 @@ class AttackScenarioTest
 
         assertEquals(128, victim.agent().state().table.valueCount());
         assertEquals(200 - 128, victim.counter(CounterDescriptor.UNAUTHORIZED));
+    }
+
+    @Test
+    void shouldApplyRulesOfPublisherToWriteThatPermittedMemberSupplies()
+    {
+        restrictAttacker(1);
+        cluster.nodes.network().block(cluster.node(M).address(), cluster.node(1).address());
+
+        new TableClient(cluster.nodes, M).unchecked().put("key", "forbidden");
+        cluster.nodes.runUntil(() -> cluster.node(1).since(CounterDescriptor.UNAUTHORIZED) > 0, 3 * SECOND_NS);
+
+        assertTrue(cluster.node(1).errors().get(0).getMessage().startsWith("The identity id-2"));
+        assertEquals(0, cluster.node(1).agent().state().table.valueCount());
     }
 
     @Test

@@ -341,6 +341,52 @@ class CertificateValidationTest
         assertEquals("m", honest.credentials.identity(twoFaced.id()));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"nothing", "identity", "certificate", "node ID"})
+    void shouldRejectCredentialWithPartThatIsCopiedWithoutItsKey(final String copied) throws Exception
+    {
+        final TestNode honest = node(ca.issue("a"));
+        final TestNode victim = node(ca.issue("victim"));
+        final TestNode attacker = node(ca.issue("m"));
+        final LocalCredential keys = attacker.trust.local();
+        final CertificateFiles.Contents own = new CertificateFiles(attacker.directory).read();
+        final CertificateFiles.Contents other = new CertificateFiles(victim.directory).read();
+        final byte[] privateKey = new byte[SigningKey.KEY_LENGTH];
+        final SigningKey signingKey = new SigningKey(privateKey);
+        privateKey[0] = (byte)(copied.equals("node ID") ? 1 : 0); // The attacker has only the public key of that ID.
+        final CertificateFiles.Contents files = switch (copied)
+        {
+            case "identity" -> own;
+            case "certificate" -> new CertificateFiles.Contents(other.chain(), own.key(), own.bundle());
+            default -> other;
+        };
+
+        final byte[] forged = Credential.encode(
+            signingKey, keys.handshakeKey(), 1, true, "victim", files, honest.trust.context().clusterHash());
+
+        assertEquals(
+            copied.equals("nothing"),
+            honest.<Boolean>await(callback -> honest.credentials.addCredential(forged, callback)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldRejectResponseWithCredentialOfAnotherNode(final boolean isCopied) throws GeneralSecurityException
+    {
+        final TestNode honest = node(ca.issue("a"));
+        final LocalCredential attacker = node(ca.issue("m")).trust.local();
+        final LocalCredential presented = isCopied ? node(ca.issue("victim")).trust.local() : attacker;
+        final Credentials.Initiation initiation = honest.initiate();
+
+        final byte[] response = IxHandshake.respond(
+            honest.trust.context().clusterHash(), initiation.request(), new DhKeyPair(new byte[DhKeyPair.KEY_LENGTH]),
+            attacker.handshakeKey(), presented.credential().encoded()).data();
+
+        assertEquals(
+            isCopied ? 0 : attacker.nodeId(),
+            honest.<Credentials.Outcome>await(callback -> initiation.finish(response, callback)).peerId());
+    }
+
     @Test
     void shouldEvictFromIdentityWithMostCredentials()
     {

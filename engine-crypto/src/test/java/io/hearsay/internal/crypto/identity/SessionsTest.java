@@ -1,19 +1,22 @@
 package io.hearsay.internal.crypto.identity;
 
-import io.hearsay.internal.core.spi.PacketProtection;
-import io.hearsay.internal.core.testing.Allocation;
-import io.hearsay.internal.core.testing.TestCa;
-import io.hearsay.internal.core.wire.PacketFlyweight;
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+
+import io.hearsay.internal.core.spi.PacketProtection;
+import io.hearsay.internal.core.testing.Allocation;
+import io.hearsay.internal.core.testing.TestCa;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.crypto.cipher.Sha256;
+import io.hearsay.internal.crypto.keys.ClusterKey;
+import io.hearsay.internal.crypto.protection.ClusterProtection;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -102,6 +105,27 @@ class SessionsTest
 
         assertEquals(BODY_LENGTH, open(b, seal(a, b)));
         assertEquals(BODY_LENGTH, open(a, seal(b, a)));
+    }
+
+    @Test
+    void shouldRestrictHandshakePacketsToHoldersOfClusterKey()
+    {
+        try (ClusterKey key = ClusterKey.take(Sha256.digest("key", new byte[0]));
+            PacketProtection keyed = new ClusterProtection().key(key).credentials(created -> b.credentials).build())
+        {
+            for (final PacketProtection sender : List.of(keyed, m.protection))
+            {
+                for (final PacketProtection receiver : List.of(keyed, m.protection))
+                {
+                    PacketFlyweight.putHeader(packet, 0, PacketFlyweight.KEY_EXCHANGE, 7, packetNumber++, 0);
+                    receiver.onCycle(0, 0);
+
+                    assertEquals(
+                        sender == receiver ? BODY_LENGTH : PacketProtection.UNKNOWN_KEY,
+                        receiver.open(packet, 0, sender.seal(packet, 0, BODY_LENGTH), true));
+                }
+            }
+        }
     }
 
     @Test

@@ -24,7 +24,7 @@ class DerivationBudgetTest
     {
         assertEquals(DerivationBudget.CAPACITY, take(10_000, true));
         nowNs += 10 * MS_NS;
-        assertEquals(DerivationBudget.PER_SECOND / 100, take(10_000, true));
+        assertEquals(8_000 / 100, take(10_000, true));
         nowNs += 1_000_000 * MS_NS;
         assertEquals(DerivationBudget.CAPACITY, take(10_000, true));
     }

@@ -36,6 +36,17 @@ class ForeignJournalTest
     }
 
     @Test
+    void shouldCreateOwnerOnlyFiles() throws IOException
+    {
+        Posix.assertPermissions("rwx------", fixture.directory);
+        Posix.assertPermissions("rw-------", fixture.segment(0));
+        for (final String name : fixture.names(""))
+        {
+            Posix.assertPermissions("rw-------", fixture.directory.resolve(name));
+        }
+    }
+
+    @Test
     void shouldRejectWorldWritableDirectory() throws IOException
     {
         for (final Path open : new Path[]{fixture.directory, parent})

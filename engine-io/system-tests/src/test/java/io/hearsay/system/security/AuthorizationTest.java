@@ -20,8 +20,9 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.MessageClaim;
 import io.hearsay.internal.client.NodeClient;
+import io.hearsay.internal.core.agent.GossipAgent;
 import io.hearsay.internal.core.testing.TestCa;
-import io.hearsay.internal.node.Node;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.system.fixture.SimulatedFixture;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
@@ -224,24 +225,28 @@ class AuthorizationTest extends SimulatedFixture
     }
 
     @ParameterizedTest
-    @CsvSource({"reader, true", "reader, false", "writer, true", "writer, false"})
-    void shouldClearOnlyCachesThatTheMissedMemberMayInvalidate(final String name, final boolean isGap) throws Exception
+    @CsvSource({"reader, abandon", "reader, overlap", "reader, fail", "writer, abandon", "writer, fail"})
+    void shouldClearOnlyCachesThatTheMissedMemberMayInvalidate(final String name, final String action) throws Exception
     {
         final Hearsay node = start("observer");
         final Hearsay member = start(name);
         final NearCache<String, String> users = NearCache.create(node, "users", Caffeine.newBuilder());
         final NearCache<String, String> orders = NearCache.create(node, "orders", Caffeine.newBuilder());
-        node.onGap(gap -> events.add("gap"));
+        node.onGap(gap -> events.add(gap.cause().name()));
         simulation.run(Duration.ofSeconds(1));
         users.get("key", key -> "cached");
         orders.get("key", key -> "cached");
 
-        if (isGap)
+        if (action.equals("abandon"))
         {
-            final Field client = Node.class.getDeclaredField("client");
-            client.setAccessible(true);
-            ((NodeClient)client.get(member)).rings().announceAbandoned(1);
-            assertEquals("gap", take(events));
+            ((NodeClient)field(member, "client")).rings().announceAbandoned(1);
+            take(events);
+        }
+        else if (action.equals("overlap"))
+        {
+            node.topic("audit").subscribe(message -> events.add("delivered"));
+            publishOverlappingFragments(member, name);
+            assertEquals("INCOMPLETE", take(events));
         }
         else
         {
@@ -268,6 +273,37 @@ class AuthorizationTest extends SimulatedFixture
 
         assertEquals(1, GossipEngine.of(writer).counter("table-writers"));
         assertEquals(0, GossipEngine.of(writer).counter("unauthorized"));
+    }
+
+    /** Changes the offset of a second fragment in the publisher's log, from which it is then retransmitted. */
+    private void publishOverlappingFragments(final Hearsay member, final String name) throws Exception
+    {
+        simulation.network().partition(List.of(host("observer").address()), List.of(host(name).address()));
+        member.topic("audit").publish("x".repeat(1_200));
+        simulation.run(Duration.ofMillis(5));
+
+        final GossipAgent agent = (GossipAgent)field(member, "engine", "owned", "agent", "protocol", "agent");
+        final UnsafeBuffer log = agent.state().store.log().buffer();
+        int at = 0;
+        while (FragmentFlyweight.distance(log, at) != 1 ||
+            FragmentFlyweight.offsetInMessage(log, at) != FragmentFlyweight.BYTES_LENGTH)
+        {
+            at++;
+        }
+        FragmentFlyweight.putHeader(log, at, 1, 1, FragmentFlyweight.messageLength(log, at));
+        simulation.network().heal();
+    }
+
+    private static Object field(final Object root, final String... path) throws ReflectiveOperationException
+    {
+        Object value = root;
+        for (final String name : path)
+        {
+            final Field field = value.getClass().getDeclaredField(name);
+            field.setAccessible(true);
+            value = field.get(value);
+        }
+        return value;
     }
 
     private static void assertDenied(final String text, final Executable operation)
