@@ -97,7 +97,7 @@ public final class JournalCursor
         stall.onCycle(isBlocking, cursor.position(), lag() == 0, clock.nowNs());
         // Suspend journaling only if the log is still full because of messages that are waiting to be journaled. Check
         // this separately, because the stall detector can still report a stall after the journal has started to catch
-        // up. If its disk is unavailable, the journal never holds anybody back.
+        // up. If its disk is unavailable, the journal delays no publisher.
         if (stall.isStalled() && isBlocking || journal.isDiskUnavailable() && lag() > log.capacity() / 4)
         {
             isSuspended = true;

@@ -605,7 +605,7 @@ class AttackScenarioTest
         assertHonestNodesWork();
     }
 
-    /** A young stream is requested in vain, whereas an old stream starts after the advertised messages. */
+    /** A young stream is requested unsuccessfully, whereas an old stream starts after the advertised messages. */
     @ParameterizedTest
     @CsvSource({"1, 0", "1001, 0", "1, 3600"})
     void shouldNameMemberThatCausesFalseGapsOncePerMinute(final long first, final long streamAgeSeconds)

@@ -89,8 +89,10 @@ final class JdbcDiscovery implements AddressSource
         catch (final SQLException ex)
         {
             previousS = 0;
+            // Drivers quote their URL, which can contain a password, and the status page is not authenticated.
+            final String reason = String.valueOf(ex.getMessage()).replaceAll("jdbc:.*", "jdbc:...");
             throw new Warning(Warning.Code.DISCOVERY_FAILED, "JDBC discovery cannot use the table " + TABLE + " (" +
-                String.valueOf(ex.getMessage()).replaceAll("\\s+", " ") + "), and keeps retrying. " + remedy(ex));
+                reason.replaceAll("\\s+", " ") + "), and keeps retrying. " + remedy(ex));
         }
     }
 

@@ -188,6 +188,15 @@ class JdbcDiscoveryTest
         }
     }
 
+    @Test
+    void shouldNotReportUrlThatDriverQuotes()
+    {
+        disconnected.add(0);
+        start();
+        final String error = awaitError();
+        assertTrue(error.contains("Connection refused") && !error.contains("secret"), error);
+    }
+
     private void assertRecoversWith(final String keyword)
     {
         final Hearsay node = start();
@@ -229,7 +238,7 @@ class JdbcDiscoveryTest
     {
         if (disconnected.contains(node))
         {
-            throw new SQLException("Connection refused", "08001");
+            throw new SQLException("Connection refused by jdbc:db://a/b?password=secret", "08001");
         }
 
         final Connection connection = DriverManager.getConnection(url, login[0], login[1]);

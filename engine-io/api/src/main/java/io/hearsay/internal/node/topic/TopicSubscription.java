@@ -29,7 +29,7 @@ import org.agrona.ErrorHandler;
  * <p>
  * A full mailbox slows the topic's publishers down. The listener <em>stalls</em> if it does so for five seconds without
  * returning, or if the node cannot receive for five seconds in which the listener frees too little space. Until its
- * next return, a stalled listener holds nobody back, and skips its backlog whenever the mailbox is full.
+ * next return, a stalled listener slows no publisher, and skips its backlog whenever the mailbox is full.
  * <p>
  * A subscription with a {@link Cursor} is either <em>live</em> or <em>behind</em>, like a watcher of etcd. A durable
  * one falls behind instead of skipping or blocking the node: a {@link Replay} replaces its queued broadcasts.
