@@ -45,18 +45,6 @@ final class DeliveryTracker implements DeliveryHandler
         }
     }
 
-    /** Returns the number of messages that a node has delivered. Thread-safe and allocation-free. */
-    long received(final int node)
-    {
-        long sum = 0;
-        for (final DeliveryCounter counter : counters[node])
-        {
-            sum += counter.received();
-        }
-
-        return sum;
-    }
-
     /** Returns the total number of deliveries on the local nodes. Thread-safe. */
     long received()
     {

@@ -47,7 +47,7 @@ final class LoadDriver implements AutoCloseable
         {
             if (layout.isLocal(node))
             {
-                final Publisher application = new Publisher(system, tracker, node, spec.size());
+                final Publisher application = new Publisher(system, node, spec.size());
                 applications.add(application);
                 engines.add(system.engine(node));
                 if (node < spec.publishers())

@@ -54,7 +54,7 @@ record LoadPlan(List<Integer> rates, int measureMs, int warmUpMs, int drainTimeo
                     cluster.measure(rate, SETTLE_MS, new Row());
                 }
                 final Row row = row(spec).of(
-                    "rate", rate == Pacing.UNTHROTTLED ? "max" : rate == Pacing.PING_PONG ? "ping-pong" : rate);
+                    "rate", rate == Pacing.UNTHROTTLED ? "max" : rate);
                 cluster.measure(rate, measureMs, row);
                 results.add(row);
                 out.println(progress(spec, round, rate, row));
@@ -81,7 +81,7 @@ record LoadPlan(List<Integer> rates, int measureMs, int warmUpMs, int drainTimeo
         for (int remainingMs = warmUpMs; remainingMs > 0; remainingMs -= WARM_UP_BURST_MS)
         {
             cluster.measure(
-                Math.min(rates.get(0), Pacing.UNTHROTTLED), Math.min(remainingMs, WARM_UP_BURST_MS), new Row());
+                Pacing.UNTHROTTLED, Math.min(remainingMs, WARM_UP_BURST_MS), new Row());
             for (final int rate : rates)
             {
                 if (rate > 0)
@@ -116,7 +116,7 @@ record LoadPlan(List<Integer> rates, int measureMs, int warmUpMs, int drainTimeo
             "round %d %-9s %-8s %d nodes %4d B %7s: %8.4f M/s, p50 %.1f us, %.0f ns of %.2f CPUs, %.1f B, " +
             "lost %.0f, dup %.0f",
             round, spec.system(), spec.variant(), spec.nodes(), spec.size(),
-            rate == Pacing.PING_PONG ? "ping-pong" : rate + "/s",
+            rate + "/s",
             row.metric(LoadResult.THROUGHPUT), row.metric(LoadResult.MEDIAN), row.metric(LoadResult.PROCESSOR_TIME),
             row.metric(LoadResult.PROCESSORS), row.metric(LoadResult.ALLOCATED), row.metric(LoadResult.LOST),
             row.metric(LoadResult.DUPLICATES));

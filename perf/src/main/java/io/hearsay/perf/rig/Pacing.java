@@ -5,7 +5,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * The send schedule of a publisher.
  *
- * @param rate messages per second, {@link #UNTHROTTLED} or {@link #PING_PONG}.
+ * @param rate messages per second, or {@link #UNTHROTTLED}.
  * @param startNs the time at which the first message is due.
  * @param endNs the time at which publishing stops.
  * @param capacity the maximum number of messages.
@@ -14,9 +14,6 @@ record Pacing(int rate, long startNs, long endNs, long capacity)
 {
     /** The rate value for publishing as fast as back pressure allows. */
     static final int UNTHROTTLED = 0;
-
-    /** The rate value for two nodes that each send their next message only after receiving the other node's message. */
-    static final int PING_PONG = -1;
 
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 

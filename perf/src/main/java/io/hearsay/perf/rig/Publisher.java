@@ -16,17 +16,15 @@ final class Publisher implements Agent
     private static final int BURST = 64;
 
     private final Product system;
-    private final DeliveryTracker tracker;
     private final int node;
     private final UnsafeBuffer message;
     private volatile Job job;
     private Job current;
     private long sequence;
 
-    Publisher(final Product system, final DeliveryTracker tracker, final int node, final int size)
+    Publisher(final Product system, final int node, final int size)
     {
         this.system = system;
-        this.tracker = tracker;
         this.node = node;
         message = new UnsafeBuffer(new byte[size]);
     }
@@ -75,7 +73,7 @@ final class Publisher implements Agent
     {
         final long nowNs = System.nanoTime();
         int count = 0;
-        while (count < BURST && pacing.isDue(sequence, nowNs) && isMyTurn(pacing))
+        while (count < BURST && pacing.isDue(sequence, nowNs))
         {
             MessageHeader.write(
                 message, dueNs(pacing, nowNs), MessageHeader.identity(current.measurement, node, sequence));
@@ -94,11 +92,6 @@ final class Publisher implements Agent
         }
 
         return count;
-    }
-
-    private boolean isMyTurn(final Pacing pacing)
-    {
-        return pacing.rate() != Pacing.PING_PONG || tracker.received(node) == sequence + node;
     }
 
     private long dueNs(final Pacing pacing, final long nowNs)

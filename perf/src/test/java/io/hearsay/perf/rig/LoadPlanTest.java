@@ -51,23 +51,6 @@ class LoadPlanTest
     }
 
     @Tag("long")
-    @Test
-    void shouldMeasurePingPong()
-    {
-        final Map<String, String> options = Map.of(
-            "systems", "nio", "rounds", "1", "seconds", "1", "warmup", "0");
-
-        new RoundTripRig().run(new RigOptions(options::get), results, out);
-
-        final Row row = results.rows().get(0);
-        assertEquals("ping-pong", row.parameters().get("rate"));
-        assertEquals(0, row.metric(LoadResult.LOST), row::toString);
-        // One message is in flight at a time.
-        assertTrue(row.metric(LoadResult.THROUGHPUT) * row.metric("p50 µs") < 2, row::toString);
-        assertTrue(row.metric(LoadResult.MEDIAN) > 0, row::toString);
-    }
-
-    @Tag("long")
     @ParameterizedTest
     @CsvSource({
         "carrier-pigeon, grey, 1, Unknown system carrier-pigeon",

@@ -67,16 +67,6 @@ class PacingTest
     }
 
     @Test
-    void shouldPingPongUntilDeadline()
-    {
-        final Pacing pacing = new Pacing(Pacing.PING_PONG, START_NS, START_NS + 5, 1_000);
-
-        assertTrue(pacing.isDue(0, START_NS));
-        assertFalse(pacing.isFinished(1, START_NS + 4));
-        assertTrue(pacing.isFinished(1, START_NS + 5));
-    }
-
-    @Test
     void shouldStopAtCapacity()
     {
         final Pacing unthrottled = new Pacing(Pacing.UNTHROTTLED, 0, SECOND_NS, 1_000);
