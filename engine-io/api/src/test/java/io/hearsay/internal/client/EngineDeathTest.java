@@ -9,6 +9,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 
+import io.hearsay.GapCause;
 import io.hearsay.engine.ChildJvm;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.CloseReason;
@@ -51,6 +52,7 @@ class EngineDeathTest
     private final List<Throwable> clientErrors = new CopyOnWriteArrayList<>();
     private final List<AutoCloseable> closeables = new ArrayList<>();
     private final Map<String, LongHashSet> received = new HashMap<>();
+    private final List<GapCause> gaps = new ArrayList<>();
     private final List<String> duplicates = new ArrayList<>();
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[64]);
     private GossipEngine peer;
@@ -154,7 +156,8 @@ class EngineDeathTest
         final Path directory = parent.resolve(ENGINE);
         offering = closeable(GossipClient.connect(directory, context().reattach(true).publishOnly(true)));
         polling = closeable(GossipClient.connect(
-            directory, context().reattach(true).deliverLocal(true).history(History.inMemory())));
+            directory, context().reattach(true).deliverLocal(true).history(History.inMemory())
+            .gapHandler((origin, first, last, cause) -> gaps.add(cause))));
         nonReattaching = closeable(GossipClient.connect(directory, context()));
 
         await(() -> peerClient.table("t").awaitInitialSync(0), "the cluster to be founded");
@@ -170,6 +173,7 @@ class EngineDeathTest
         });
 
         awaitTraffic(nodeId[0], 100);
+        assertTrue(gaps.contains(GapCause.DISCONNECTED), gaps::toString);
         assertFalse(nonReattaching.isConnected());
         assertEquals(GossipClient.CLOSED, nonReattaching.offer(message, 0, 1, 0, 0, Long.MAX_VALUE));
         final SharedTable table = nonReattaching.table("t");
