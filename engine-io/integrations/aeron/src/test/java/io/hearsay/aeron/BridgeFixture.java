@@ -318,7 +318,7 @@ final class BridgeFixture implements AutoCloseable
         CloseHelper.close(aeron);
         CloseHelper.closeAll(drivers);
         runEngines(true);
-        engines.forEach(GossipEngine::close);
+        engines.forEach(GossipEngine::requestClose);
         Await.until(
             () ->
             {
