@@ -248,8 +248,8 @@ public final class ClientContext
     }
 
     /**
-     * Lets the client's blocking methods run the engine while they wait. This is required only if the thread that runs
-     * the engine calls a method with a timeout.
+     * Lets the client's blocking methods run the engine while they wait. Without an invoker, a method that would have
+     * to wait on the thread that runs the engine throws an {@link IllegalStateException}.
      *
      * @param invoker the invoker of {@link GossipEngine#agent()}, or null if another thread runs the engine.
      * @return this context.

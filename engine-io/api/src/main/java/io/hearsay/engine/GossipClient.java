@@ -27,7 +27,8 @@ import org.agrona.DirectBuffer;
  * Publishing and polling do not block, allocate or read a clock, with two exceptions:
  * <ul>
  * <li>Methods with a timeout may wait. An interrupt ends a wait for buffer space, delivery confirmation or cluster
- * members, and the interrupt flag stays set.</li>
+ * members, and the interrupt flag stays set. On the thread that runs the engine, a method that would have to wait
+ * throws an {@link IllegalStateException}, unless the client has an {@link ClientContext#engineInvoker}.</li>
  * <li>Reassembling fragmented messages reads the clock, and allocates until enough buffers are pooled.</li>
  * </ul>
  * <p>
@@ -90,8 +91,8 @@ public interface GossipClient extends AutoCloseable
      *
      * @param directory the engine directory, as returned by {@link GossipEngine#directory()}.
      * @return a new client, which the caller must close.
-     * @throws IllegalStateException if the engine is not running, does not respond or rejects the client, or a required
-     *     JVM flag is missing.
+     * @throws IllegalStateException if the engine has not started and responded within
+     *     {@link ClientContext#connectTimeoutNs(long)}, if it rejects the client, or if a required JVM flag is missing.
      */
     static GossipClient connect(final Path directory)
     {
@@ -105,8 +106,8 @@ public interface GossipClient extends AutoCloseable
      * @param context the client options.
      * @return a new client, which the caller must close.
      * @throws IllegalArgumentException if the options conflict with each other.
-     * @throws IllegalStateException if the engine is not running, does not respond or rejects the client, or a required
-     *     JVM flag is missing.
+     * @throws IllegalStateException if the engine has not started and responded within
+     *     {@link ClientContext#connectTimeoutNs(long)}, if it rejects the client, or if a required JVM flag is missing.
      */
     static GossipClient connect(final Path directory, final ClientContext context)
     {
@@ -507,13 +508,19 @@ public interface GossipClient extends AutoCloseable
     boolean awaitMembers(int count, long timeoutNs);
 
     /**
-     * Lists the members known to the local node, including itself and members that departed within the last hour. This
-     * method allocates.
+     * Lists the live members, including the local node. Together with {@link #formerMembers()}, the list has at most
+     * <code>hearsay.statusRows</code> members. This method allocates.
      *
-     * @return a snapshot of at most <code>hearsay.statusRows</code> members, which is empty if the client is not
-     *     connected.
+     * @return a snapshot with the oldest member first, which is empty if the client is not connected.
      */
     List<Member> members();
+
+    /**
+     * Lists the members that have left or failed within the last hour. This method allocates.
+     *
+     * @return a snapshot with the oldest member first, which is empty if the client is not connected.
+     */
+    List<Member> formerMembers();
 
     /**
      * Returns whether the application or the engine has closed this client. If the engine closed the client, messages

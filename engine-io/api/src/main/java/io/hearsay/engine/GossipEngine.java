@@ -158,21 +158,29 @@ public interface GossipEngine extends AutoCloseable
     Map<String, Long> counters();
 
     /**
-     * Waits until the cluster has at least the given number of members. The thread that runs the engine must use
-     * {@link GossipClient#awaitMembers} instead.
+     * Waits until the cluster has at least the given number of members.
      *
      * @param count the minimum number of members, including this node.
      * @param timeoutNs the maximum time to wait, in nanoseconds.
      * @return true if the count was reached, or false on timeout, interrupt or close. The interrupt flag is preserved.
+     * @throws IllegalStateException if the thread that runs the engine would have to wait.
      */
     boolean awaitMembers(int count, long timeoutNs);
 
     /**
-     * Lists the members, including this node and members that departed within the last hour. This method allocates.
+     * Lists the live members, including the local node. Together with {@link #formerMembers()}, the list has at most
+     * <code>hearsay.statusRows</code> members. This method allocates.
      *
-     * @return a snapshot of at most <code>hearsay.statusRows</code> members, which is empty once the engine is closed.
+     * @return a snapshot with the oldest member first, which is empty once the engine is closed.
      */
     List<Member> members();
+
+    /**
+     * Lists the members that have left or failed within the last hour. This method allocates.
+     *
+     * @return a snapshot with the oldest member first, which is empty once the engine is closed.
+     */
+    List<Member> formerMembers();
 
     /**
      * Replaces the {@linkplain Member#metadata() metadata} that this node advertises. This method allocates.

@@ -116,7 +116,8 @@ public interface SharedTable
      * @param keyLength the key length in bytes, at most {@link #MAX_KEY_LENGTH}.
      * @param value the destination buffer, which must be expandable or large enough for the value.
      * @param valueOffset the offset in the destination buffer, in bytes.
-     * @return the value length in bytes, or {@link #NO_VALUE} if the key is absent or the client is closed.
+     * @return the value length in bytes, or {@link #NO_VALUE} if the key is absent.
+     * @throws IllegalStateException if the application has closed the client.
      */
     int get(
         DirectBuffer key,
@@ -155,14 +156,16 @@ public interface SharedTable
      * proportional to the size of all tables.
      *
      * @param handler receives each entry through {@link ChangeHandler#onPut}. It may use this table.
-     * @return the number of entries visited, which is 0 if the client is closed.
+     * @return the number of entries visited.
+     * @throws IllegalStateException if the application has closed the client.
      */
     int forEach(ChangeHandler handler);
 
     /**
      * Counts the entries that {@link #forEach} would visit, and takes as long.
      *
-     * @return the number of keys, which is 0 if the client is closed.
+     * @return the number of keys.
+     * @throws IllegalStateException if the application has closed the client.
      */
     int size();
 
@@ -205,7 +208,8 @@ public interface SharedTable
      * Reads the value of a key from the local replica. This method allocates.
      *
      * @param key the key, which is encoded in UTF-8.
-     * @return the value decoded from UTF-8, or null if the key is absent or the client is closed.
+     * @return the value decoded from UTF-8, or null if the key is absent.
+     * @throws IllegalStateException if the application has closed the client.
      */
     @Nullable String get(String key);
 }

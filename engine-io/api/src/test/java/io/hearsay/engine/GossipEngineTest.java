@@ -395,7 +395,9 @@ class GossipEngineTest
 
             final IllegalStateException ex = assertThrows(IllegalStateException.class,
                 () -> GossipClient.connect(engine.directory(), new ClientContext().connectTimeoutNs(0)));
-            assertTrue(ex.getMessage().endsWith("is closing. Connect again after it restarts."), ex.getMessage());
+            assertTrue(ex.getMessage().contains("is closing. Connect again after it restarts."), ex.getMessage());
+            assertTrue(ex.getMessage().contains("connectTimeoutNs"), ex.getMessage());
+            assertEquals(IllegalStateException.class, ex.getClass());
         }
     }
 

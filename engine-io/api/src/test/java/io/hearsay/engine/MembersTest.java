@@ -101,7 +101,10 @@ class MembersTest
 
         b.close();
         Await.until(() -> !a.awaitMembers(2, 0) && !client.awaitMembers(2, 0), "the member count to drop");
-        Await.until(() -> find(a.members(), b.nodeId()).state() == Member.State.LEFT, "the LEFT state");
+        Await.until(() -> a.members().size() == 1, "the departure");
+        assertEquals(Member.State.LEFT, find(a.formerMembers(), b.nodeId()).state());
+        assertEquals(a.members(), client.members());
+        assertEquals(List.of(member), client.formerMembers());
         assertFalse(b.awaitMembers(0, LONG_TIMEOUT_NS), "a closed engine has no members");
         assertEquals(List.of(), b.members());
     }

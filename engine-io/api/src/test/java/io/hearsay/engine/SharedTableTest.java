@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -78,6 +79,25 @@ class SharedTableTest
         assertTrue(atB.remove("EURUSD") > 0);
         Await.until(() -> atC.get("EURUSD") == null && atA.get("EURUSD") == null, "the table update");
         assertEquals("5", table(a, "other").get("EURUSD"));
+    }
+
+    @Test
+    void shouldRefuseReadsAfterClose()
+    {
+        try (GossipEngine engine = GossipEngine.launch(TestEngines.context(parent.resolve("closed"))))
+        {
+            final GossipClient client = engine.newClient();
+            final SharedTable table = client.table("limits");
+            final ChangeHandler ignore = (buffer, keyOffset, keyLength, valueOffset, valueLength) -> {};
+            table.put("key", "value");
+            client.close();
+
+            assertThrows(IllegalStateException.class, () -> table.get("key"));
+            assertThrows(IllegalStateException.class, () -> table.get("k".repeat(1_000)));
+            assertThrows(IllegalStateException.class, () -> table.forEach(ignore));
+            assertThrows(IllegalStateException.class, table::size);
+            assertEquals(0, table.poll(ignore, 1));
+        }
     }
 
     @Test

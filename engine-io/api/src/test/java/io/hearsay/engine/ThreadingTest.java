@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -38,6 +40,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class ThreadingTest
 {
     private static final DirectBuffer MESSAGE = TestEngines.bytes("message");
+    private static final long WAIT_NS = TimeUnit.SECONDS.toNanos(5);
 
     @TempDir
     Path parent;
@@ -109,6 +112,56 @@ class ThreadingTest
             assertFalse(Files.exists(engine.directory()));
             GossipEngine.launch(TestEngines.context(engine.directory()).bind(engine.localAddress())).close();
         }).run();
+    }
+
+    @Test
+    void shouldRefuseToWaitOnTheEngineThread()
+    {
+        run(Runner.COMPOSITE_AGENT, Place.DO_WORK, () ->
+        {
+            try (GossipClient client = engine.newClient())
+            {
+                final long position = client.offer(MESSAGE, 0, MESSAGE.capacity(), 0, GossipClient.RELIABLE, WAIT_NS);
+                assertFalse(client.awaitConfirmed(position, 0));
+                assertTrue(engine.awaitMembers(0, WAIT_NS));
+                assertRefused("engineInvoker", () -> client.awaitConfirmed(position, WAIT_NS));
+                assertRefused("engineInvoker", () -> client.awaitDelivery(WAIT_NS));
+                assertRefused("engineInvoker", () -> engine.awaitMembers(2, WAIT_NS));
+            }
+        });
+    }
+
+    @Test
+    void shouldWaitAfterHandingTheAgentToAnotherThread() throws Exception
+    {
+        try (GossipEngine moved = GossipEngine.launch(TestEngines.context(parent.resolve("a")).externalAgent(true));
+            AgentRunner runner = new AgentRunner(moved.blockingIdleStrategy(), errors::add, null, moved.agent());
+            GossipClient client = moved.newClient())
+        {
+            moved.agent().doWork();
+            AgentRunner.startOnThread(runner);
+            assertTrue(client.awaitDelivery(Await.TIMEOUT_NS));
+            assertFalse(client.awaitMembers(2, TimeUnit.MILLISECONDS.toNanos(1)));
+        }
+    }
+
+    @Test
+    void shouldNotWaitForAClientSlotOnTheEngineThread() throws Exception
+    {
+        try (GossipEngine limited = GossipEngine.launch(
+            TestEngines.context(parent.resolve("engine")).externalAgent(true).option("hearsay.maxClients", 1)))
+        {
+            limited.agent().doWork();
+            limited.newClient().close();
+            final ClientContext context = new ClientContext().connectTimeoutNs(TimeUnit.HOURS.toNanos(1));
+            assertRefused("Run its agent", () -> limited.newClient(context));
+        }
+    }
+
+    private static void assertRefused(final String remedy, final Executable call)
+    {
+        final String message = assertThrows(IllegalStateException.class, call).getMessage();
+        assertTrue(message.contains(remedy), message);
     }
 
     @Test

@@ -36,8 +36,8 @@ public enum EngineProperty
         "/dev/shm if available."),
 
     NODE_NAME("nodeName", "",
-        "Name of the node in the member list and for the --node option. By default, the name is derived from the " +
-        "node's address."),
+        "Name of the node in the member list and for the --node-name option. By default, the name is derived " +
+        "from the node's address."),
 
     ZONE("zone", "",
         "Name of the node's availability zone or site: up to 63 letters, digits, underscores, periods and hyphens. " +

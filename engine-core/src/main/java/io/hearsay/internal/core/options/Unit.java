@@ -28,13 +28,18 @@ public enum Unit
     }
 
     /**
-     * Parses a value such as {@code 300ms}, {@code 64k} or {@code 3}. A duration requires a suffix.
+     * Parses a value such as {@code 300ms}, {@code 64k} or {@code 3}. A duration other than 0 requires a suffix.
      *
      * @throws NumberFormatException if the text is malformed or the value overflows.
      */
     public long parse(final String text)
     {
         final String trimmed = text.trim().toLowerCase(Locale.ROOT);
+        if (trimmed.equals("0"))
+        {
+            return 0;
+        }
+
         int digits = trimmed.startsWith("-") ? 1 : 0;
         while (digits < trimmed.length() && Character.isDigit(trimmed.charAt(digits)))
         {

@@ -87,6 +87,12 @@ class SettingsTest
     }
 
     @Test
+    void shouldAcceptZeroDurationWithoutUnit()
+    {
+        assertEquals(0, new Settings().load(Map.of("hearsay.maxLag", "0")::get).conclude().get(EngineOption.MAX_LAG));
+    }
+
+    @Test
     void shouldBeImmutableAfterConclude()
     {
         final Settings settings = new Settings();

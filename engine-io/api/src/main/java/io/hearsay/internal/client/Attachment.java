@@ -13,6 +13,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.ErrorLogger;
+import io.hearsay.internal.host.EventSource;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.host.Wait;
@@ -146,7 +147,14 @@ public final class Attachment implements AutoCloseable
     /** Creates a way to wait for any of the given {@link ClientEvents}. */
     Wait newWait(final int events)
     {
-        return new Wait(host, connector.context.engineInvoker(), new ClientEventSource(this, connector.signal, events));
+        final EventSource source = new ClientEventSource(this, connector.signal, events);
+        return new Wait(host, connector.context.engineInvoker(), source, this::blocksEngine);
+    }
+
+    private boolean blocksEngine()
+    {
+        final LocalEngine local = current.handle.local();
+        return local != null && local.dependsOnCaller();
     }
 
     /** Returns true if a poll may find messages or events. */

@@ -262,13 +262,18 @@ public final class ClientTable implements SharedTable
         final MutableDirectBuffer value,
         final int valueOffset)
     {
-        if (keyLength > MAX_KEY_LENGTH || !enterForRead())
+        if (!enterForRead())
         {
-            return NO_VALUE;
+            throw closed();
         }
 
         try
         {
+            if (keyLength > MAX_KEY_LENGTH)
+            {
+                return NO_VALUE;
+            }
+
             EntryFlyweight.put(entry, 0, 0, name, key, keyOffset, keyLength);
             pendingSlot = PendingWrites.slot(entry);
             final long version = connection.pendingWrites.version(pendingSlot);
@@ -325,7 +330,7 @@ public final class ClientTable implements SharedTable
     {
         if (!enterForRead())
         {
-            return 0;
+            throw closed();
         }
 
         final ClientConnection entered = connection;
@@ -395,6 +400,12 @@ public final class ClientTable implements SharedTable
         final ExpandableArrayBuffer value = new ExpandableArrayBuffer();
         final int length = get(keyBytes, 0, keyBytes.capacity(), value, 0);
         return length == NO_VALUE ? null : value.getStringWithoutLengthUtf8(0, length);
+    }
+
+    private IllegalStateException closed()
+    {
+        return new IllegalStateException("Cannot read the table \"" + new String(name, StandardCharsets.UTF_8) +
+            "\", because its client is closed. Open the table with a new client.");
     }
 
     private static DirectBuffer bytes(final String text)

@@ -114,14 +114,29 @@ final class Connector
             catch (final RuntimeException ex)
             {
                 CloseHelper.close(connection);
-                if (!(ex instanceof EngineUnavailableException) || Thread.currentThread().isInterrupted() ||
-                    host.nanoTime() - startNs >= context.connectTimeoutNs())
+                if (!(ex instanceof EngineUnavailableException))
                 {
                     throw ex;
+                }
+                if (host.nanoTime() - startNs >= context.connectTimeoutNs())
+                {
+                    throw new IllegalStateException(ex.getMessage() + " To wait for longer than " +
+                        TimeUnit.NANOSECONDS.toMillis(context.connectTimeoutNs()) +
+                        " ms, increase ClientContext.connectTimeoutNs().", ex.getCause());
+                }
+                if (Thread.currentThread().isInterrupted() || blocksEngine())
+                {
+                    throw new IllegalStateException(ex.getMessage(), ex.getCause());
                 }
                 wait.awaitUninterruptibly(() -> false, RETRY_INTERVAL_NS);
             }
         }
+    }
+
+    private boolean blocksEngine()
+    {
+        final LocalEngine local = preferred == null ? LocalEngine.find(directory) : preferred;
+        return context.engineInvoker() == null && local != null && local.dependsOnCaller();
     }
 
     /** Starts to replace a lost connection. Returns null if no engine is ready, and throws if attaching fails. */
@@ -350,7 +365,7 @@ final class Connector
     {
         return "The engine in " + directory + " did not respond within " +
             TimeUnit.NANOSECONDS.toMillis(context.connectTimeoutNs()) + " ms. Check whether it is stalled, or " +
-            "whether its application runs its agent.";
+            "whether its application runs its agent. To wait for longer, increase ClientContext.connectTimeoutNs().";
     }
 
     String rejectionMessage(final ClientConnection connection)

@@ -21,6 +21,7 @@ import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Wait;
+import io.hearsay.internal.member.MemberSnapshot;
 import io.hearsay.internal.shm.ClientEvents;
 import io.hearsay.internal.shm.JvmFlags;
 import io.hearsay.internal.shm.LocalEngine;
@@ -413,6 +414,17 @@ public final class EngineClient implements GossipClient
 
     @Override
     public List<Member> members()
+    {
+        return MemberSnapshot.present(allMembers());
+    }
+
+    @Override
+    public List<Member> formerMembers()
+    {
+        return MemberSnapshot.former(allMembers());
+    }
+
+    List<Member> allMembers()
     {
         return attachment().current().view.members(EngineView.ALL_MEMBERS);
     }

@@ -114,9 +114,9 @@ public final class NodeClient implements AutoCloseable
         return api().nodeId();
     }
 
-    public List<Member> members()
+    public List<Member> allMembers()
     {
-        return api().members();
+        return api().allMembers();
     }
 
     /** Opens a table, even if its name is reserved. */

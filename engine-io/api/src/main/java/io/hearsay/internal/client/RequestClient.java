@@ -33,9 +33,9 @@ public final class RequestClient extends ClientView
         return client.nodeId();
     }
 
-    public List<Member> members()
+    public List<Member> allMembers()
     {
-        return client.members();
+        return client.allMembers();
     }
 
     public Object connection()

@@ -72,7 +72,7 @@ public final class RingClient extends ClientView
     /** Gives all members a gap for broadcasts that this client has accepted, but will not pass to its engine. */
     public void announceAbandoned(final int count)
     {
-        client.members().stream().filter(Member::isPresent)
+        client.allMembers().stream().filter(Member::isPresent)
             .forEach(member -> attachment().requests().announce(member.nodeId(), Requests.STATUS_ABANDONED, count));
     }
 

@@ -57,7 +57,7 @@ public final class EmbeddedEngine implements GossipEngine
         this.discovery = discovery;
         counters = resources.counterReader();
         directory = resources.directory().path();
-        stateWait = new Wait(host, null, agent.wakeups().stateSignal());
+        stateWait = new Wait(host, null, agent.wakeups().stateSignal(), agent::dependsOnCaller);
         memberCount = () -> isClosing || isClosed() ? Wait.CLOSED : counters.get(EngineField.MEMBERS);
         this.localAddress = localAddress;
     }
@@ -144,6 +144,18 @@ public final class EmbeddedEngine implements GossipEngine
 
     @Override
     public List<Member> members()
+    {
+        return MemberSnapshot.present(allMembers());
+    }
+
+    @Override
+    public List<Member> formerMembers()
+    {
+        return MemberSnapshot.former(allMembers());
+    }
+
+    /** Returns the live and the former members in one snapshot. */
+    public List<Member> allMembers()
     {
         return MemberSnapshot.listOf(counters.members());
     }

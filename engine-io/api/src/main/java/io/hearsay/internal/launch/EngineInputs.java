@@ -1,5 +1,7 @@
 package io.hearsay.internal.launch;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -458,6 +460,13 @@ public final class EngineInputs
             return;
         }
 
+        if (isSameDirectory(Path.of(path), directory))
+        {
+            throw new IllegalArgumentException("Options " + EngineProperty.JOURNAL.key() + " and " +
+                EngineProperty.DIRECTORY.key() + " must differ, but both refer to " + path +
+                ". Give the journal a separate directory.");
+        }
+
         final long ageNs = settings.get(EngineOption.JOURNAL_AGE);
         journal = new JournalContext(
             Path.of(path),
@@ -473,6 +482,19 @@ public final class EngineInputs
                 host,
                 journalClock),
             host);
+    }
+
+    private static boolean isSameDirectory(final Path first, final Path second)
+    {
+        try
+        {
+            return Files.isSameFile(first, second);
+        }
+        catch (final IOException ignore)
+        {
+            // The directories may not exist yet.
+            return first.toAbsolutePath().normalize().equals(second.toAbsolutePath().normalize());
+        }
     }
 
     private void requireNoJournalOption()

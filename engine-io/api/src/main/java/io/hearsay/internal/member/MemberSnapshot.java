@@ -61,6 +61,18 @@ public record MemberSnapshot(
         return members.stream().map(MemberSnapshot::of).toList();
     }
 
+    /** Selects the live members, with the oldest first. */
+    public static List<Member> present(final List<Member> members)
+    {
+        return members.stream().filter(Member::isPresent).sorted(OLDEST_FIRST).toList();
+    }
+
+    /** Selects the members that have left or failed, with the oldest first. */
+    public static List<Member> former(final List<Member> members)
+    {
+        return members.stream().filter(member -> !member.isPresent()).sorted(OLDEST_FIRST).toList();
+    }
+
     /** Returns a member whose attributes are unavailable. */
     public static Member unknown(final long nodeId, final State state)
     {

@@ -34,6 +34,7 @@ import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.launch.EmbeddedEngine;
 import io.hearsay.internal.launch.OwnerView;
 import io.hearsay.internal.member.MemberSnapshot;
 import io.hearsay.internal.node.callback.CallbackPool;
@@ -287,13 +288,13 @@ public final class Node implements Hearsay
     @Override
     public List<Member> members()
     {
-        return allMembers().stream().filter(Member::isPresent).sorted(MemberSnapshot.OLDEST_FIRST).toList();
+        return MemberSnapshot.present(allMembers());
     }
 
     @Override
     public List<Member> formerMembers()
     {
-        return allMembers().stream().filter(member -> !member.isPresent()).sorted(MemberSnapshot.OLDEST_FIRST).toList();
+        return MemberSnapshot.former(allMembers());
     }
 
     @Override
@@ -395,7 +396,7 @@ public final class Node implements Hearsay
     }
 
     /** Returns the engine that the started node owns, or null if the node is attached to another engine. */
-    private GossipEngine ownedEngine()
+    private EmbeddedEngine ownedEngine()
     {
         client.requireStarted();
         return engine.owned();
@@ -447,8 +448,8 @@ public final class Node implements Hearsay
      */
     private List<Member> allMembers()
     {
-        final GossipEngine owned = ownedEngine();
-        final List<Member> listed = owned == null ? client.members() : owned.members();
+        final EmbeddedEngine owned = ownedEngine();
+        final List<Member> listed = owned == null ? client.allMembers() : owned.allMembers();
         return listed.isEmpty() ?
             listed : Stream.concat(listed.stream(), members.present().stream()).distinct().toList();
     }

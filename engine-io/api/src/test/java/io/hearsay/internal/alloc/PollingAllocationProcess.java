@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -117,7 +118,7 @@ final class PollingAllocationProcess
         measure("GossipEngine.localAddress/0", engine::localAddress);
         measure("GossipEngine.nodeId/0", engine::nodeId);
         measure("GossipEngine.isClosed/0", engine::isClosed);
-        measure("GossipEngine.awaitMembers/2", () -> engine.awaitMembers(3, WAIT_NS));
+        measureWait("GossipEngine.awaitMembers/2", () -> engine.awaitMembers(3, WAIT_NS));
         measureOffers(server.nodeId(), client.newClaim());
         measureRequests(server.nodeId());
         measureQueries();
@@ -170,10 +171,10 @@ final class PollingAllocationProcess
         });
         measure("GossipClient.controlledPoll/2", () ->
             client.controlledPoll((buffer, offset, length, header) -> ControlledMessageHandler.Action.CONTINUE, 1));
-        measure("GossipClient.awaitConfirmed/2", () -> client.awaitConfirmed(Long.MAX_VALUE, WAIT_NS));
-        measure("GossipClient.awaitSpace/1", () -> client.awaitSpace(WAIT_NS));
-        measure("GossipClient.awaitDelivery/1", () -> client.awaitDelivery(WAIT_NS));
-        measure("GossipClient.awaitMembers/2", () -> client.awaitMembers(3, WAIT_NS));
+        measureWait("GossipClient.awaitConfirmed/2", () -> client.awaitConfirmed(Long.MAX_VALUE, WAIT_NS));
+        measureWait("GossipClient.awaitSpace/1", () -> client.awaitSpace(WAIT_NS));
+        measureWait("GossipClient.awaitDelivery/1", () -> client.awaitDelivery(WAIT_NS));
+        measureWait("GossipClient.awaitMembers/2", () -> client.awaitMembers(3, WAIT_NS));
         measure("GossipClient.isConfirmed/1", () -> client.isConfirmed(position));
         measure("GossipClient.memberCount/1", () -> client.memberCount(position));
         measure("GossipClient.memberCount/2", () -> client.memberCount(1, position));
@@ -209,8 +210,8 @@ final class PollingAllocationProcess
             return result;
         });
         table.poll(handler, 10);
-        measure("SharedTable.awaitChange/1", () -> table.awaitChange(WAIT_NS));
-        measure("SharedTable.awaitInitialSync/1", () -> table.awaitInitialSync(WAIT_NS));
+        measureWait("SharedTable.awaitChange/1", () -> table.awaitChange(WAIT_NS));
+        measureWait("SharedTable.awaitInitialSync/1", () -> table.awaitInitialSync(WAIT_NS));
     }
 
     private void measureValues(final TopicName name)
@@ -284,6 +285,13 @@ final class PollingAllocationProcess
             assertTrue(position > 0, names);
             step();
         });
+    }
+
+    /** Hands the engines to another thread first, because their own thread must not wait. */
+    private void measureWait(final String names, final Runnable call)
+    {
+        CompletableFuture.runAsync(engines::invoke, task -> new Thread(task).start()).join();
+        measure(names, call);
     }
 
     private void measure(final String names, final Runnable call)

@@ -102,6 +102,8 @@ class EngineContextTest
         assertRejected(
             context(Map.of("hearsay.journalLength", "1g")).insecure(true), "hearsay.journalLength", "no journal");
         assertRejected(
+            context(Map.of("hearsay.journal", "data", "hearsay.directory", "./data")).insecure(true), "must differ");
+        assertRejected(
             context(Map.of()).insecure(true).externalAgent(true).idleStrategy(new BusySpinIdleStrategy()),
             "idleStrategy", "externalAgent");
 

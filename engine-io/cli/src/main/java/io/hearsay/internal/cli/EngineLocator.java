@@ -67,7 +67,7 @@ record EngineLocator(Path base, Function<String, String> properties)
         final List<Path> others =
             parent == null ? List.of() : new EngineLocator(parent, key -> null).findEngines(false);
         return new IllegalStateException(
-            "No engine found in " + path + (others.isEmpty() ? ". Start a node, or check --dir and --node." :
+            "No engine found in " + path + (others.isEmpty() ? ". Start a node, or check --directory and --node-name." :
             ". Engines in the parent directory: " + names(others)), cause);
     }
 
@@ -80,7 +80,7 @@ record EngineLocator(Path base, Function<String, String> properties)
     {
         if (directory != null && nodeName != null)
         {
-            throw new IllegalArgumentException("The options --dir and --node are mutually exclusive.");
+            throw new IllegalArgumentException("The options --directory and --node-name are mutually exclusive.");
         }
 
         final String path = optionOrProperty(directory, nodeName, EngineProperty.DIRECTORY);
@@ -95,7 +95,7 @@ record EngineLocator(Path base, Function<String, String> properties)
 
     private String optionOrProperty(final String value, final String other, final EngineProperty property)
     {
-        // If --dir or --node is given, ignore the system properties for both the directory and the node name.
+        // If either option is given, ignore the system properties for both the directory and the node name.
         final String text = value != null || other != null ? value : properties.apply(property.key());
         return text == null || text.isBlank() ? null : text.trim();
     }
@@ -105,12 +105,12 @@ record EngineLocator(Path base, Function<String, String> properties)
         if (engines.isEmpty())
         {
             throw new IllegalStateException(
-                "No " + kind + " found in " + base + ". Specify the engine directory with --dir.");
+                "No " + kind + " found in " + base + ". Specify the engine directory with --directory.");
         }
         if (engines.size() > 1)
         {
             throw new IllegalArgumentException(
-                "Found more than one " + kind + " in " + base + ". Specify --node with one of " + names(engines));
+                "Found more than one " + kind + " in " + base + ". Specify --node-name with one of " + names(engines));
         }
 
         return engines.get(0);

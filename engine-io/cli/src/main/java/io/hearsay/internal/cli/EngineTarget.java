@@ -12,12 +12,12 @@ import picocli.CommandLine.ScopeType;
 final class EngineTarget
 {
     @Option(
-        names = "--dir", paramLabel = "DIR", scope = ScopeType.INHERIT,
+        names = {"--directory", "--dir"}, paramLabel = "DIR", scope = ScopeType.INHERIT,
         description = "Engine directory. Default: the current user's only engine in the default location.")
     private String directory;
 
     @Option(
-        names = "--node", paramLabel = "NAME", scope = ScopeType.INHERIT,
+        names = {"--node-name", "--node"}, paramLabel = "NAME", scope = ScopeType.INHERIT,
         description = "Select the engine by node name instead of by directory.")
     private String nodeName;
 

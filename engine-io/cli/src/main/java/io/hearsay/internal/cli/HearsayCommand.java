@@ -1,5 +1,12 @@
 package io.hearsay.internal.cli;
 
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.function.Function;
+
 import io.hearsay.engine.History;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.shm.FileFailure;
@@ -10,13 +17,6 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
-
-import java.io.IOException;
-import java.io.PrintStream;
-import java.io.PrintWriter;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.util.function.Function;
 
 /**
  * The entry point of <code>java -jar hearsay.jar</code>. A failure is reported as one line on standard error. The exit
@@ -47,8 +47,6 @@ public final class HearsayCommand implements Runnable, ProcessContext.Owner
 
     public static void main(final String[] args)
     {
-        // Suppress SLF4J's warning about a missing provider. Only chronicle-bytes uses SLF4J.
-        System.setProperty("slf4j.internal.verbosity", "ERROR");
         final PrintStream out = ProcessContext.REAL.output().buffered();
         System.setOut(out);
         final int code = commandLine().execute(args);

@@ -31,8 +31,19 @@ final class HelpLayout
         sections.replaceAll((key, section) -> help -> wrap(section.render(help), line -> indent(spec, line)));
         sections.remove(UsageMessageSpec.SECTION_KEY_SYNOPSIS_HEADING);
         sections.put(UsageMessageSpec.SECTION_KEY_SYNOPSIS, help ->
-            wrap(help.fullSynopsis(), line -> help.synopsisHeadingLength() + spec.qualifiedName().length() + 1));
+            wrap(synopsis(help), line -> help.synopsisHeadingLength() + spec.qualifiedName().length() + 1));
         command.getSubcommands().values().forEach(HelpLayout::install);
+    }
+
+    /** Shows each option under its first name, whereas picocli would choose the shortest alias. */
+    private static String synopsis(final CommandLine.Help help)
+    {
+        String text = help.fullSynopsis();
+        for (final CommandLine.Model.OptionSpec option : help.commandSpec().options())
+        {
+            text = text.replace(option.shortestName() + "=", option.names()[0] + "=");
+        }
+        return text;
     }
 
     private static String wrap(final String section, final ToIntFunction<String> indent)

@@ -72,7 +72,8 @@ final class KeysCommand implements Callable<Integer>
         if (target.isGiven())
         {
             throw new ParameterException(
-                spec.subcommands().get("id"), "The 'keys id' command does not use an engine. Omit --dir and --node.");
+                spec.subcommands().get("id"),
+                "The 'keys id' command does not use an engine. Omit --directory and --node-name.");
         }
 
         final String name = cluster != null ? cluster : System.getProperty(EngineProperty.CLUSTER.key(), "");

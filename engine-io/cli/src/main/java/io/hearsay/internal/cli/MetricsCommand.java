@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
         "After an engine crashes, hearsay_up is 0 and the other metrics keep their last values. A restarted " +
             "engine is detected automatically.",
         "The endpoints are read-only and do not require authentication.",
-        "Example: hearsay metrics --bind 127.0.0.1:9100 --node node-7400"})
+        "Example: hearsay metrics --bind 127.0.0.1:9100 --node-name node-7400"})
 final class MetricsCommand implements Callable<Integer>
 {
     @Spec

@@ -49,7 +49,9 @@ final class NodeCommand implements Callable<Integer>
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--name", paramLabel = "NAME", description = "Node name, as shown in the member list.")
+    @Option(
+        names = {"--node-name", "--name"}, paramLabel = "NAME",
+        description = "Node name, as shown in the member list.")
     private String name;
 
     @Option(names = "--zone", paramLabel = "NAME", description = "Availability zone or site of this node.")
@@ -103,7 +105,9 @@ final class NodeCommand implements Callable<Integer>
     @Option(names = "--json", description = "Print JSON lines, as 'hearsay tail --json' does.")
     private boolean isJson;
 
-    @Option(names = "--dir", paramLabel = "DIR", description = "Directory for the engine's shared-memory files.")
+    @Option(
+        names = {"--directory", "--dir"}, paramLabel = "DIR",
+        description = "Directory for the engine's shared-memory files.")
     private Path directory;
 
     @Option(names = "--journal", paramLabel = "DIR", description = "Persist messages in this directory.")

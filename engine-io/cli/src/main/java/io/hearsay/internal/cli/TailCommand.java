@@ -58,8 +58,8 @@ final class TailCommand implements Callable<Integer>
         names = "--json",
         description = "Print one JSON object per line. A message has the fields origin, sequence (or " +
         "pointToPointSequence), topic and text. A gap has its cause in the field gap, and also origin, first and " +
-        "last (lost, incomplete), count (slow-consumer, journal-full), or the positions first and last " +
-        "(journal-removed, journal-corrupt). A point-to-point gap uses pointToPointFirst and pointToPointLast.")
+        "last (lost, incomplete) or count (slow-consumer, not-in-journal), which is 0 if it is unknown. " +
+        "A point-to-point gap uses pointToPointFirst and pointToPointLast.")
     private boolean isJson;
 
     @Option(names = "--raw", description = "Write payloads unchanged and without separators, even to a terminal.")

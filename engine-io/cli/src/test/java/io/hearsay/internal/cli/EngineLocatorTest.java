@@ -95,7 +95,7 @@ class EngineLocatorTest
             new EngineInfo(1, 1, 1, 1, 64 * 1024, 64 * 1024, 4, 2)).close();
         assertTrue(assertThrows(IllegalArgumentException.class, () -> locator.chooseRunningOrTerminated(null, null))
             .getMessage().endsWith(
-                "Found more than one engine in " + base + ". Specify --node with one of dead, dead too"));
+                "Found more than one engine in " + base + ". Specify --node-name with one of dead, dead too"));
 
         try (GossipEngine engine = launch("alive"))
         {

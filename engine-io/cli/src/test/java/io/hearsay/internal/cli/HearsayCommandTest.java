@@ -190,7 +190,7 @@ class HearsayCommandTest
         {
             assertFalse(engine.isClosed());
             out.getBuffer().setLength(0);
-            assertEquals(0, run("keys", "--dir", node, "--json"));
+            assertEquals(0, run("keys", "--directory", node, "--json"));
             final String row =
                 "{\"key\":\"%s\",\"algorithm\":\"AES-256-OCB\",\"sending\":%b,\"accepted\":0,\"lastMs\":null}\n";
             assertEquals(row.formatted(ids.get(0), true) + row.formatted(ids.get(1), false), out.toString());
@@ -200,6 +200,17 @@ class HearsayCommandTest
         }
         out.getBuffer().setLength(0);
         assertUsageError("Omit --dir", "keys", "id", file.toString(), "--dir", node);
+    }
+
+    @Test
+    void shouldNameOptionsAfterProperties()
+    {
+        for (final String command : List.of("node", "members"))
+        {
+            final String usage = HearsayCommand.commandLine().getSubcommands().get(command).getUsageMessage();
+            assertTrue(usage.contains("--dir, --directory=DIR") && usage.contains(", --node-name=NAME"), usage);
+            assertFalse(usage.contains("[--dir="), usage);
+        }
     }
 
     @Test

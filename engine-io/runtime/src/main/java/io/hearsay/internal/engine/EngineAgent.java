@@ -44,6 +44,9 @@ public final class EngineAgent implements Agent
     /** A deadline that is closer than this is awaited by running cycles, because a sleep takes a millisecond. */
     private static final long MIN_SLEEP_NS = TimeUnit.MICROSECONDS.toNanos(50);
 
+    /** The time within which a thread that the application has just started must take over the agent. */
+    private static final long HANDOVER_NS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private final EngineResources resources;
     private final EngineFile file;
     private final EngineCounters counters;
@@ -73,6 +76,7 @@ public final class EngineAgent implements Agent
     private volatile boolean isCloseRequested;
     private volatile long nodeId;
     private volatile EngineTasks tasks;
+    private volatile Thread lastRunner;
 
     private enum State
     {
@@ -129,12 +133,13 @@ public final class EngineAgent implements Agent
         commands = new CommandRing(file.commands(), errors);
         dutyCycle = new DutyCycle(counters, cycleThresholdNs);
         final EngineFiles files = new EngineFiles(resources.directory(), file, resources.table(), null);
-        local = new LocalEngine(wakeups.host(), files, wakeups.doorbell(), admission);
+        local = new LocalEngine(wakeups.host(), files, wakeups.doorbell(), admission, this::dependsOnCaller);
     }
 
     @Override
     public void onStart()
     {
+        lastRunner = Thread.currentThread();
         protocol.agent().onStart();
     }
 
@@ -163,7 +168,13 @@ public final class EngineAgent implements Agent
 
     private boolean tryEnter()
     {
-        return runner.compareAndSet(null, Thread.currentThread());
+        final Thread caller = Thread.currentThread();
+        final boolean hasEntered = runner.compareAndSet(null, caller);
+        if (hasEntered && lastRunner != caller)
+        {
+            lastRunner = caller;
+        }
+        return hasEntered;
     }
 
     private void exit()
@@ -458,6 +469,22 @@ public final class EngineAgent implements Agent
     public boolean isCurrentThread()
     {
         return runner.get() == Thread.currentThread();
+    }
+
+    /**
+     * Returns true if no duty cycle can run while the caller waits. The thread that ran the last cycle may just have
+     * handed the agent over, so it first waits briefly for a successor. Simulated threads can share a real thread, and
+     * are therefore exempt.
+     */
+    public boolean dependsOnCaller()
+    {
+        final Thread caller = Thread.currentThread();
+        if (lastRunner != caller || wakeups.host() != Host.REAL || isReleased())
+        {
+            return false;
+        }
+        return isCurrentThread() ||
+            !new Wait(Host.REAL, null, null).awaitUninterruptibly(() -> lastRunner != caller, HANDOVER_NS);
     }
 
     /** Records that a dedicated thread runs the engine, so that other threads can wait for its next cycle. */

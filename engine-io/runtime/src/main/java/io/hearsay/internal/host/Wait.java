@@ -13,8 +13,9 @@ import org.agrona.concurrent.AgentInvoker;
  * @param host the host that provides the time.
  * @param engineInvoker runs the engine during the wait, or is null if another thread runs the engine.
  * @param source reports that the condition may have changed, or is null.
+ * @param blocksEngine returns true if the engine cannot run while the calling thread waits.
  */
-public record Wait(Host host, AgentInvoker engineInvoker, EventSource source)
+public record Wait(Host host, AgentInvoker engineInvoker, EventSource source, BooleanSupplier blocksEngine)
 {
     /** The value that ends {@link #await} unsuccessfully. */
     public static final long CLOSED = -1;
@@ -27,6 +28,12 @@ public record Wait(Host host, AgentInvoker engineInvoker, EventSource source)
 
     private static final long SPIN_NS = TimeUnit.MICROSECONDS.toNanos(20);
     private static final int PARKS_PER_WAIT = 8;
+
+    /** Creates a wait that the engine's thread may use. */
+    public Wait(final Host host, final AgentInvoker engineInvoker, final EventSource source)
+    {
+        this(host, engineInvoker, source, () -> false);
+    }
 
     /** Waits until a value reaches a target. Returns false on timeout or interrupt, or if it is {@link #CLOSED}. */
     public boolean await(final long target, final long timeoutNs, final LongSupplier value)
@@ -72,7 +79,7 @@ public record Wait(Host host, AgentInvoker engineInvoker, EventSource source)
     /** Returns a wait for a condition that the event source does not report. */
     public Wait polling()
     {
-        return new Wait(host, engineInvoker, null);
+        return new Wait(host, engineInvoker, null, blocksEngine);
     }
 
     /**
@@ -80,7 +87,7 @@ public record Wait(Host host, AgentInvoker engineInvoker, EventSource source)
      *
      * @param token {@link #FIRST}, or the result of the previous call.
      * @return the token for the next call, or {@link #EXPIRED}.
-     * @throws IllegalStateException if the caller is a {@link DirectCall}.
+     * @throws IllegalStateException if the caller is a {@link DirectCall}, or would block the engine.
      */
     public long pause(final long token, final long startNs, final long timeoutNs)
     {
@@ -91,6 +98,13 @@ public record Wait(Host host, AgentInvoker engineInvoker, EventSource source)
         }
 
         DirectCall.forbid("wait for the engine");
+        if (engineInvoker == null && blocksEngine.getAsBoolean())
+        {
+            throw new IllegalStateException("Cannot wait for the engine on the thread \"" +
+                Thread.currentThread().getName() + "\", because this thread runs the engine. Use a timeout of 0 and " +
+                "retry in a later duty cycle, wait on another thread, or use a client with " +
+                "ClientContext.engineInvoker().");
+        }
         if (source != null && engineInvoker == null && host == Host.REAL && elapsedNs >= SPIN_NS)
         {
             if (token != FIRST)

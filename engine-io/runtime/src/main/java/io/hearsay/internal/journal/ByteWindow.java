@@ -14,6 +14,7 @@ final class ByteWindow
 {
     private static final String PROPERTIES_FILE_KEY = "system.properties";
     private static final String NO_FILE = "/dev/null";
+    private static final String SLF4J_VERBOSITY_KEY = "slf4j.internal.verbosity";
 
     static
     {
@@ -38,6 +39,13 @@ final class ByteWindow
     {
         try
         {
+            // A jar that bundles Chronicle, such as hearsay.jar, brings SLF4J without a provider. This suppresses only
+            // SLF4J's warnings about itself, so an application's provider still works.
+            if (BytesStore.class.getProtectionDomain() == ByteWindow.class.getProtectionDomain())
+            {
+                System.getProperties().putIfAbsent(SLF4J_VERBOSITY_KEY, "ERROR");
+            }
+
             // Chronicle's static initializers need its shutdown hook, and print stack traces if it is too late for one.
             PriorityHook.add(0, () -> {});
             BytesStore.wrap(new byte[1]);

@@ -3,6 +3,7 @@ package io.hearsay.internal.shm;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 
 import io.hearsay.internal.host.Host;
 
@@ -18,6 +19,7 @@ public final class LocalEngine implements AutoCloseable
     private final EngineFiles files;
     private final Doorbell doorbell;
     private final Owner owner;
+    private final BooleanSupplier dependsOnCaller;
     private boolean isClosed;
 
     /** The engine's side of an attachment within one process. All methods are thread-safe. */
@@ -34,12 +36,18 @@ public final class LocalEngine implements AutoCloseable
     }
 
     /** Announces a started engine to the clients in all processes. */
-    public LocalEngine(final Host host, final EngineFiles files, final Doorbell doorbell, final Owner owner)
+    public LocalEngine(
+        final Host host,
+        final EngineFiles files,
+        final Doorbell doorbell,
+        final Owner owner,
+        final BooleanSupplier dependsOnCaller)
     {
         this.host = host;
         this.files = files;
         this.doorbell = doorbell;
         this.owner = owner;
+        this.dependsOnCaller = dependsOnCaller;
         BY_DIRECTORY.put(key(files.directory().path()), this);
         files.file().onStarted();
     }
@@ -94,6 +102,12 @@ public final class LocalEngine implements AutoCloseable
     public boolean isAdopting(final long clientId)
     {
         return owner.isAdopting(clientId);
+    }
+
+    /** Returns true if the engine cannot run while the caller waits. May block the engine's thread briefly. */
+    public boolean dependsOnCaller()
+    {
+        return dependsOnCaller.getAsBoolean();
     }
 
     /** Prevents further views. The engine must call this method before it closes its files. */

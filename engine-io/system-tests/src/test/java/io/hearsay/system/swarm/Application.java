@@ -41,6 +41,7 @@ import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.core.peer.MemberRing;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.launch.EmbeddedEngine;
 import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.system.check.Fault;
 import io.hearsay.system.check.History;
@@ -297,8 +298,8 @@ final class Application
     boolean hasAddressOf(final Application other)
     {
         return addressedIds.stream().anyMatch(other.node::hasNodeId) || node.isRunning() &&
-            GossipEngine.of(hearsay).members().stream().filter(Application::isAddressKnown).map(Member::nodeId)
-            .anyMatch(other.node::hasNodeId);
+            ((EmbeddedEngine)GossipEngine.of(hearsay)).allMembers().stream().filter(Application::isAddressKnown)
+            .map(Member::nodeId).anyMatch(other.node::hasNodeId);
     }
 
     private static boolean isAddressKnown(final Member member)

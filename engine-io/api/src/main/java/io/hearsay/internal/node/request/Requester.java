@@ -233,7 +233,7 @@ public final class Requester
 
     List<Member> servers(final TopicName name)
     {
-        return client.members().stream()
+        return client.allMembers().stream()
             .filter(member -> member.isPresent() && isServer(name, member))
             .sorted(MemberSnapshot.OLDEST_FIRST).toList();
     }

@@ -139,7 +139,7 @@ public final class Diagnosis
         Map.Entry<Long, String> absent = lastAbsent;
         if (absent == null || absent.getKey() != nodeId)
         {
-            absent = Map.entry(nodeId, client.members().stream().filter(member -> member.nodeId() == nodeId)
+            absent = Map.entry(nodeId, client.allMembers().stream().filter(member -> member.nodeId() == nodeId)
                 .findFirst().map(Member::toString).orElseGet(() -> Amounts.nodeId(nodeId)));
             lastAbsent = absent;
         }

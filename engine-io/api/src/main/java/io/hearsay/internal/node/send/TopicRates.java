@@ -161,7 +161,7 @@ public final class TopicRates implements ChangeHandler
         {
             // Changes of a node's state raise no member events, so they have to be read from the engine.
             membersDueNs = nowNs + MEMBERS_INTERVAL_NS;
-            members = client.members();
+            members = client.allMembers();
             final Set<Long> slowIds = rates.values().stream().map(Rate::nodeId).collect(Collectors.toSet());
             voterCount = members.stream().filter(Member::isPresent)
                 .filter(member -> slowIds.contains(member.nodeId()) || isServing(((MemberSnapshot)member).entry()))

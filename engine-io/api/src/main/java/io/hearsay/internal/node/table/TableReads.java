@@ -138,10 +138,15 @@ final class TableReads<V>
     private <T> T read(final Function<Reader, T> query)
     {
         final Reader reader = cache.acquire(name);
-        final T result = query.apply(reader);
-        cache.release(reader);
-        // A closed client reads an empty table, which must not be mistaken for the actual contents.
-        client.requireNotClosed();
-        return result;
+        try
+        {
+            final T result = query.apply(reader);
+            cache.release(reader);
+            return result;
+        }
+        finally
+        {
+            client.requireNotClosed(); // The node's exception replaces the exception of its closed client.
+        }
     }
 }
