@@ -45,18 +45,19 @@ public final class ClientContext
     private ErrorHandler errorHandler = ErrorLogger.INSTANCE;
 
     /**
-     * Creates a context with the default options. The client receives new messages from other nodes on all topics, in
-     * the order in which each node published them.
+     * Creates a context with the default options. The client receives the new messages of all other clients on all
+     * topics, in the order in which each node published them.
      */
     public ClientContext()
     {
     }
 
     /**
-     * Sets whether the client also receives locally published messages.
+     * Sets whether the client also receives the broadcasts that it has published itself. It always receives those of
+     * the engine's other clients. The journal does not record which client published a message, so a client with a
+     * journal {@link #history} receives its own broadcasts regardless of this option.
      *
-     * @param deliversLocal true to receive messages from all clients of the same engine, including this client. The
-     *     default is false.
+     * @param deliversLocal true to receive this client's own broadcasts. The default is false.
      * @return this context.
      */
     public ClientContext deliverLocal(final boolean deliversLocal)
@@ -325,7 +326,9 @@ public final class ClientContext
     /**
      * Returns the value of the {@link #deliverLocal} option.
      *
-     * @return true if the client receives locally published messages.
+     * @return true if the client receives the broadcasts that it has published itself. It always receives those of
+     * the engine's other clients. The journal does not record which client published a message, so a client with a
+     * journal {@link #history} receives its own broadcasts regardless of this option.
      */
     public boolean deliversLocal()
     {

@@ -149,6 +149,7 @@ public interface GossipClient extends AutoCloseable
      * @return the end position of the message in this client's outgoing stream, or a negative {@linkplain OfferResult
      *     result code} on failure.
      * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
+     * @throws IllegalArgumentException if the flags are unknown.
      */
     long offer(DirectBuffer buffer, int offset, int length, int topic, int flags);
 
@@ -165,6 +166,7 @@ public interface GossipClient extends AutoCloseable
      *     {@linkplain OfferResult result code}. After a timeout or interrupt, the code is {@link #BACK_PRESSURED} or
      *     {@link #NOT_CONNECTED}.
      * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
+     * @throws IllegalArgumentException if the flags are unknown.
      */
     long offer(
         DirectBuffer buffer,
@@ -207,7 +209,7 @@ public interface GossipClient extends AutoCloseable
      * @param flags {@link #RELIABLE} or {@link #BEST_EFFORT}.
      * @param claim receives the claimed space. On success, the caller must commit or abort the claim.
      * @return the position after the message, or a negative {@linkplain OfferResult result code}.
-     * @throws IllegalArgumentException if the length is negative.
+     * @throws IllegalArgumentException if the length is negative or the flags are unknown.
      */
     long tryClaim(int length, int topic, int flags, MessageClaim claim);
 

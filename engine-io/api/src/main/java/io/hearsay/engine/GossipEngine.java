@@ -82,7 +82,8 @@ public interface GossipEngine extends AutoCloseable
     }
 
     /**
-     * Returns the agent that performs the engine's duty cycle.
+     * Returns the agent that performs the engine's duty cycle. A {@code CompositeAgent} closes its agents in order, so
+     * put this agent last. The others can then still publish while they close.
      *
      * @return the agent, which the caller must run and close, for example with an {@link AgentInvoker}.
      * @throws IllegalStateException if {@link Context#externalAgent} is not enabled.

@@ -81,7 +81,7 @@ class FragmentationTest
         {
             received.clear();
             final GossipClient client =
-                connect(engine, new ClientContext().history(History.inJournal()).deliverLocal(true));
+                connect(engine, new ClientContext().history(History.inJournal()));
             offer(publisher, MIB, publisher);
             Await.until(() -> poll(client) == offered.size(), "all messages");
             assertEquals(offered, received);
@@ -104,7 +104,7 @@ class FragmentationTest
         for (int i = 0; i < 100 && received.size() < 10; i++)
         {
             try (GossipClient client = GossipClient.connect(engine.directory(), new ClientContext()
-                .history(History.inJournalFrom(position)).deliverLocal(true)))
+                .history(History.inJournalFrom(position))))
             {
                 for (int polls = 0; polls < 10 + i && client.poll(this::onMessage, 1) == 0; polls++)
                 {

@@ -15,6 +15,7 @@ import io.hearsay.GapCause;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.crypto.keys.KeyFile;
 import io.hearsay.internal.launch.TestInputs;
+import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -292,6 +293,43 @@ class GossipEngineTest
         }
 
         assertTrue(b.isClosed());
+    }
+
+    @Test
+    void shouldPublishFromAnAgentThatClosesBeforeTheEngine()
+    {
+        final GossipEngine a = launch(context("a").externalAgent(true));
+        try (GossipClient from = a.newClient(); GossipClient to = launch(context("b")).newClient())
+        {
+            final Agent service = new Agent()
+            {
+                @Override
+                public int doWork()
+                {
+                    return 0;
+                }
+
+                @Override
+                public void onClose()
+                {
+                    offer(from, "last");
+                }
+
+                @Override
+                public String roleName()
+                {
+                    return "service";
+                }
+            };
+            try (AgentInvoker invoker = new AgentInvoker(errors::add, null, new CompositeAgent(service, a.agent())))
+            {
+                invoker.start();
+                offer(from, "first");
+                await(() -> poll(to) > 0, invoker::invoke);
+            }
+
+            await(() -> poll(to) > 0, () -> {});
+        }
     }
 
     @Test

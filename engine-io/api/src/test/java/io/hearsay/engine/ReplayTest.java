@@ -63,7 +63,7 @@ class ReplayTest
         launch();
         publish(COUNT);
         awaitJournaled(COUNT);
-        final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
+        final GossipClient client = connect(new ClientContext().history(History.inJournal()));
         receive(client, COUNT);
         for (int i = 0; i < 10; i++)
         {
@@ -84,7 +84,7 @@ class ReplayTest
         for (int i = 0; i < 20; i++)
         {
             received = 0;
-            final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
+            final GossipClient client = connect(new ClientContext().history(History.inJournal()));
             receive(client, i < 19 ? published.get() : MANY);
             client.close();
         }
@@ -103,7 +103,7 @@ class ReplayTest
         engine.close();
         launch();
         publish(COUNT);
-        final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
+        final GossipClient client = connect(new ClientContext().history(History.inJournal()));
         receive(client, 2 * COUNT);
         assertEquals(0, engine.counter("journal-damaged"));
     }
@@ -113,7 +113,7 @@ class ReplayTest
     {
         launch();
         publish(COUNT);
-        final GossipClient first = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
+        final GossipClient first = connect(new ClientContext().history(History.inJournal()));
         receive(first, COUNT);
         Await.until(
             () -> first.poll(this::onMessage, 1) == 0 && first.replayedPosition() == position(),
@@ -124,13 +124,13 @@ class ReplayTest
 
         received = COUNT;
         final GossipClient second = connect(
-            new ClientContext().history(History.inJournalFrom(position)).deliverLocal(true));
+            new ClientContext().history(History.inJournalFrom(position)));
         receive(second, 2 * COUNT);
         received = 0;
-        receive(connect(new ClientContext().history(History.inJournalSince(0)).deliverLocal(true)), 2 * COUNT);
+        receive(connect(new ClientContext().history(History.inJournalSince(0))), 2 * COUNT);
         received = 2 * COUNT;
         final GossipClient last = connect(
-            new ClientContext().history(History.inJournalSince(Long.MAX_VALUE)).deliverLocal(true));
+            new ClientContext().history(History.inJournalSince(Long.MAX_VALUE)));
         Await.until(
             () -> last.poll(this::onMessage, 1) == 0 && last.replayedPosition() == position(),
             "the replay to reach the end");
@@ -138,20 +138,14 @@ class ReplayTest
     }
 
     @Test
-    void shouldFilterTopicsAndLocalMessagesDuringReplay()
+    void shouldFilterTopicsButNotOwnMessagesDuringReplay()
     {
         launch();
         publish(COUNT);
-        final GossipClient others = connect(new ClientContext().history(History.inJournal()));
-        final GossipClient topic =
-            connect(new ClientContext().history(History.inJournal()).deliverLocal(true).topics(7));
-        Await.until(
-            () -> others.poll(this::onMessage, 1) == 0 && others.replayedPosition() == position(),
-            "the replay to catch up");
-        final UnsafeBuffer message = message(0);
-        assertTrue(others.offer(message, 0, Long.BYTES, 7) > 0);
-        receive(topic, 1);
-        assertEquals(0, others.poll(this::onMessage, 1));
+        final GossipClient client = connect(new ClientContext().history(History.inJournal()).topics(7));
+        assertTrue(client.offer(message(0), 0, Long.BYTES, 7) > 0);
+        receive(client, 1);
+        assertEquals(0, client.poll(this::onMessage, 1));
     }
 
     @Test
@@ -200,7 +194,7 @@ class ReplayTest
         connect(new ClientContext().history(History.inJournalFrom(0)));
         publish(COUNT);
         awaitJournaled(COUNT);
-        final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
+        final GossipClient client = connect(new ClientContext().history(History.inJournal()));
         Await.until(() -> client.poll(this::onMessage, 100) == 0 && !client.isReplaying(), "the end of the history");
         final long end = client.replayedPosition();
         connect(new ClientContext().history(History.inJournalFrom(end)));
@@ -219,7 +213,7 @@ class ReplayTest
         launch();
         publish(count);
         awaitJournaled(count);
-        final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
+        final GossipClient client = connect(new ClientContext().history(History.inJournal()));
         long lastPosition = 0;
         while (received < count)
         {
@@ -229,7 +223,7 @@ class ReplayTest
             lastPosition = position;
             final List<Long> values = new ArrayList<>();
             try (GossipClient other = GossipClient.connect(engine.directory(),
-                new ClientContext().history(History.inJournalFrom(position)).deliverLocal(true)))
+                new ClientContext().history(History.inJournalFrom(position))))
             {
                 Await.until(() ->
                 {
@@ -299,7 +293,7 @@ class ReplayTest
     void shouldFollowJournalIntoNewSegmentWhileBlocked()
     {
         launch();
-        final GossipClient client = connect(new ClientContext().history(History.inJournal()).deliverLocal(true));
+        final GossipClient client = connect(new ClientContext().history(History.inJournal()));
         final UnsafeBuffer message = new UnsafeBuffer(new byte[1 << 16]);
         for (int i = 0; position() < Disk.REAL.segmentLength() + (1 << 20); i++)
         {
@@ -369,7 +363,7 @@ class ReplayTest
 
     private static ClientContext tailingContext()
     {
-        return new ClientContext().history(History.inJournal()).deliverLocal(true).reattach(true);
+        return new ClientContext().history(History.inJournal()).reattach(true);
     }
 
     /** Lists the test's mapped files. The heartbeat thread can briefly keep a file mapped after a close. */

@@ -51,7 +51,7 @@ class ThreadingTest
 
     enum Runner
     {
-        OWN_THREAD, BLOCKING_RUNNER, COMPOSITE_AGENT, INVOKER, NEVER_RUNS
+        OWN_THREAD, BLOCKING_RUNNER, COMPOSITE_AGENT, ENGINE_LAST, INVOKER, NEVER_RUNS
     }
 
     enum Place
@@ -196,13 +196,14 @@ class ThreadingTest
         application.reach(Place.BEFORE_START);
 
         final boolean isShared = runner == Runner.COMPOSITE_AGENT || runner == Runner.INVOKER;
-        final Agent agent = isShared ? new CompositeAgent(engine.agent(), application) : application;
+        final Agent agent = runner == Runner.ENGINE_LAST ? new CompositeAgent(application, engine.agent()) :
+            isShared ? new CompositeAgent(engine.agent(), application) : application;
         final AgentInvoker invoker = new AgentInvoker(errors::add, null, agent);
         if (runner == Runner.BLOCKING_RUNNER)
         {
             start(engine.blockingIdleStrategy(), engine.agent());
         }
-        if (runner == Runner.COMPOSITE_AGENT)
+        if (runner == Runner.COMPOSITE_AGENT || runner == Runner.ENGINE_LAST)
         {
             start(new SleepingMillisIdleStrategy(), agent);
         }

@@ -23,7 +23,7 @@ final class JournalExample
                 .bind("127.0.0.1:0").nodeName("pricing-3").passphrase(secret)
                 .journal(journal)); // Use a dedicated directory on persistent storage.
             GossipClient client = engine.newClient(new ClientContext()
-                .history(History.inJournal()).deliverLocal(true))) // See also inJournalSince and inJournalFrom.
+                .history(History.inJournal()))) // See also inJournalSince and inJournalFrom.
         {
             final int result = client.poll(
                 (payload, offset, length, header) ->

@@ -113,7 +113,14 @@ final class HearsayProduct implements Product
 
     static MessageHandler handler(final int number, final DeliveryHandler deliveryHandler)
     {
-        return (payload, offset, length, header) -> deliveryHandler.onMessage(number, payload, offset, length);
+        return (payload, offset, length, header) ->
+        {
+            // A node may publish through other clients, but only deliveries over the network are measured.
+            if (!header.isLocal())
+            {
+                deliveryHandler.onMessage(number, payload, offset, length);
+            }
+        };
     }
 
     private static void receive(final GossipClient client, final MessageHandler handler) throws IOException

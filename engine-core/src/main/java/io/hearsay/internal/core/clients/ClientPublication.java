@@ -366,7 +366,8 @@ final class ClientPublication implements ControlledMessageHandler
     {
         final boolean isPointToPoint = (flags & PublicationDescriptor.POINT_TO_POINT) != 0;
         final boolean isBestEffort = !isPointToPoint && (flags & PublicationDescriptor.BEST_EFFORT) != 0;
-        if (!fragmented.isNext(offset, length, messageLength))
+        if (!fragmented.isNext(offset, length, messageLength) ||
+            offset > 0 && isPointToPoint != fragmented.isPointToPoint())
         {
             fragmented.end();
             return isBestEffort ? drop() : reject();

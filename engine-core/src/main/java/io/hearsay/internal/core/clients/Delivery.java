@@ -180,8 +180,8 @@ final class Delivery
     {
         final int batch = record + RecordDescriptor.BODY_OFFSET;
         final boolean isLocal = RecordDescriptor.is(buffer, record, RecordDescriptor.LOCAL);
-        final boolean isAddressed =
-            BatchFlyweight.isPointToPoint(buffer, batch) ? !isLocal : !omitsBroadcasts && (deliversLocal || !isLocal);
+        final boolean isAddressed = BatchFlyweight.isPointToPoint(buffer, batch) ? !isLocal :
+            !omitsBroadcasts && (deliversLocal || !RecordDescriptor.isPublishedBy(buffer, record, clientId));
         return isAddressed && RecordDescriptor.isReleasedBatch(buffer, record) &&
             !BatchFlyweight.isInternalTopic(BatchFlyweight.topic(buffer, batch));
     }

@@ -22,7 +22,7 @@ import org.agrona.MutableDirectBuffer;
  *  +---------------------------------------------------------------+
  *  |      local: append time (ms)  /  received: source address     |
  *  +---------------------------------------------------------------+
- *  |   local point-to-point: client ID  /  received: send time     |
+ *  |            local: client ID  /  received: send time           |
  *  +---------------------------------------------------------------+
  *  |          body: a batch, a gap or a membership event          ...
  * </pre>
@@ -145,6 +145,12 @@ public final class RecordDescriptor
     public static boolean isReport(final DirectBuffer buffer, final int offset)
     {
         return kind(buffer, offset) == GAP && originIndex(buffer, offset) < 0;
+    }
+
+    /** Returns true if the given client of this engine published a batch. */
+    public static boolean isPublishedBy(final DirectBuffer buffer, final int offset, final long clientId)
+    {
+        return is(buffer, offset, LOCAL) && Unchecked.getLong(buffer, offset + CLIENT_OFFSET) == clientId;
     }
 
     /** Returns true if a report is addressed to the given client. */

@@ -104,6 +104,11 @@ public final class FragmentedPublication
         return isPointToPoint ? publisher.streamTo(sourceId, destination) : localNode.origin();
     }
 
+    public boolean isPointToPoint()
+    {
+        return isPointToPoint;
+    }
+
     public boolean isUndeliverable()
     {
         return isUndeliverable;

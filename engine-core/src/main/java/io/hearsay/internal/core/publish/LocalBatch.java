@@ -73,8 +73,8 @@ final class LocalBatch
     }
 
     /**
-     * Returns true if a message fits into the open batch and has the same flags. A point-to-point batch contains
-     * messages of only one client.
+     * Returns true if a message fits into the open batch and has the same flags. A batch contains messages of only
+     * one client, because its record identifies the publishing client.
      */
     boolean canAdd(
         final Origin messageStream,
@@ -83,8 +83,7 @@ final class LocalBatch
         final int recordFlags,
         final int entryLength)
     {
-        return stream == messageStream && flags == recordFlags &&
-            (clientId == messageClientId || !stream.isPointToPoint()) &&
+        return stream == messageStream && flags == recordFlags && clientId == messageClientId &&
             (topic == messageTopic ? length + entryLength <= capacity : canMix(messageTopic, entryLength));
     }
 

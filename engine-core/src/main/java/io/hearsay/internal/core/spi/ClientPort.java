@@ -49,10 +49,7 @@ public interface ClientPort
      */
     RingBuffer delivery();
 
-    /**
-     * Returns true if the client wants messages that were published on the local node, in addition to messages from
-     * other nodes.
-     */
+    /** Returns true if the client also receives the broadcasts that it has published itself. */
     default boolean deliversLocal()
     {
         return false;

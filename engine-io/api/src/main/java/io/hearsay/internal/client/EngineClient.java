@@ -98,6 +98,7 @@ public final class EngineClient implements GossipClient
     @Override
     public long offer(final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
     {
+        requireDeliveryMode(flags);
         attachment().current().requirePublish(topic, buffer, offset, length);
         return attachment().offer(MAIN_RING, buffer, offset, length, topic, flags);
     }
@@ -145,7 +146,18 @@ public final class EngineClient implements GossipClient
             throw new IllegalArgumentException("The claim length must not be negative: " + length + ".");
         }
 
+        requireDeliveryMode(flags);
         return attachment().tryClaim(length, topic, flags, (RingClaim)claim);
+    }
+
+    /** The other bits of a record's flags determine its layout, so an application must not set them. */
+    private static void requireDeliveryMode(final int flags)
+    {
+        if (flags != RELIABLE && flags != BEST_EFFORT)
+        {
+            throw new IllegalArgumentException("Cannot publish with the unknown flags " + flags +
+                ". Use GossipClient.RELIABLE or GossipClient.BEST_EFFORT.");
+        }
     }
 
     @Override

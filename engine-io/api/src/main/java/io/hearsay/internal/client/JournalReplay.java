@@ -55,7 +55,6 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
         RING_LENGTH + RingBufferDescriptor.TRAILER_LENGTH, BitUtil.CACHE_LINE_LENGTH)));
     final DeliveryWalker walker;
     private final ResumingReader reader;
-    private final boolean deliversLocal;
     private final ErrorHandler errorHandler;
     /**
      * The end position of the journal when the client connected. Messages before this position are delivered with the
@@ -88,7 +87,6 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
         walker = new DeliveryWalker(ring, gaps, null,
             DeliveryWalker.newAssembler(gaps, new ReassemblyBudget(), clock), null);
         walker.filterTopics(context.topicFilter());
-        deliversLocal = context.deliversLocal();
         errorHandler = context.errorHandler();
         final JournalReader files = JournalReader.open(journal);
         reader = new ResumingReader(files);
@@ -234,7 +232,7 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
         final int offset,
         final int length)
     {
-        if ((deliversLocal || !isLocal) && !BatchFlyweight.isInternalTopic(BatchFlyweight.topic(buffer, offset)))
+        if (!BatchFlyweight.isInternalTopic(BatchFlyweight.topic(buffer, offset)))
         {
             write(
                 position,

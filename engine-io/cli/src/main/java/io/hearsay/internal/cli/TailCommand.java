@@ -18,20 +18,20 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /**
- * The <code>tail</code> command, which prints the messages that a running engine receives.
+ * The <code>tail</code> command, which prints the messages that a running engine publishes or receives.
  */
 @Command(
     name = "tail",
     mixinStandardHelpOptions = true,
     description = {
-        "Print the messages that a running engine receives.",
+        "Print the messages that a running engine publishes or receives.",
         "Each payload is printed unchanged on one line. On a terminal, control characters are escaped.",
         "Gaps (lost messages) are reported on standard error, or on standard output with --json.",
         "If the output is read too slowly, messages are skipped and counted. Publishers are not delayed.",
         "Runs until interrupted. Exits with code 1 if the engine stops.",
         "Example: hearsay tail --topic 7 --json | jq .text",
         "Example: hearsay tail --raw --count 1 > limits.json",
-        "Example: hearsay tail --from 2026-01-31T12:00:00Z --local"})
+        "Example: hearsay tail --from 2026-01-31T12:00:00Z"})
 final class TailCommand implements Callable<Integer>
 {
     @Spec
@@ -44,9 +44,6 @@ final class TailCommand implements Callable<Integer>
         names = "--topic", paramLabel = "TOPIC", split = ",", converter = TopicArgument.Converter.class,
         description = "Comma-separated topic names or numbers. Default: all topics.")
     private List<TopicArgument> topics;
-
-    @Option(names = "--local", description = "Include messages published on this node.")
-    private boolean deliversLocal;
 
     @Option(
         names = "--from", paramLabel = "START",
@@ -81,7 +78,7 @@ final class TailCommand implements Callable<Integer>
             throw new ParameterException(spec.commandLine(), "The options --raw and --json are mutually exclusive.");
         }
 
-        final ClientContext context = ClientConsole.context().deliverLocal(deliversLocal).skipWhenSlow(true);
+        final ClientContext context = ClientConsole.context().skipWhenSlow(true);
         if (from != null)
         {
             context.history(from);

@@ -469,7 +469,7 @@ class ClientConsoleTest
             publish(client, "one", "two");
             TestEngines.awaitWritten(directory.resolve("j"), 2 + TestEngines.STARTUP_MESSAGES);
             try (GossipClient reader = GossipClient.connect(
-                engine.directory(), new ClientContext().history(HistoryParser.parse("beginning")).deliverLocal(true)))
+                engine.directory(), new ClientContext().history(HistoryParser.parse("beginning"))))
             {
                 assertEquals(0, tail(reader, false, 1));
                 assertTrue(errors.toString().matches(

@@ -210,7 +210,7 @@ class NodeProcessTest
                 if (client == null)
                 {
                     client = GossipClient.connect(Path.of(path), new ClientContext()
-                        .history(History.inJournal()).deliverLocal(true).reattach(true));
+                        .history(History.inJournal()).reattach(true));
                 }
                 type(node, ("incarnation " + incarnation + "\n").repeat(100));
                 final GossipClient follower = client;

@@ -63,7 +63,7 @@ class ToolProcessTest
             GossipClient client = GossipClient.connect(engine.directory()))
         {
             final Process tail = processes.start(
-                "tail", "--dir", node(), "--local", "--from", "memory", "--topic", "7,8");
+                "tail", "--dir", node(), "--from", "memory", "--topic", "7,8");
             final Process publish = processes.start("publish", "--dir", node(), "--topic", "7");
             try (OutputStream in = publish.getOutputStream())
             {
@@ -79,7 +79,7 @@ class ToolProcessTest
             assertEquals(
                 "one\n",
                 processes.run(
-                    0, "tail", "--dir", node(), "--local", "--from", "memory", "--topic", "7", "--count", "1"));
+                    0, "tail", "--dir", node(), "--from", "memory", "--topic", "7", "--count", "1"));
 
             tail.getInputStream().close();
             final UnsafeBuffer message = new UnsafeBuffer("unread".getBytes(UTF_8));
@@ -107,7 +107,7 @@ class ToolProcessTest
             assertEquals("one", received.take());
 
             final String json = processes.run(
-                0, "tail", "--dir", node(), "--local", "--from", "memory", "--topic", "orders", "--count=1", "--json");
+                0, "tail", "--dir", node(), "--from", "memory", "--topic", "orders", "--count=1", "--json");
             assertTrue(json.contains("\"topic\":\"orders\"") && json.contains("\"text\":\"one\""), json);
         }
 
@@ -159,7 +159,7 @@ class ToolProcessTest
         final List<Process> tails = new ArrayList<>();
         for (int i = 0; i < 2; i++)
         {
-            final Process tail = processes.start("tail", "--dir", node(), "--local", "--from", "memory");
+            final Process tail = processes.start("tail", "--dir", node(), "--from", "memory");
             assertEquals("hello", tail.inputReader(UTF_8).readLine());
             tails.add(tail);
         }
@@ -187,8 +187,8 @@ class ToolProcessTest
         engine.getOutputStream().flush();
         // The replay ends where the files ended when it began, so the messages must have reached the files by then.
         assertEquals(
-            "one\ntwo\n", processes.run(0, "tail", "--dir", node(), "--local", "--from", "beginning", "--count", "2"));
-        final Process tail = processes.start("tail", "--dir", node(), "--local", "--from", "beginning");
+            "one\ntwo\n", processes.run(0, "tail", "--dir", node(), "--from", "beginning", "--count", "2"));
+        final Process tail = processes.start("tail", "--dir", node(), "--from", "beginning");
         final BufferedReader lines = tail.inputReader(UTF_8);
         assertEquals("one", lines.readLine());
         assertEquals("two", lines.readLine());
@@ -202,7 +202,7 @@ class ToolProcessTest
             processes.run(1, "tail", "--dir", node(), "--from", "1000000").contains("1000000 is beyond the end of "));
         final String position = live.replaceAll("[^0-9]", "");
         assertEquals(
-            "three\n", processes.run(0, "tail", "--dir", node(), "--local", "--from", position, "--count", "1"));
+            "three\n", processes.run(0, "tail", "--dir", node(), "--from", position, "--count", "1"));
     }
 
     @Test

@@ -61,10 +61,8 @@ public final class AeronDemo
         engines = cluster.launch(NODES);
         for (int i = 0; i < NODES; i++)
         {
-            // Enable deliverLocal, because the Aeron bridge publishes through node 0. Without this option, the client
-            // on node 0 would not receive the bridge's messages.
             clients.add(cluster.closeLater(GossipClient.connect(
-                engines.get(i).directory(), new ClientContext().topics(IN_TOPIC).deliverLocal(true))));
+                engines.get(i).directory(), new ClientContext().topics(IN_TOPIC))));
             toAeron.add(new DeliveryCheck("node " + i + " to Aeron", messages));
             fromAeron.add(new DeliveryCheck("Aeron to node " + i, messages));
         }

@@ -335,7 +335,7 @@ public interface AeronBridge extends Agent, AutoCloseable
         private BridgeOptions options()
         {
             final BridgeOptions.Streams streams = new BridgeOptions.Streams(
-                List.copyOf(outputs), List.copyOf(inputs), awaitsSubscribers, origins == Origins.LOCAL);
+                List.copyOf(outputs), List.copyOf(inputs), awaitsSubscribers, origins);
             return new BridgeOptions(
                 engineDirectory, clientContext(), aeronContexts, streams, errorHandler, limit, retryIntervalNs);
         }

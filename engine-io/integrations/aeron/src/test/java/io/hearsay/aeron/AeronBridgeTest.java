@@ -298,9 +298,9 @@ class AeronBridgeTest
             {
                 outgoing.poll(out, 10);
                 seen[0] += local.poll((payload, offset, length, header) -> {}, 10);
-                return outgoing.numbers.size() >= expected && seen[0] == 1 &&
+                return outgoing.numbers.size() >= expected && seen[0] == 2 &&
                     count(bridge, AeronBridgeCounter.OFFERED) == 1 &&
-                    count(bridge, AeronBridgeCounter.FILTERED) >= (origins == Origins.LOCAL ? 1 : 0);
+                    count(bridge, AeronBridgeCounter.FILTERED) >= (origins == Origins.ALL ? 0 : 1);
             },
             "all messages");
 
@@ -312,7 +312,7 @@ class AeronBridgeTest
                 case REMOTE -> List.of(2);
             },
             outgoing.numbers.stream().sorted().toList());
-        assertEquals(origins == Origins.LOCAL ? 1 : 0, count(bridge, AeronBridgeCounter.FILTERED));
+        assertEquals(origins == Origins.ALL ? 0 : 1, count(bridge, AeronBridgeCounter.FILTERED));
     }
 
     @Test

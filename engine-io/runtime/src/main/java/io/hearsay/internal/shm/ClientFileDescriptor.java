@@ -156,7 +156,7 @@ public final class ClientFileDescriptor
     public static final int ALL_TOPICS = -1;
     public static final int PUBLICATION_RING_OFFSET = PageAlignment.PAGE_SIZE;
 
-    /** The flag that a client sets to also receive messages that were published through its own engine. */
+    /** The flag that a client sets to also receive the broadcasts that it has published itself. */
     public static final int FLAG_LOCAL = 1;
 
     /** Requests that delivery start with the older messages that are still in the engine's in-memory log. */

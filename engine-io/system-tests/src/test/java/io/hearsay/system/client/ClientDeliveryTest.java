@@ -7,13 +7,19 @@ import java.util.stream.IntStream;
 import io.hearsay.GapCause;
 import io.hearsay.Hearsay;
 import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.History;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.system.fixture.PollingFixture;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests which messages a polling client receives. */
 class ClientDeliveryTest extends PollingFixture
@@ -59,7 +65,7 @@ class ClientDeliveryTest extends PollingFixture
     }
 
     @Test
-    void shouldDeliverLocalMessagesOnlyToClientsThatOptIn()
+    void shouldDeliverOwnMessagesOnlyToClientsThatOptIn()
     {
         final Hearsay a = join("a");
         final Client remote = attach(join("b"));
@@ -72,7 +78,41 @@ class ClientDeliveryTest extends PollingFixture
 
         assertEquals(numbers(0, 20), local.received);
         assertEquals(numbers(0, 20), remote.received);
-        assertEquals(List.of(), other.received);
+        assertEquals(numbers(0, 10), other.received);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Integer.BYTES, 10_000})
+    void shouldExchangeSimultaneousMessagesBetweenClientsOfOneEngine(final int length)
+    {
+        final Hearsay a = join("a");
+        final List<Client> clients = List.of(attach(a), attach(a));
+        final UnsafeBuffer message = new UnsafeBuffer(new byte[length]);
+
+        for (int i = 0; i < 6; i++)
+        {
+            message.putInt(0, i);
+            assertTrue(clients.get(i % 2).api.offer(message, 0, length) > 0);
+        }
+        clients.forEach(client -> client.awaitReceived(3));
+
+        assertEquals(List.of(1, 3, 5), clients.get(0).received);
+        assertEquals(List.of(0, 2, 4), clients.get(1).received);
+        clients.forEach(client -> assertEquals(List.of(), client.gaps));
+    }
+
+    @Test
+    void shouldRejectUnknownFlags()
+    {
+        final GossipClient client = attach(join("a")).api;
+        final UnsafeBuffer message = new UnsafeBuffer(new byte[64]);
+
+        for (final int flags : new int[]{2, 3, 4, 8, -1})
+        {
+            assertThrows(IllegalArgumentException.class, () -> client.offer(message, 0, 64, TOPIC, flags));
+            assertThrows(IllegalArgumentException.class, () -> client.offer(message, 0, 64, TOPIC, flags, 1));
+            assertThrows(IllegalArgumentException.class, () -> client.tryClaim(64, TOPIC, flags, client.newClaim()));
+        }
     }
 
     @Test
@@ -98,13 +138,13 @@ class ClientDeliveryTest extends PollingFixture
         final Hearsay a = join("a", PollingFixture::smallLog);
         final Hearsay b = join("b", PollingFixture::smallLog);
         final Client remote = attach(b);
-        final Client resident = attach(a);
+        final Client resident = attach(a, new ClientContext().topics(TOPIC));
 
         for (int i = 0; i < 20; i++)
         {
             final Client temporary = attach(a).stall();
             remote.publish(TOPIC, 50);
-            temporary.from(50 * i).publish(TOPIC, 50).close();
+            temporary.from(50 * i).publish(OTHER_TOPIC, 50).close();
             remote.awaitReceived(50 * (i + 1));
         }
         resident.awaitReceived(1_000);

@@ -48,7 +48,7 @@ class SlowClientTest extends PollingFixture
     @Test
     void shouldSkipMessagesOfStalledClientThatReceivesOnlyLocalMessages()
     {
-        final Client stalled = attach(a, new ClientContext().deliverLocal(true)).stall();
+        final Client stalled = attach(a).stall();
 
         deliver(BACKLOG);
 
@@ -102,6 +102,19 @@ class SlowClientTest extends PollingFixture
     }
 
     @Test
+    void shouldNotWaitForClientBecauseOfItsOwnMessages()
+    {
+        publisher.stall();
+
+        assertEquals(0, deliver(BACKLOG).toSeconds());
+
+        publisher.pollEvery(Duration.ZERO);
+        simulation.run(ofSeconds(1));
+        assertEquals(List.of(), publisher.received);
+        assertEquals(List.of(), publisher.gaps);
+    }
+
+    @Test
     void shouldNeverWaitForClientThatChoosesToSkip()
     {
         final Client skipping = attach(b, new ClientContext().skipWhenSlow(true)).stall();
@@ -141,6 +154,7 @@ class SlowClientTest extends PollingFixture
     private void assertSkips(final Client client)
     {
         awaitError("has kept the log full");
+        awaitError("publishOnly(true)");
         awaitError("must read a quarter of hearsay.logLength");
         client.pollEvery(Duration.ZERO);
         await(() -> client.received.contains(BACKLOG - 1), "the last message");

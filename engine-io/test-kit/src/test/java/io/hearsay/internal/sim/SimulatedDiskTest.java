@@ -226,7 +226,7 @@ class SimulatedDiskTest
         final List<String> messages = new ArrayList<>();
         final int prefix = TOPIC.prefixLength();
         try (GossipClient client = GossipEngine.of(node).newClient(
-            new ClientContext().topics(TOPIC.number()).deliverLocal(true).history(History.inJournal())))
+            new ClientContext().topics(TOPIC.number()).history(History.inJournal())))
         {
             for (int i = 0; i < 100; i++)
             {

@@ -46,7 +46,7 @@ class OrderedBackPressureScenarioTest
         new Traffic(cluster).lengths(200, 600).fromAll(MESSAGES - 1);
 
         cluster.runUntil(
-            () -> cluster.nodes().stream().allMatch((node) -> node.clients().get(1).messages().size() == MESSAGES),
+            () -> cluster.nodes().stream().allMatch((node) -> node.clients().get(1).messages().size() == 2 * MESSAGES),
             20 * SECOND_NS);
         cluster.run(2 * SECOND_NS);
 
@@ -84,7 +84,8 @@ class OrderedBackPressureScenarioTest
             {
                 final long lostCount = client.gaps().stream().mapToLong((gap) -> gap.last() - gap.first() + 1).sum();
                 assertEquals(
-                    other.messages(CounterDescriptor.MESSAGES_PUBLISHED), client.messages().size() + lostCount);
+                    other.messages(CounterDescriptor.MESSAGES_PUBLISHED),
+                    sequences(client, other.nodeId()).size() + lostCount);
             }
         }
         assertEquals(0, cluster.sum(CounterDescriptor.CLIENT_STALLS));
@@ -103,7 +104,8 @@ class OrderedBackPressureScenarioTest
         new Traffic(cluster).lengths(length, length).fromAll(count);
 
         cluster.runUntil(
-            () -> cluster.nodes().stream().allMatch((node) -> node.clients().get(1).messages().size() == count + 1),
+            () -> cluster.nodes().stream()
+                .allMatch((node) -> node.clients().get(1).messages().size() == 2 * (count + 1)),
             20 * SECOND_NS);
 
         assertEquals(0, cluster.sum(CounterDescriptor.GAPS_DECLARED));

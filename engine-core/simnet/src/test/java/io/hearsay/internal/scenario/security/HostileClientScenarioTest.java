@@ -7,6 +7,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.testing.TestPort;
+import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
@@ -16,6 +17,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.ringbuffer.ManyToOneRingBuffer;
 import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -94,6 +97,33 @@ class HostileClientScenarioTest
             corrupt += overwriteRings(seed) ? 1 : 0;
         }
         assertTrue(corrupt > 5, "Too few corrupt rings were detected: " + corrupt);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {PublicationDescriptor.RELIABLE, PublicationDescriptor.POINT_TO_POINT})
+    void shouldRejectFragmentThatChangesTheAddressingOfItsMessage(final int firstFlags)
+    {
+        final SimulatedCluster cluster = cluster(1);
+        final SimulatedNode node = cluster.node(0);
+        cluster.ledger().expectForgeries(node.nodeId());
+        cluster.run(300 * MS_NS);
+        final UnsafeBuffer record = new UnsafeBuffer(new byte[64]);
+
+        for (int i = 0; i < 2; i++)
+        {
+            final int flags = i == 0 ? firstFlags : firstFlags ^ PublicationDescriptor.POINT_TO_POINT;
+            final int fragment = PublicationDescriptor.payloadOffset(flags);
+            record.putInt(PublicationDescriptor.FLAGS_OFFSET, flags | PublicationDescriptor.FRAGMENT);
+            record.putLong(PublicationDescriptor.PAYLOAD_OFFSET, cluster.node(1).nodeId());
+            FragmentFlyweight.putHeader(record, fragment, 0, 8 * i, 16);
+            assertTrue(node.client().publication().write(
+                PublicationDescriptor.MESSAGE_TYPE_ID, record, 0, fragment + FragmentFlyweight.HEADER_LENGTH + 8));
+        }
+        cluster.node(1).client().rate(0);
+        node.client().offer("honest");
+        cluster.run(10 * MS_NS);
+
+        assertEquals(1, node.counter(CounterDescriptor.PUBLICATIONS_REJECTED));
     }
 
     /** Corrupts a client's ring buffers at random, and returns true if the engine disconnected that client. */

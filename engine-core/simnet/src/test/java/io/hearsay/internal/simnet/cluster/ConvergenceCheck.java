@@ -131,8 +131,7 @@ final class ConvergenceCheck
             {
                 final SimulatedNode origin = origins.get(i);
                 final long published = publishedFor(client, origin);
-                final long first =
-                    origin == node && !client.deliversLocal() ? published + 1 : firstRequired(client, origin);
+                final long first = firstRequired(client, origin);
                 final long outstanding = ledger.nextOutstanding(client, origin.nodeId(), first, published);
                 if (outstanding <= published)
                 {
@@ -196,9 +195,11 @@ final class ConvergenceCheck
             final boolean receivesAll = client.attachedNs() == node.startNs() && !client.isPublishOnly() &&
                 !client.deliversLocal() && !client.isClosed() && !client.isDead();
             final long reported = client.lostCount(DeliveryDescriptor.GAP_CAUSE_LOST) + missedCount(client);
-            if (receivesAll && accepted + declared != client.receivedCount() + reported)
+            final long local = cluster.ledger().publishedByOthers(client);
+            if (receivesAll && accepted + local + declared != client.receivedCount() + reported)
             {
-                return node.address() + " accepted " + accepted + " and declared " + declared + " lost, but client " +
+                return node.address() + " accepted " + accepted + " remote and " + local +
+                    " local messages and declared " + declared + " lost, but client " +
                     client.id() + " received " + client.receivedCount() + " messages and gap notifications for " +
                     reported;
             }

@@ -48,7 +48,8 @@ public final class DeliveryLedger
     /** Returns the number of messages that were offered on a node and that a client should receive. */
     public long subscribedCount(final SimulatedClient client, final long nodeId)
     {
-        return client.isPublishOnly() ? 0 : offeredCount(nodeId);
+        return client.isPublishOnly() ? 0 : offeredCount(nodeId) -
+            (omitsOwn(client, nodeId) ? offersOf(nodeId).countByClient.getOrDefault(client.id(), 0L) : 0);
     }
 
     /** Returns the number of messages that a client received from an origin. */
@@ -78,6 +79,41 @@ public final class DeliveryLedger
     {
         final Renewal renewal = renewalOf(id);
         offersOf(renewal.firstId).table.add(renewal.published + sequence, renewal.published + sequence);
+    }
+
+    /** Records that a node used a sequence for a client's broadcast. */
+    void onPublished(final long id, final long sequence, final long clientId)
+    {
+        final Renewal renewal = renewalOf(id);
+        offersOf(renewal.firstId).publishedBy(clientId).add(renewal.published + sequence, renewal.published + sequence);
+    }
+
+    void onOffered(final SimulatedClient client, final int topic, final byte[] payload)
+    {
+        final Offers known = offersOf(client.node().nodeId());
+        final long before = known.count;
+        onOffered(client.node().nodeId(), topic, payload);
+        known.countByClient.merge(client.id(), known.count - before, Long::sum);
+    }
+
+    /** Returns the number of broadcasts that the other clients of a client's node have published. */
+    long publishedByOthers(final SimulatedClient client)
+    {
+        return offersOf(client.node().nodeId()).sequencesByClient.entrySet().stream()
+            .filter((entry) -> entry.getKey() != client.id()).mapToLong((entry) -> entry.getValue().total()).sum();
+    }
+
+    private static boolean omitsOwn(final SimulatedClient client, final long origin)
+    {
+        return !client.deliversLocal() && origin == client.node().nodeId();
+    }
+
+    /** Returns the first sequence from the given one onward that is meant for a client. */
+    private long nextSubscribed(final SimulatedClient client, final long origin, final long sequence)
+    {
+        final Offers known = offersOf(origin);
+        return omitsOwn(client, origin) ?
+            known.publishedBy(client.id()).nextMissing(sequence, known.table) : known.table.nextMissing(sequence);
     }
 
     /** Registers a message on topic 0 from a node that exists only in injected packets. */
@@ -184,8 +220,9 @@ public final class DeliveryLedger
         require(
             !account.gaps.contains(sequence), client, "received a message that was reported as lost", origin, sequence);
         require(
-            client.deliversLocal() || origin != client.node().nodeId(), client,
-            "received a local message without enabling local delivery", origin, sequence);
+            !omitsOwn(client, origin) || !offersOf(origin).publishedBy(client.id()).contains(sequence) &&
+            (hasForgeries(origin) || account.received.total() <= subscribedCount(client, origin)), client,
+            "received its own message without enabling local delivery", origin, sequence);
         final Account order = account(client, message.origin());
         requireOrder(client, order, origin, sequence);
         order.advance(sequence, sequence);
@@ -259,12 +296,11 @@ public final class DeliveryLedger
     long nextOutstanding(final SimulatedClient client, final long origin, final long first, final long last)
     {
         final Account account = account(client, origin);
-        final Offers known = offersOf(origin);
         long sequence = first;
         while (sequence <= last)
         {
             final long next =
-                account.gaps.nextMissing(account.received.nextMissing(known.table.nextMissing(sequence)));
+                account.gaps.nextMissing(account.received.nextMissing(nextSubscribed(client, origin, sequence)));
             if (next == sequence && !client.isPublishOnly())
             {
                 return sequence;
@@ -309,7 +345,7 @@ public final class DeliveryLedger
         known.times.put(sequence, message.publishedMs());
     }
 
-    /** Checks that a client skips only table entries. */
+    /** Checks that a client skips only table entries and its own messages. */
     private void requireOrder(
         final SimulatedClient client, final Account account, final long origin, final long sequence)
     {
@@ -322,7 +358,7 @@ public final class DeliveryLedger
         final String description = "received a message out of order after sequence " + last;
         require(sequence > last, client, description, origin, sequence);
 
-        final long next = offersOf(origin).table.nextMissing(last + 1);
+        final long next = nextSubscribed(client, origin, last + 1);
         require(sequence <= next, client, description, origin, sequence);
     }
 
@@ -381,6 +417,13 @@ public final class DeliveryLedger
         private final SequenceSet table = new SequenceSet();
         private long count;
         private boolean hasForgeries;
+        private final Map<Long, Long> countByClient = new HashMap<>();
+        private final Map<Long, SequenceSet> sequencesByClient = new HashMap<>();
+
+        private SequenceSet publishedBy(final long clientId)
+        {
+            return sequencesByClient.computeIfAbsent(clientId, (key) -> new SequenceSet());
+        }
     }
 
     /** The messages and gap notifications that one client received from one origin. */

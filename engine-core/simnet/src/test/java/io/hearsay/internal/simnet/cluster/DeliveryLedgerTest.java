@@ -1,12 +1,12 @@
 package io.hearsay.internal.simnet.cluster;
 
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Test;
 
 class DeliveryLedgerTest
 {
@@ -65,12 +65,12 @@ class DeliveryLedgerTest
     }
 
     @Test
-    void shouldDetectUnrequestedLocalMessage()
+    void shouldDetectUnrequestedOwnMessage()
     {
         final long localId = client.node().nodeId();
-        ledger.onOffered(localId, 0, new byte[]{1});
+        ledger.onOffered(client, 0, new byte[]{1});
         assertFails(
-            "a local message",
+            "its own message",
             () -> ledger.onReceived(client, new ReceivedMessage(localId, 1, 0, 0, new byte[]{1}, 0)));
     }
 

@@ -552,8 +552,7 @@ public final class SimulatedCluster
 
         private long count()
         {
-            return !client.node().isRunning() || !origin.isRunning() || client.closedReason() != 0 ||
-                origin == client.node() && !client.deliversLocal() ? 0 :
+            return !client.node().isRunning() || !origin.isRunning() || client.closedReason() != 0 ? 0 :
                 ledger.subscribedCount(client, origin.nodeId()) - received();
         }
 

@@ -11,7 +11,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Finds the table messages in one node's log, such as member entries. They use sequences and appear in counters but
- * are not delivered to clients, so the checkers have to account for them.
+ * are not delivered to clients, so the checkers have to account for them. It also tells the ledger which client
+ * published each of the other local broadcasts.
  */
 final class TableTraffic
 {
@@ -55,6 +56,17 @@ final class TableTraffic
                             BatchFlyweight.origin(buffer, batch),
                             BatchFlyweight.firstSequence(buffer, batch) + lastCount);
                     }
+                }
+            }
+            else if (RecordDescriptor.isReleasedBatch(buffer, record) &&
+                counterOf(buffer, record) == CounterDescriptor.MESSAGES_PUBLISHED)
+            {
+                for (; lastCount < BatchFlyweight.count(buffer, batch); lastCount++)
+                {
+                    ledger.onPublished(
+                        BatchFlyweight.origin(buffer, batch),
+                        BatchFlyweight.firstSequence(buffer, batch) + lastCount,
+                        buffer.getLong(record + RecordDescriptor.CLIENT_OFFSET));
                 }
             }
         }

@@ -99,7 +99,7 @@ public final class JournalSource
     JournalReplay open(final ClientContext options, final long endPosition) throws IOException
     {
         return JournalReplay.openUpTo(
-            directory, options.deliverLocal(true).errorHandler(errors), endPosition, this::senderOf);
+            directory, options.errorHandler(errors), endPosition, this::senderOf);
     }
 
     Member senderOf(final long nodeId)

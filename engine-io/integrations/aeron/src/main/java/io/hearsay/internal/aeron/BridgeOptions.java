@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Supplier;
 
 import io.aeron.Aeron;
+import io.hearsay.aeron.Origins;
 import io.hearsay.engine.ClientContext;
 import org.agrona.ErrorHandler;
 
@@ -20,7 +21,7 @@ public record BridgeOptions(
 {
     /** The streams to which the bridge republishes and to which it subscribes, and the rules for republishing. */
     public record Streams(
-        List<StreamMapping> outputs, List<StreamMapping> inputs, boolean awaitsSubscribers, boolean isLocalOnly)
+        List<StreamMapping> outputs, List<StreamMapping> inputs, boolean awaitsSubscribers, Origins origins)
     {
     }
 }

@@ -57,7 +57,7 @@ public final class DefaultAeronBridge implements AeronBridge
             registrations.add(inputs[i].registration);
         }
         republisher = new Republisher(
-            outputs, gossip, options.streams().awaitsSubscribers(), options.streams().isLocalOnly(), counters);
+            outputs, gossip, options.streams().awaitsSubscribers(), options.streams().origins(), counters);
     }
 
     private ErrorHandler errors(final BridgeOptions options)

@@ -3,6 +3,7 @@ package io.hearsay.internal.aeron;
 import io.aeron.Publication;
 import io.aeron.ReservedValueSupplier;
 import io.hearsay.aeron.AeronBridgeCounter;
+import io.hearsay.aeron.Origins;
 import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.MessageHeader;
@@ -18,7 +19,7 @@ final class Republisher implements ControlledMessageHandler, ReservedValueSuppli
     private final Int2ObjectHashMap<OutboundStream> streams;
     private final GossipClient gossip;
     private final boolean awaitsSubscribers;
-    private final boolean isLocalOnly;
+    private final Origins origins;
     private final BridgeCounters counters;
     private long mark;
 
@@ -26,13 +27,13 @@ final class Republisher implements ControlledMessageHandler, ReservedValueSuppli
         final Int2ObjectHashMap<OutboundStream> streams,
         final GossipClient gossip,
         final boolean awaitsSubscribers,
-        final boolean isLocalOnly,
+        final Origins origins,
         final BridgeCounters counters)
     {
         this.streams = streams;
         this.gossip = gossip;
         this.awaitsSubscribers = awaitsSubscribers;
-        this.isLocalOnly = isLocalOnly;
+        this.origins = origins;
         this.counters = counters;
     }
 
@@ -45,7 +46,8 @@ final class Republisher implements ControlledMessageHandler, ReservedValueSuppli
     public Action onMessage(final DirectBuffer payload, final int offset, final int length, final MessageHeader header)
     {
         final OutboundStream stream = streams.get(header.topic());
-        if (stream == null || isLocalOnly && !header.isLocal() || header.isPointToPoint())
+        final boolean isExcluded = origins == (header.isLocal() ? Origins.REMOTE : Origins.LOCAL);
+        if (stream == null || isExcluded || header.isPointToPoint())
         {
             counters.increment(AeronBridgeCounter.FILTERED);
             return Action.CONTINUE;
