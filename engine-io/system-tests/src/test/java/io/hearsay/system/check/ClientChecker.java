@@ -76,7 +76,6 @@ record ClientChecker(History history, ClientHistory client, Consumer<Violation> 
         history.operations.stream()
             .filter(message -> message.nodeId() != 0 && message.key().equals(Subscriber.EVENTS))
             .filter(message -> life.covers(message.startNs(), message.startNs()))
-            .filter(message -> client.mode() == Mode.TYPED || !client.engines().contains(message.node()))
             .filter(message -> isLost(message, timesByStream.getOrDefault(message.nodeId(), new TreeMap<>()), gaps))
             .forEach(message -> report(Rule.CLIENT_SILENT_LOSS, message.startNs(), message, "got no report either"));
     }
