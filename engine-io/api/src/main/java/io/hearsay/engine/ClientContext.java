@@ -326,9 +326,7 @@ public final class ClientContext
     /**
      * Returns the value of the {@link #deliverLocal} option.
      *
-     * @return true if the client receives the broadcasts that it has published itself. It always receives those of
-     * the engine's other clients. The journal does not record which client published a message, so a client with a
-     * journal {@link #history} receives its own broadcasts regardless of this option.
+     * @return true if the client receives the broadcasts that it has published itself.
      */
     public boolean deliversLocal()
     {
