@@ -16,7 +16,29 @@ final class Log
 
     static void error(final String name, final String message, final Throwable error)
     {
-        System.getLogger(name)
-            .log(error instanceof Warning warning ? warning.code().level() : System.Logger.Level.ERROR, message, error);
+        final System.Logger logger = System.getLogger(name);
+        final System.Logger.Level level =
+            error instanceof Warning warning ? warning.code().level() : System.Logger.Level.ERROR;
+        logger.log(level, message, error);
+
+        // The shutdown hook of java.util.logging removes all handlers while an application's hook closes the node.
+        if (logger.isLoggable(level) && isJvmShuttingDown())
+        {
+            System.err.println(name + " " + level + ": " + message);
+        }
+    }
+
+    private static boolean isJvmShuttingDown()
+    {
+        try
+        {
+            // A hook runs only during the shutdown, so this call never removes a hook.
+            Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
+            return false;
+        }
+        catch (final IllegalStateException | SecurityException ex)
+        {
+            return ex instanceof IllegalStateException;
+        }
     }
 }
