@@ -15,8 +15,8 @@ module io.hearsay.core
         io.hearsay.test;
     exports io.hearsay.internal.core.rings to io.hearsay, io.hearsay.cli, io.hearsay.runtime;
     exports io.hearsay.internal.core.spi to
-        io.hearsay, io.hearsay.cache, io.hearsay.crypto, io.hearsay.runtime, io.hearsay.simnet, io.hearsay.spring,
-        io.hearsay.test;
+        io.hearsay, io.hearsay.cache, io.hearsay.cli, io.hearsay.crypto, io.hearsay.runtime, io.hearsay.simnet,
+        io.hearsay.spring, io.hearsay.test;
     exports io.hearsay.internal.core.table to io.hearsay, io.hearsay.cli, io.hearsay.runtime;
     exports io.hearsay.internal.core.wire to
         io.hearsay, io.hearsay.cache, io.hearsay.cli, io.hearsay.crypto, io.hearsay.monitoring, io.hearsay.runtime,

@@ -6,13 +6,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-import org.agrona.ErrorHandler;
+import io.hearsay.internal.core.spi.EventLog;
 
 /**
- * Prints each error on one line. A repeated error is printed at most once per minute, with the number of suppressed
- * repetitions. This class is thread-safe.
+ * Prints each error and event on one line. A repeated error is printed at most once per minute, with the number of
+ * suppressed repetitions. This class is thread-safe.
  */
-final class ErrorPrinter implements ErrorHandler
+final class ErrorPrinter implements EventLog
 {
     private static final long INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_TEXTS = 64;
@@ -43,6 +43,12 @@ final class ErrorPrinter implements ErrorHandler
     {
         this.err = err;
         this.nanoClock = nanoClock;
+    }
+
+    @Override
+    public void onEvent(final String message)
+    {
+        Terminal.report(err, SafeText.line(message));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.hearsay.internal.cli;
 
 import java.io.StringWriter;
 
+import io.hearsay.internal.core.spi.EventLog;
 import org.junit.jupiter.api.Test;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MINUTE_NS;
@@ -32,6 +33,13 @@ class ErrorPrinterTest
             hearsay: java.lang.IllegalStateException (49 repetitions suppressed)
             """,
             errors.toString());
+    }
+
+    @Test
+    void shouldPrintEventsInTheFormatOfErrors()
+    {
+        EventLog.log(printer, "Admitted\na");
+        assertEquals("hearsay: Admitted a\n", errors.toString());
     }
 
     @Test
