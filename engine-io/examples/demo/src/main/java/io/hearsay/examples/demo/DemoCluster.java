@@ -15,6 +15,7 @@ import java.util.function.LongSupplier;
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.crypto.keys.KeyFile;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
@@ -70,7 +71,7 @@ final class DemoCluster implements AutoCloseable
             .bind("127.0.0.1:0")
             .nodeName("demo-" + ProcessHandle.current().pid() + "-" + number)
             .keyFile(keyFile)
-            .errorHandler(errors::add);
+            .errorHandler(this::onError);
     }
 
     List<GossipEngine> launch(final int count) throws IOException
@@ -94,9 +95,13 @@ final class DemoCluster implements AutoCloseable
         return resource;
     }
 
+    /** Fails the demo, except for warnings such as back pressure, which is normal on a busy machine. */
     void onError(final Throwable error)
     {
-        errors.add(error);
+        if (!(error instanceof Warning warning && warning.code().level() == System.Logger.Level.WARNING))
+        {
+            errors.add(error);
+        }
     }
 
     void await(final BooleanSupplier condition, final String failure)
