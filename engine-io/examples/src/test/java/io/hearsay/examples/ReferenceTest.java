@@ -84,6 +84,18 @@ class ReferenceTest
         }
     }
 
+    @Test
+    void shouldDescribeEveryAlertInTheOperationsGuide()
+    {
+        assertEquals(alerts("alerts.yml", "alert: (\\w+)"), alerts("OPERATIONS.md", "\n\\| `(Hearsay\\w+)`"));
+    }
+
+    private static List<String> alerts(final String file, final String pattern)
+    {
+        return Pattern.compile(pattern).matcher(Documents.read(REFERENCE.resolveSibling(file))).results()
+            .map(match -> match.group(1)).sorted().toList();
+    }
+
     private static List<String> options(final boolean isSupported)
     {
         return Stream.concat(
