@@ -230,12 +230,12 @@ record ClientChecker(History history, ClientHistory client, Consumer<Violation> 
             dueNs(absence.endNs(), Timeouts.SECOND_NS) >= deadlineNs);
     }
 
-    /** Returns the periods from the stop of each engine until the start of its successor. */
+    /** Returns the periods from the stop of each engine until its successor has started. */
     private Stream<Interval> downtimes()
     {
         final List<NodeHistory> engines = client.engines();
         return IntStream.range(0, engines.size()).filter(i -> !engines.get(i).isRunning()).mapToObj(i -> new Interval(
-            engines.get(i).stopNs(), i + 1 < engines.size() ? engines.get(i + 1).startNs() : history.endNs()));
+            engines.get(i).stopNs(), i + 1 < engines.size() ? engines.get(i + 1).startedNs() : history.endNs()));
     }
 
     private List<Interval> enginePauses()

@@ -95,6 +95,7 @@ public final class NodeHistory
     private final Faults faults;
     private final String name;
     private final long startNs;
+    private long startedNs;
     private final Setup setup;
     private final Set<Long> nodeIds = new HashSet<>();
     /** The time of the last hit of each cache entry, by key and load time. */
@@ -112,6 +113,7 @@ public final class NodeHistory
         this.faults = faults;
         this.name = name;
         this.startNs = startNs;
+        startedNs = startNs;
         this.setup = setup;
     }
 
@@ -231,6 +233,17 @@ public final class NodeHistory
     public long startNs()
     {
         return startNs;
+    }
+
+    /** Records the return of <code>start()</code>, which takes time only in a real process. */
+    public void onStarted(final long nowNs)
+    {
+        startedNs = nowNs;
+    }
+
+    public long startedNs()
+    {
+        return startedNs;
     }
 
     public long stopNs()

@@ -135,7 +135,8 @@ final class Deployment implements AutoCloseable
         {
             clients.onEngineStarted(current[host]);
         }
-        log(current[host] + " has started on host " + host);
+        final NodeHistory node = current[host].history();
+        log(node + " has started on host " + host + " in " + History.format(node.startedNs() - node.startNs()));
         return current[host];
     }
 

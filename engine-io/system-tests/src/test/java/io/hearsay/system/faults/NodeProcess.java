@@ -25,6 +25,7 @@ final class NodeProcess extends ChildProcess
     {
         super("n" + cluster.nodes.size(), directory, launcher, options, Workload.class, seed);
         history = cluster.addNode(toString(), Long.parseLong(nextResponse()), setup);
+        history.onStarted(RealTime.nowNs());
     }
 
     NodeHistory history()
