@@ -131,7 +131,7 @@ final class LagLimit
         final Sync next = switch (progress.sync())
         {
             case IN_SYNC, CATCHING_UP, REQUIRED ->
-                roundNs > maxLagNs && mayDropMember() ? Sync.LAGGING : isShort ? Sync.IN_SYNC : progress.sync();
+                roundNs > maxLagNs && mayDrop(progress) ? Sync.LAGGING : isShort ? Sync.IN_SYNC : progress.sync();
             case LAGGING -> laggingCount > maxLaggingCount() ? Sync.REQUIRED :
                 nowNs - progress.setbackNs() >= maxLagNs && !progress.isBehind() ? Sync.IN_SYNC : Sync.LAGGING;
         };
@@ -145,6 +145,24 @@ final class LagLimit
         final boolean needsNotice = maxLagNs > 0 && (!progress.isInSync() || lagNs > maxLagNs / 2 && mayDropMember());
         progress.noticeDueNs(
             !needsNotice ? CycleClock.NEVER : progress.noticeDueNs() == CycleClock.NEVER ? 0 : progress.noticeDueNs());
+    }
+
+    private boolean mayDrop(final PeerProgress candidate)
+    {
+        if (!mayDropMember())
+        {
+            return false;
+        }
+
+        // A member that has never acknowledged may be unreachable, so it does not help to outvote another member.
+        final ArrayList<Peer> members = stream.members();
+        int voterCount = 0;
+        for (int i = 0; i < members.size(); i++)
+        {
+            final PeerProgress progress = members.get(i).broadcastProgress();
+            voterCount += progress.acked() >= 0 || progress.isLagging() || progress == candidate ? 1 : 0;
+        }
+        return laggingCount < voterCount - Quorum.majorityOf(voterCount);
     }
 
     /** Returns true if the messages that only this member is missing take about half of the stream's log share. */

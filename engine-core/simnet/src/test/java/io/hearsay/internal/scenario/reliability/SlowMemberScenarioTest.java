@@ -234,6 +234,25 @@ class SlowMemberScenarioTest
     }
 
     @Test
+    void shouldNotFormMajorityWithNewMemberThatHasNeverAcknowledged()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(1).set(EngineOption.MAX_LAG, 100 * MS_NS).start(4);
+        cluster.awaitMembers().run(2 * SECOND_NS);
+        final SimulatedNode publisher = cluster.node(0);
+        cluster.node(2).pause(4 * SECOND_NS);
+        cluster.node(3).pause(4 * SECOND_NS);
+        publisher.client().offer("reaches half of the nodes");
+        cluster.run(2 * SECOND_NS);
+
+        cluster.network().block(publisher.address(), cluster.add().address());
+        cluster.discoverAll();
+        cluster.run(SECOND_NS);
+
+        assertFalse(publisher.client().isConfirmed());
+        cluster.runUntil(publisher.client()::isConfirmed, 3 * SECOND_NS);
+    }
+
+    @Test
     void shouldNotFloodThinLinkWithMulticast()
     {
         final SteadyLoad load = new Layout(4, 0, 1, 1, 1).start(new SimulatedCluster(1)
