@@ -14,6 +14,7 @@ import java.util.function.Predicate;
 record IsolationChecker(History history, Consumer<Violation> report)
 {
     private static final long LIMIT_NS = Timeouts.SECOND_NS;
+    private static final long DISK_TIMEOUT_NS = 3 * Timeouts.SECOND_NS;
 
     void check()
     {
@@ -84,6 +85,7 @@ record IsolationChecker(History history, Consumer<Violation> report)
             .addFallback(Excuse.DELAY_MEMBER_STARVED, () ->
                 history.nodes.stream().anyMatch(member -> history.faults.isStarved(member, period)))
             .addFallback(Excuse.DELAY_PROBING_FAILED_MEMBER, () -> mayProbeFailedMemberAlone(node, period))
+            .addFallback(Excuse.DELAY_ONLY_MEMBER_AWAITS_DISK, () -> awaitsHungDiskAlone(node, period))
             .accept())
         {
             report(Rule.SLOW_RECEIPT, node, operation, period);
@@ -97,6 +99,14 @@ record IsolationChecker(History history, Consumer<Violation> report)
             history.nodes.stream().anyMatch(member -> member.killedNs() < node.startNs()) &&
             history.nodes.stream().noneMatch(member ->
             member != node && member.startNs() < period.startNs() && member.stopNs() > period.endNs());
+    }
+
+    /** The receipts of the only member wait for its journal, until the disk responds or is reported as hung. */
+    private boolean awaitsHungDiskAlone(final NodeHistory node, final Interval period)
+    {
+        final Interval waiting = Interval.at(period.endNs() - LIMIT_NS);
+        return period.lengthNs() <= DISK_TIMEOUT_NS + LIMIT_NS && history.membersOf(node, waiting).isEmpty() &&
+            history.faults.has(node, Fault.Kind.HUNG_DISK, waiting);
     }
 
     /** Returns the excuses that deliveries, responses and receipts share. */
