@@ -22,7 +22,8 @@ public final class EngineClock implements NanoClock, EpochMicroClock
     private static final long SAMPLE_INTERVAL_NS = 9_973_000L;
     private static final int SAMPLES = 100;
     private static final int FIRST_SAMPLES = 20_000;
-    private static final long MAX_DRIFT_MS = 500;
+    /** Clients compute expiry deadlines from the system clock, so any difference from it changes a time to live. */
+    private static final long MAX_DRIFT_MS = 50;
 
     private final LongSupplier nanoSource;
     private final LongSupplier milliSource;

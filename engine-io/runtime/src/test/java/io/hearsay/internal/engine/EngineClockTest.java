@@ -79,7 +79,7 @@ class EngineClockTest
     void shouldApplyClockStepInNextCycle()
     {
         run(2 * SECOND_NS, 100);
-        for (final long stepUs : new long[]{-3_600_000_000L, 7_200_000_000L, -1_000_000, 1_000_000})
+        for (final long stepUs : new long[]{-3_600_000_000L, 7_200_000_000L, -1_000_000, 1_000_000, 60_000, -60_000})
         {
             epochUs += stepUs;
             clock.update();
