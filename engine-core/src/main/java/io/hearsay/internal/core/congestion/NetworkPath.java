@@ -34,6 +34,9 @@ public final class NetworkPath
     /** A queue counts as congestion if it is this long for this long. */
     private static final long STANDING_QUEUE_NS = 100_000_000L;
 
+    /** Packets also wait until an overloaded peer runs again, and a smaller window does not shorten that wait. */
+    private static final long OVERLOADED_QUEUE_NS = 500_000_000L;
+
     private static final long CONGESTED_QUEUEING_NS = 20_000_000L;
     /** A smaller window ignores queueing delay, so that it is not starved by traffic that only reacts to loss. */
     private static final int MIN_QUEUED_WINDOW = 32 * 1024;
@@ -59,6 +62,7 @@ public final class NetworkPath
     private long responseWaitingNs = Long.MIN_VALUE / 2;
     private boolean wasResponseLast;
     private boolean isResponsive = true;
+    private boolean isPeerOverloaded;
     private long largestAcked;
     private long queuedSinceNs;
 
@@ -122,6 +126,17 @@ public final class NetworkPath
     public boolean isCongested()
     {
         return rtt.queueingNs() > CONGESTED_QUEUEING_NS;
+    }
+
+    /** Returns true if the peer's latest ACK reported a shortage of CPU time. */
+    public boolean isPeerOverloaded()
+    {
+        return isPeerOverloaded;
+    }
+
+    public void isPeerOverloaded(final boolean isOverloaded)
+    {
+        isPeerOverloaded = isOverloaded;
     }
 
     public int inFlight()
@@ -329,7 +344,8 @@ public final class NetworkPath
      */
     private void detectStandingQueue(final long queueingNs, final long sentNs, final long nowNs)
     {
-        queuedSinceNs = queueingNs < STANDING_QUEUE_NS ? 0 : queuedSinceNs == 0 ? nowNs : queuedSinceNs;
+        final long limitNs = isPeerOverloaded ? OVERLOADED_QUEUE_NS : STANDING_QUEUE_NS;
+        queuedSinceNs = queueingNs < limitNs ? 0 : queuedSinceNs == 0 ? nowNs : queuedSinceNs;
         if (queuedSinceNs != 0 && nowNs - queuedSinceNs >= STANDING_QUEUE_NS &&
             congestion.window() > MIN_QUEUED_WINDOW)
         {

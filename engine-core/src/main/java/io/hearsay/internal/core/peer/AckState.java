@@ -22,7 +22,6 @@ public final class AckState
     private boolean isQueued;
     private PendingAck pending = PendingAck.NONE;
     private boolean isWindowClosed;
-    private boolean isPeerOverloaded;
 
     /** The constants are in ascending order of urgency. */
     private enum PendingAck
@@ -152,16 +151,5 @@ public final class AckState
     public void isQueued(final boolean value)
     {
         isQueued = value;
-    }
-
-    /** Returns true if the peer's latest ACK reported a shortage of CPU time. */
-    public boolean isPeerOverloaded()
-    {
-        return isPeerOverloaded;
-    }
-
-    public void isPeerOverloaded(final boolean isOverloaded)
-    {
-        isPeerOverloaded = isOverloaded;
     }
 }

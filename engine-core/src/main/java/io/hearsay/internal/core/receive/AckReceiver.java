@@ -87,7 +87,7 @@ public final class AckReceiver
         {
             return true;
         }
-        peer.acks().isPeerOverloaded(packet.isOverloaded);
+        peer.path().isPeerOverloaded(packet.isOverloaded);
         final NetworkPath path = peer.path();
         final int inFlight = path.inFlight();
         final int delivered = path.delivered();

@@ -90,8 +90,10 @@ final class BacklogLimit
         }
         else
         {
-            final double rate = Math.max(MIN_RATE, rateOf(slowest.path()));
-            final double draining = limit - released + drainRate(slowest, pace, rate, retained) * (nowNs - updatedNs);
+            final double measured = rateOf(slowest.path(), pace, nowNs);
+            final double rate = Math.max(MIN_RATE, measured);
+            final double draining =
+                limit - released + drainRate(slowest, pace, measured, retained) * (nowNs - updatedNs);
             limit = Math.max(target(slowest, pace, rate, nowNs), Math.min(draining, retained + rate * BURST_NS));
         }
         updatedNs = nowNs;
@@ -105,7 +107,7 @@ final class BacklogLimit
         {
             return Pace.UNLIMITED;
         }
-        if (member.acks().isPeerOverloaded() && nowNs - member.path().ackedNs() < LINGER_NS)
+        if (member.path().isPeerOverloaded() && nowNs - member.path().ackedNs() < LINGER_NS)
         {
             return Pace.STARVED;
         }
@@ -128,20 +130,29 @@ final class BacklogLimit
         return progress.isTrailing() || rtt.hasSample() && rtt.timeoutNs() - 2 * rtt.minNs() > SLOW_TIMEOUT_NS;
     }
 
-    private double rateOf(final NetworkPath path)
+    private double rateOf(final NetworkPath path, final Pace pace, final long nowNs)
     {
+        final long previousNs = Math.min(previousIntervalNs, 2 * BACKLOG_NS);
+        if (pace == Pace.STARVED)
+        {
+            // The member's silences are part of its pace, so the current one counts too.
+            return (previousRate * previousNs + intervalLength) /
+                (previousNs + Math.max(BACKLOG_NS, nowNs - intervalStartNs));
+        }
+
         // A link that has just become slow shows its new rate in its window and its RTT first.
         final double windowRate =
             path.isCongested() ? (double)path.congestionWindow() / path.rtt().smoothedNs() : Double.MAX_VALUE;
-        final double currentRate = (double)intervalLength / Math.min(previousIntervalNs, 2 * BACKLOG_NS);
+        final double currentRate = (double)intervalLength / previousNs;
         return Math.min(windowRate, Math.max(previousRate, currentRate));
     }
 
     /** Returns the rate at which publishing continues while the backlog is above its target. */
-    private double drainRate(final Peer member, final Pace pace, final double rate, final long retained)
+    private static double drainRate(final Peer member, final Pace pace, final double measured, final long retained)
     {
+        final double rate = Math.max(MIN_RATE, measured);
         final boolean isUrgent = member.broadcastProgress().isInSync() && retained > rate * URGENT_NS;
-        return Math.max(pace == Pace.CONGESTED ? 0 : MIN_RATE / 2, isUrgent ? rateOf(member.path()) / 5 : rate / 2);
+        return Math.max(pace == Pace.CONGESTED ? 0 : MIN_RATE / 2, isUrgent ? measured / 5 : rate / 2);
     }
 
     private double target(final Peer member, final Pace pace, final double rate, final long nowNs)
@@ -151,7 +162,6 @@ final class BacklogLimit
         // The window may be outdated, or belong to a fast member while the slow one has briefly caught up.
         final long window = Math.min(
             member.path().congestionWindow(), nowNs - trailedNs < LINGER_NS ? MAX_TRAILING_WINDOW : Long.MAX_VALUE);
-        return pace == Pace.STARVED ?
-            Math.max(window, rate * Math.max(backlogNs, waitingNs)) : window + rate * (backlogNs + waitingNs);
+        return pace == Pace.STARVED ? Math.max(window, rate * backlogNs) : window + rate * (backlogNs + waitingNs);
     }
 }

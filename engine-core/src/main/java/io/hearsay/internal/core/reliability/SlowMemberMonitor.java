@@ -174,9 +174,9 @@ public final class SlowMemberMonitor
         {
             show(LimitCause.READER, suspect.id(), topic);
         }
-        else if (suspect.acks().isPeerOverloaded() || clock.isOverloaded() && sharedNs > MAX_LEAD_NS)
+        else if (suspect.path().isPeerOverloaded() || clock.isOverloaded() && sharedNs > MAX_LEAD_NS)
         {
-            show(LimitCause.CPU, suspect.acks().isPeerOverloaded() ? suspect.id() : localNode.id(), topic);
+            show(LimitCause.CPU, suspect.path().isPeerOverloaded() ? suspect.id() : localNode.id(), topic);
         }
         else
         {

@@ -247,6 +247,20 @@ class NetworkPathTest
     }
 
     @Test
+    void shouldNotMistakeTheSchedulingDelayOfAnOverloadedPeerForAQueue()
+    {
+        IntStream.of(10, 20, 40).forEach(this::roundTrip);
+        final long window = path.congestionWindow();
+        path.isPeerOverloaded(true);
+
+        IntStream.range(0, 5).forEach(i -> roundTrip(1, SECOND_NS / 4));
+        assertEquals(window, path.congestionWindow());
+
+        IntStream.range(0, 2).forEach(i -> roundTrip(1, SECOND_NS));
+        assertEquals(window / 2, path.congestionWindow());
+    }
+
+    @Test
     void shouldNotLetQueueingPostponeTheTimeoutOfASilentPath()
     {
         roundTrip(1);

@@ -52,7 +52,7 @@ class SlowMemberMonitorTest
     @Test
     void shouldShowTheCauseOnlyWhileItLasts()
     {
-        slow.acks().isPeerOverloaded(true);
+        slow.path().isPeerOverloaded(true);
         limit(slow, false, 4_000);
         assertEquals(LimitCause.CPU, LimitCause.of(fixture.count(CounterDescriptor.LIMIT_CAUSE)));
 
