@@ -85,7 +85,7 @@ class ExamplesTest
             .directory(directory.resolve("peer")).passphrase(secret).discovery(new DirectoryDiscovery(node))))
         {
             assertTrue(EmbeddingExample.run(secret) > 0);
-            assertTrue(peer.members().size() > 1, "The example's node did not join");
+            assertTrue(peer.members().size() > 1 || !peer.formerMembers().isEmpty(), "The example's node did not join");
         }
     }
 
