@@ -18,7 +18,7 @@ import org.agrona.collections.LongArrayList;
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 
 /**
- * Publishes at a fixed rate in a cluster of 1 Gbit/s hosts with logs of the default length, and measures what the
+ * Publishes at a fixed rate in a cluster of 1 Gbit/s hosts with default logs and sockets, and measures what the
  * healthy members observe. The publishers have the lowest indexes, and the faulty members the highest.
  */
 final class SteadyLoad
@@ -56,7 +56,12 @@ final class SteadyLoad
             .discardMessages().start(size).awaitMembers();
         this.publisherCount = publisherCount;
         healthyCount = size - faultyCount;
-        cluster.nodes().forEach((node) -> cluster.network().limitHost(node.address(), FAST_LINK));
+        final int socketLength = new Settings().getInt(EngineOption.SOCKET_BUFFER_LENGTH);
+        for (final SimulatedNode node : cluster.nodes())
+        {
+            cluster.network().limitHost(node.address(), FAST_LINK);
+            node.transport().receiveCapacity(socketLength / node.transport().maxDatagramLength());
+        }
     }
 
     List<SimulatedNode> faulty()
