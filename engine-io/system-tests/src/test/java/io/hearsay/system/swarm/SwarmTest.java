@@ -90,6 +90,8 @@ class SwarmTest
         "895262, the checker rejected the warning of a cluster that had formed during a partition",
         "895989, the checker rejected the cache bypass of a starved node with maxLag",
         "895858, the checker expected a restarted node to fetch messages from a partitioned publisher",
+        "950236, the checker attributed the holes of a crashed publisher to maxLag",
+        "951447, the checker attributed the gaps of a former node ID to maxLag",
         "604823, advertisements flooded a starved member",
         "500474, a restart repeated messages for the faster of two listeners",
         "500607, a loss failed the receipts of later evicted messages",
