@@ -362,6 +362,7 @@ public final class History
         return minMembers > 1 && 1 + nodes.stream()
             .filter(member -> member != node && member.stopNs() > period.endNs())
             .filter(member -> node.presenceOf(member).stream().anyMatch(p -> p.covers(period.startNs(), untilNs)))
+            .filter(member -> member.formerIds.isEmpty() || !faults.has(member, Fault.Kind.CLOCK_STEP, period))
             .filter(member -> !isUnreachable(node, member, period, Timeouts.PEER_NS)).count() < minMembers;
     }
 
