@@ -9,7 +9,7 @@ import org.agrona.DirectBuffer;
 /** Reads the clocks of other nodes, to which the deadlines in their table entries refer. */
 public record PeerClocks(CycleClock clock, PeerTable peers)
 {
-    private static final long MAX_LEAD_US = 1_000_000;
+    private static final long MAX_DIFFERENCE_US = 1_000_000;
 
     /**
      * Returns the current time of a batch's publisher in microseconds since the epoch. A publisher that is not a peer
@@ -22,10 +22,13 @@ public record PeerClocks(CycleClock clock, PeerTable peers)
         return Math.max(nowUs, BatchFlyweight.publishedMs(buffer, batch) * 1_000);
     }
 
-    /** Returns true if a batch's publisher is not a peer, and the batch shows that its clock is ahead of this node. */
+    /**
+     * Returns true if a batch's publisher is not a peer, and its clock may differ from this node's clock. An old batch
+     * cannot be distinguished from a batch whose publisher's clock is behind.
+     */
     boolean isUnknown(final long publisherId, final DirectBuffer buffer, final int batch)
     {
-        if (BatchFlyweight.publishedMs(buffer, batch) * 1_000 <= clock.nowUs() + MAX_LEAD_US)
+        if (Math.abs(BatchFlyweight.publishedMs(buffer, batch) * 1_000 - clock.nowUs()) <= MAX_DIFFERENCE_US)
         {
             return false;
         }
