@@ -186,6 +186,10 @@ class CaffeineParityTest
         };
         assertSame(
             failure, assertThrows(Cache.ValueRetrievalException.class, () -> cache.get("key", failing)).getCause());
+        if (!application.getBeansOfType(CaffeineCacheManager.class).isEmpty())
+        {
+            cache.evict("key"); // Caffeine's executor may remove the failed load after the caller has returned.
+        }
         response.completeExceptionally(failure);
         assertSame(failure, assertThrows(IllegalStateException.class, () -> service.mono("key").block()));
 
