@@ -186,7 +186,7 @@ class CaffeineParityTest
         };
         assertSame(
             failure, assertThrows(Cache.ValueRetrievalException.class, () -> cache.get("key", failing)).getCause());
-        if (!application.getBeansOfType(CaffeineCacheManager.class).isEmpty())
+        if (application.getBeansOfType(HearsayCacheManager.class).isEmpty())
         {
             cache.evict("key"); // Caffeine's executor may remove the failed load after the caller has returned.
         }
