@@ -167,12 +167,13 @@ public final class MemberList implements MemberSource
         return hasLeft(member.id()) ? State.LEFT : State.FAILED;
     }
 
-    /** Returns true if a node has notified this node of its departure, or {@link #isReportedLeft} applies. */
+    /** Returns true if a node has notified this node of its departure, or its record shows or showed one. */
     boolean hasLeft(final long id)
     {
         final Peer peer = peers.find(id);
         final KnownMember member = registry.find(id);
-        return peer != null && peer.hasDeparted() || member != null && isReportedLeft(member);
+        return peer != null && peer.hasDeparted() ||
+            (member == null ? registry.remembersDeparture(id) : isReportedLeft(member));
     }
 
     /** Returns true if a member's record shows a departure or its certificate has been revoked. */

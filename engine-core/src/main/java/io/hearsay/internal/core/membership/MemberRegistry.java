@@ -6,8 +6,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 import io.hearsay.internal.core.hash.SecretHash;
 import io.hearsay.internal.core.hash.Sha256Digest;
@@ -25,11 +27,15 @@ import static io.hearsay.internal.core.wire.RangeFlyweight.MEMBER_BUCKET_COUNT;
 public final class MemberRegistry
 {
     static final int MAX_FORMER_MEMBERS = 1_024;
+    static final int MAX_DEPARTED_IDS = 4_096;
 
     private final Long2ObjectHashMap<KnownMember> memberById = new Long2ObjectHashMap<>();
     private final ArrayList<KnownMember> members = new ArrayList<>();
     private final long[] digests = new long[MEMBER_BUCKET_COUNT];
     private final MessageDigest sha256 = Sha256Digest.create();
+
+    /** The departed members whose records were discarded, oldest first. A peer may still supply their streams. */
+    private final Set<Long> departedIds = new LinkedHashSet<>();
     private int currentCount;
 
     static int bucket(final long nodeId)
@@ -104,6 +110,10 @@ public final class MemberRegistry
     {
         final KnownMember member = findOrCreate(id);
         member.register(nowNs, aliveNs);
+        if (departedIds.remove(id))
+        {
+            member.markLeft(nowNs);
+        }
         members.add(member);
         return member;
     }
@@ -112,8 +122,18 @@ public final class MemberRegistry
     {
         setCurrent(member, false);
         members.remove(member);
+        if (member.isMarkedLeft() && departedIds.add(member.id()) && departedIds.size() > MAX_DEPARTED_IDS)
+        {
+            departedIds.remove(departedIds.iterator().next());
+        }
         member.unregister();
         removeIfUnused(member);
+    }
+
+    /** Returns true if a member is no longer registered, and its discarded record showed a departure. */
+    boolean remembersDeparture(final long id)
+    {
+        return departedIds.contains(id);
     }
 
     void removeIfUnused(final KnownMember member)

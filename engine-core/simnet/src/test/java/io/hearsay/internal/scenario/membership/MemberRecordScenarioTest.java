@@ -6,6 +6,7 @@ import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.hash.SecretHash;
+import io.hearsay.internal.core.membership.Members;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.testing.TestMembers;
@@ -181,6 +182,29 @@ class MemberRecordScenarioTest
         assertEquals(List.of(List.of()), cluster.node(0).agent().members().entries().stream()
             .filter((entry) -> entry.get(MemberEntry.NAME).equals("node-2")).map(MemberEntry::unreachable).toList());
         assertTrue(hasMembers(2));
+    }
+
+    @Test
+    void shouldRememberDepartureAfterDiscardingTheRecord()
+    {
+        joinThroughSeed(2);
+        final Members members = cluster.node(0).agent().members();
+        final byte[] description = TestMembers.entry("old", cluster.node(1).address()).value();
+        for (int id = 1; id <= 4_097; id++)
+        {
+            members.onRecord(id, 1, description, 60 * SECOND_NS, true);
+            cluster.run(MS_NS);
+        }
+        cluster.run(SECOND_NS);
+        assertEquals(List.of("node-0", "node-1"), names(cluster.node(0)));
+        assertFalse(members.hasLeft(1), "The number of remembered departures must be bounded");
+        assertTrue(members.hasLeft(2));
+
+        // The first message of the member's stream describes it as live.
+        members.onRecord(2, 1, description, 0, false);
+
+        assertTrue(members.hasLeft(2));
+        assertEquals(2, members.registry().currentCount());
     }
 
     @ParameterizedTest
