@@ -57,9 +57,11 @@ public final class EntryReceiver
     {
         final boolean isByPublisher =
             length >= EntryFlyweight.HEADER_LENGTH && EntryFlyweight.writer(buffer, entry) == publisherId;
-        if (isByPublisher && isClockUnknown && EntryFlyweight.hasExpiry(buffer, entry))
+        if (isByPublisher && isClockUnknown && EntryFlyweight.hasExpiry(buffer, entry) &&
+            !replica.covers(publisherId, EntryFlyweight.counter(buffer, entry)))
         {
             // The entry may have expired already. A sync supplies it with a deadline on the clock of a peer.
+            health.onLeftToSync(publisherId, EntryFlyweight.counter(buffer, entry));
             hasRejected = true;
             return;
         }
