@@ -292,7 +292,7 @@ final class ClientPublication implements ControlledMessageHandler
             isPointToPoint && !isAbsent ? publisher.streamTo(localNode.id(), destination) : localNode.origin();
         if (isAbsent || isPointToPoint && publisher.isBlockedByFailedPeer(stream))
         {
-            return publisher.reportUndeliverable(clientId, destination) ? skip() : onBackPressure(false);
+            return publisher.reportUndeliverable(clientId, destination, topic) ? skip() : onBackPressure(false);
         }
 
         final boolean isBestEffort = !isPointToPoint && (flags & PublicationDescriptor.BEST_EFFORT) != 0;
@@ -380,7 +380,7 @@ final class ClientPublication implements ControlledMessageHandler
         if (fragmented.isUndeliverable() || isPointToPoint &&
             (offset == 0 && topology.isAbsent(destination) || publisher.isBlockedByFailedPeer(fragmented.stream())))
         {
-            if (!fragmented.isUndeliverable() && !publisher.reportUndeliverable(clientId, destination))
+            if (!fragmented.isUndeliverable() && !publisher.reportUndeliverable(clientId, destination, topic))
             {
                 return onBackPressure(false);
             }

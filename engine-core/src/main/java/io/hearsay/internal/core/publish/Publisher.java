@@ -149,10 +149,10 @@ public final class Publisher
     /**
      * Notifies a client that its message is undeliverable and will not be sent. Returns false if the log is full.
      */
-    public boolean reportUndeliverable(final long clientId, final long to)
+    public boolean reportUndeliverable(final long clientId, final long to, final int topic)
     {
         publish();
-        final boolean isReported = store.appendReport(clientId, to, 1, 1, DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE);
+        final boolean isReported = store.appendReport(clientId, to, 1, 1, DeliveryDescriptor.undeliverableCause(topic));
         counters.add(CounterDescriptor.MESSAGES_UNDELIVERABLE, isReported ? 1 : 0);
         return isReported;
     }

@@ -60,14 +60,30 @@ final class PointToPointStream extends OutboundStream
         final long clientId = buffer.getLong(record + RecordDescriptor.CLIENT_OFFSET);
         final long reported = origin().reportedMessage();
         final int count = countUnreported(buffer, record);
-        if (count > 0 &&
-            !store.appendReport(clientId, origin().wireId(), 1, count, DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE))
+        if (count > 0 && !store.appendReport(clientId, origin().wireId(), 1, count, causeOf(buffer, record)))
         {
             origin().markReported(reported);
             return false;
         }
         counters.add(CounterDescriptor.MESSAGES_UNDELIVERABLE, count);
         return true;
+    }
+
+    /** A batch can mix topics, and any one-way message in it determines the cause. */
+    private static int causeOf(final UnsafeBuffer buffer, final int record)
+    {
+        final int batch = record + RecordDescriptor.BODY_OFFSET;
+        int entry = batch + BatchFlyweight.HEADER_LENGTH;
+        for (int i = 0; i < BatchFlyweight.count(buffer, batch); i++)
+        {
+            final int cause = DeliveryDescriptor.undeliverableCause(BatchFlyweight.entryTopic(buffer, batch, entry));
+            if (cause == DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE)
+            {
+                return cause;
+            }
+            entry = BatchFlyweight.skipEntries(buffer, entry, 1);
+        }
+        return DeliveryDescriptor.GAP_CAUSE_CALL_UNDELIVERABLE;
     }
 
     /** Counts the messages in a record that have not been reported yet. All fragments of a message count as one. */

@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.rings;
 
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.MutableDirectBuffer;
 
 /**
@@ -80,6 +81,9 @@ public final class DeliveryDescriptor
      */
     public static final int GAP_CAUSE_INCOMPLETE = 8;
 
+    /** The cause code that replaces {@link #GAP_CAUSE_UNDELIVERABLE} if all messages are requests or responses. */
+    public static final int GAP_CAUSE_CALL_UNDELIVERABLE = 9;
+
     /**
      * Record type of a journal position (8 bytes, native byte order). The journal has the broadcasts that precede this
      * record before that position, and the following ones after it.
@@ -153,6 +157,13 @@ public final class DeliveryDescriptor
         buffer.putLong(offset + GAP_FIRST_OFFSET, first);
         buffer.putLong(offset + GAP_LAST_OFFSET, last);
         buffer.putInt(offset + GAP_CAUSE_OFFSET, cause);
+    }
+
+    /** Returns the cause code for undeliverable point-to-point messages on a topic. */
+    public static int undeliverableCause(final int topic)
+    {
+        return topic == BatchFlyweight.REQUEST_TOPIC || topic == BatchFlyweight.RESPONSE_TOPIC ?
+            GAP_CAUSE_CALL_UNDELIVERABLE : GAP_CAUSE_UNDELIVERABLE;
     }
 
     /** Writes the fields of a membership event that precede the member's entry. */

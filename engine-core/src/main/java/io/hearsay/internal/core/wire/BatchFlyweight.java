@@ -68,6 +68,10 @@ public final class BatchFlyweight
      */
     public static final long MAX_BROADCAST_SEQUENCE = 1L << 62;
 
+    /** The topics of point-to-point requests and their responses, which clients exchange. */
+    public static final int REQUEST_TOPIC = Integer.MIN_VALUE;
+    public static final int RESPONSE_TOPIC = Integer.MIN_VALUE + 1;
+
     /** Topic reserved for replicating table entries. Messages on this topic are not delivered to clients. */
     public static final int TABLE_TOPIC = Integer.MIN_VALUE + 2;
 

@@ -16,6 +16,7 @@ import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.ringbuffer.RecordDescriptor;
 import org.agrona.concurrent.ringbuffer.RingBuffer;
 
+import static io.hearsay.internal.core.rings.DeliveryDescriptor.GAP_CAUSE_CALL_UNDELIVERABLE;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.GAP_CAUSE_OFFSET;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE;
 import static io.hearsay.internal.core.rings.DeliveryDescriptor.GAP_FIRST_OFFSET;
@@ -359,7 +360,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         final int cause = buffer.getInt(index + GAP_CAUSE_OFFSET);
         try
         {
-            if (cause == GAP_CAUSE_UNDELIVERABLE && requests != null)
+            if (causeOf(cause) == GapCause.UNDELIVERABLE && requests != null)
             {
                 if (!requests.hasSent())
                 {
@@ -367,7 +368,10 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
                 }
                 requests.onUndeliverable(origin);
             }
-            gapHandler.onGap(origin, first, buffer.getLong(index + GAP_LAST_OFFSET), causeOf(cause));
+            if (cause != GAP_CAUSE_CALL_UNDELIVERABLE || !(gapHandler instanceof MessageGapHandler))
+            {
+                gapHandler.onGap(origin, first, buffer.getLong(index + GAP_LAST_OFFSET), causeOf(cause));
+            }
             return Action.CONTINUE;
         }
         catch (final Throwable ex)
@@ -414,7 +418,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         {
             case DeliveryDescriptor.GAP_CAUSE_NOT_IN_JOURNAL -> GapCause.NOT_IN_JOURNAL;
             case DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER -> GapCause.SLOW_CONSUMER;
-            case DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE -> GapCause.UNDELIVERABLE;
+            case GAP_CAUSE_UNDELIVERABLE, GAP_CAUSE_CALL_UNDELIVERABLE -> GapCause.UNDELIVERABLE;
             case DeliveryDescriptor.GAP_CAUSE_INCOMPLETE -> GapCause.INCOMPLETE;
             default -> GapCause.LOST;
         };

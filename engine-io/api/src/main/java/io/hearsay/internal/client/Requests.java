@@ -14,6 +14,7 @@ import io.hearsay.engine.GapHandler;
 import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.ResponseHandler;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.HeaderBlock;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
@@ -43,8 +44,8 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
  */
 final class Requests
 {
-    static final int REQUEST_TOPIC = Integer.MIN_VALUE;
-    static final int RESPONSE_TOPIC = Integer.MIN_VALUE + 1;
+    static final int REQUEST_TOPIC = BatchFlyweight.REQUEST_TOPIC;
+    static final int RESPONSE_TOPIC = BatchFlyweight.RESPONSE_TOPIC;
 
     private static final int ID_LENGTH = Long.BYTES;
     private static final int TIMEOUT_OFFSET = ID_LENGTH + Integer.BYTES;

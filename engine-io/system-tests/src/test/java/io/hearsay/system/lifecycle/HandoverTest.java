@@ -6,6 +6,7 @@ import java.util.stream.IntStream;
 
 import io.hearsay.GapCause;
 import io.hearsay.Hearsay;
+import io.hearsay.Member;
 import io.hearsay.MemberUnreachableException;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.spi.Warning;
@@ -228,6 +229,27 @@ class HandoverTest extends PollingFixture
         close(b);
 
         await(() -> sender.gaps.equals(List.of(GapCause.UNDELIVERABLE)), "the sender's gap");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReportLostOneWayMessagesOnlyIfOneWasUnconfirmed(final boolean isUnconfirmed)
+    {
+        final Hearsay a = join("a");
+        final Hearsay b = join("b");
+        final Member member = b.self();
+        a.topic("commands").send(member, "confirmed");
+        simulation.run(ofMillis(100));
+
+        kill(b);
+        a.endpoint("quote").request(member, "EURUSD", ofSeconds(1));
+        if (isUnconfirmed)
+        {
+            a.topic("commands").send(member, "lost");
+        }
+        simulation.run(ofSeconds(60));
+
+        assertEquals(isUnconfirmed, errors.stream().anyMatch(MemberUnreachableException.class::isInstance));
     }
 
     private Hearsay withTable(final String name)

@@ -19,7 +19,7 @@ import io.hearsay.GapException;
 import io.hearsay.Member;
 import io.hearsay.MemberUnreachableException;
 import io.hearsay.Subscription;
-import io.hearsay.engine.GapHandler;
+import io.hearsay.internal.client.MessageGapHandler;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.node.callback.Registrations.Registration;
@@ -31,7 +31,7 @@ import org.agrona.ErrorHandler;
  * <p>
  * Any thread may add listeners. Only the {@code Conductor} thread may call the other methods.
  */
-public final class GapListeners implements GapHandler
+public final class GapListeners implements MessageGapHandler
 {
     private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long OVERRUN_NOTICE_NS = TimeUnit.SECONDS.toNanos(60);
@@ -128,8 +128,8 @@ public final class GapListeners implements GapHandler
     @Override
     public void onGap(final long origin, final long first, final long last, final GapCause cause)
     {
-        // An UNDELIVERABLE gap concerns outgoing messages. A requester learns of the loss when its request fails, so
-        // only the loss of one-way messages needs a report.
+        // An UNDELIVERABLE gap concerns outgoing one-way messages. A closing destination notifies every client of
+        // this engine, including those that have sent it nothing.
         if (cause == GapCause.UNDELIVERABLE)
         {
             final Member member = destinations.remove(origin);
