@@ -63,6 +63,45 @@ class CheckersTest
         assertEquals(Set.of(), brokenRules());
     }
 
+    @ParameterizedTest
+    @CsvSource({ "true, 10, 17, 0", "false, 10, 17, 1", "true, 12, 17, 1", "true, 10, 14, 1" })
+    void shouldAcceptHandoverTimeoutOnlyIfTheMemberCatchesUpOnABusyMachine(
+        final boolean isBusy, final int closingSecond, final int readySecond, final int violationCount)
+    {
+        final History real = new History(Duration.ofSeconds(5));
+        final NodeHistory.Setup setup = new NodeHistory.Setup(null, true, b, NodeHistory.Sizes.DEFAULT);
+        final NodeHistory closing = real.addNode("closing", 0, setup);
+        final NodeHistory member = real.addNode("member", 8 * SECOND_NS, setup);
+        member.addNodeId(B);
+        member.onReady(readySecond * SECOND_NS);
+        closing.onClosing(closingSecond * SECOND_NS);
+        closing.errors.add(
+            new NodeHistory.ErrorReport(15 * SECOND_NS, new Warning(Warning.Code.CLOSED_BEFORE_HANDOVER, B, "")));
+        closing.onClosed(15 * SECOND_NS);
+        real.busyPeriods.add(new Interval(0, (isBusy ? 15 : 9) * SECOND_NS));
+
+        final List<Violation> violations = new ArrayList<>();
+        new SilenceChecker(real, violations::add).check();
+        assertEquals(violationCount, violations.size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "not attached, 15, 10, false", "not attached, 15, 9, true", "not attached, 15, 20, true",
+        "not attached, 8, 10, true", "queue is full, 15, 10, true" })
+    void shouldAcceptRejectionByClientOnlyIfItsEngineIsAbsentForMaxBlockTime(
+        final String cause, final int downtimeSeconds, final int errorSecond, final boolean isNeedless)
+    {
+        final NodeHistory engine = join("c", 3, 0, null);
+        engine.onKilled(nowNs);
+        final NodeHistory successor = finish(join("d", 4, nowNs + downtimeSeconds * SECOND_NS, null));
+        successor.onStarted(successor.startNs());
+        history.addClient(ClientHistory.Mode.TYPED, List.of(engine, successor))
+            .add(nowNs + errorSecond * SECOND_NS, Kind.ERROR, "io.hearsay.BackPressureException: " + cause);
+
+        assertEquals(isNeedless, brokenRules().contains(Rule.NEEDLESS_CLIENT_ERROR));
+    }
+
     @Test
     void shouldRejectGapLongAfterTheFault()
     {

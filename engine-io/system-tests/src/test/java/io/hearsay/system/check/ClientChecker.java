@@ -197,6 +197,11 @@ record ClientChecker(History history, ClientHistory client, Consumer<Violation> 
                 .add(Excuse.CLIENT_TABLE_FULL, event.text().contains("TableFullException") &&
                     client.events(Kind.UNCONFIRMED).map(failure -> Interval.at(failure.timeNs()))
                     .filter(isRecent).anyMatch(history::mayRefuseWrite));
+            case "io.hearsay.BackPressureException" -> excuses
+                .add(Excuse.CLIENT_ENGINE_ABSENT, event.text().contains("not attached") && downtimes()
+                    .filter(downtime -> downtime.lengthNs() >= Timeouts.MAX_BLOCK_NS - Timeouts.TOLERANCE_NS)
+                    .filter(downtime -> event.timeNs() - downtime.startNs() >= Timeouts.MAX_BLOCK_NS)
+                    .anyMatch(isRecent));
             case "EPHEMERAL_ENTRIES_LOST" -> excuses
                 .add(Excuse.CLIENT_TABLE_FULL, history.mayRefuseWrite(Interval.at(event.timeNs())));
             case "UNCONFIRMED" -> receiptExcuses(event.timeNs(), isRecent);

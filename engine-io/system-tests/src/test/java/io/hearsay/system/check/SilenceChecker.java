@@ -110,7 +110,10 @@ record SilenceChecker(History history, Consumer<Violation> report)
             case NEW_CLUSTER -> excuses.add(Excuse.WARNING_NEW_CLUSTER_WITHOUT_SEED, hasSeedStopped(node, period));
             case CLOSED_BEFORE_HANDOVER -> excuses
                 .add(Excuse.WARNING_HANDOVER_TO_IMPAIRED_MEMBER, node.hasExceededCloseTimeout() &&
-                    memberOf(warning).filter(member -> isImpaired(node, member, period)).isPresent());
+                    memberOf(warning).filter(member -> isImpaired(node, member, period)).isPresent())
+                .add(Excuse.WARNING_HANDOVER_ON_BUSY_REAL_MACHINE, node.hasExceededCloseTimeout() &&
+                    history.schedulingDelayNs(new Interval(node.stopNs(), node.endNs())) > 0 &&
+                    memberOf(warning).filter(member -> isCatchingUp(member, period.endNs())).isPresent());
             case CLOSED_UNDELIVERED -> excuses
                 .add(Excuse.WARNING_CLIENT_PAUSED_AT_CLOSE, warning.getMessage().contains("before a client has read") &&
                     node.hasJournal() && hasPausedClientAtClose(node, period.endNs()));
@@ -164,6 +167,12 @@ record SilenceChecker(History history, Consumer<Violation> report)
         return node.stopNs() <= fromNs && history.clients.stream()
             .filter(client -> client.engineAt(fromNs) == node && client.stopNs() >= timeNs)
             .flatMap(client -> client.pauses().stream()).anyMatch(pause -> pause.covers(fromNs, timeNs));
+    }
+
+    /** Returns true if a member that has restarted from a journal is still fetching the messages of its downtime. */
+    private static boolean isCatchingUp(final NodeHistory member, final long timeNs)
+    {
+        return member.journalPredecessor() != null && member.readyNs() > timeNs - Timeouts.TOLERANCE_NS;
     }
 
     private boolean hasImpairedMember(final NodeHistory node, final Interval period)

@@ -14,6 +14,7 @@ final class Timeouts
     static final long CLOSE_NS = 5 * SECOND_NS;
     static final long CONNECT_NS = 5 * SECOND_NS;
     static final long CLIENT_LIVENESS_NS = 10 * SECOND_NS;
+    static final long MAX_BLOCK_NS = 10 * SECOND_NS;
     static final long RECEIPT_NS = 30 * SECOND_NS;
     static final long JOURNAL_SYNC_NS = SECOND_NS;
     static final long JOURNAL_RETRY_NS = SECOND_NS;
