@@ -32,6 +32,7 @@ public final class CycleClock
 
     private final NanoClock source;
     private final long offsetNs;
+    private long firstCycleNs = START_NS;
     private long nowNs;
     private long elapsedNs;
     private long nowUs;
@@ -77,6 +78,7 @@ public final class CycleClock
         final long busyNs = nowNs != 0 && (hasUnreadDatagrams || lateNs > MIN_PAUSE_NS) ? Math.max(0, lateNs) : 0;
         overloadNs = Math.max(0, Math.min(2 * OVERLOAD_NS, overloadNs + 4 * busyNs - elapsedNs));
         sleepEndNs = 0;
+        firstCycleNs = nowNs == 0 ? monotonicNs : firstCycleNs;
         nowNs = monotonicNs;
         nowUs = epochUs;
         nowMs = epochUs / 1_000;
@@ -151,6 +153,15 @@ public final class CycleClock
     public long receiveDelayNs()
     {
         return receiveDelayNs;
+    }
+
+    /**
+     * Returns the time of the first duty cycle, at which every wait for other nodes begins. It can be seconds after
+     * {@link #START_NS}, because the engine restores its tables first.
+     */
+    public long firstCycleNs()
+    {
+        return firstCycleNs;
     }
 
     /** Returns the monotonic time of the current duty cycle, in nanoseconds. */

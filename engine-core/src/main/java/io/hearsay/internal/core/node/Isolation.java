@@ -41,7 +41,7 @@ public final class Isolation
     private final ErrorHandler errorHandler;
     /** The time without packets after which a series of rejections, or the contact with all members, has ended. */
     private final long silenceNs;
-    private long warningNs = CycleClock.START_NS + FIRST_CONTACT_NS;
+    private long warningNs;
     private ExclusionCause rejection = ExclusionCause.NONE;
     private long firstRejectionNs;
     private long lastRejectionNs;
@@ -100,7 +100,7 @@ public final class Isolation
         {
             warningNs = clock.nowNs() + FIRST_CONTACT_NS; // Discovery reports its own failures.
         }
-        if (timer.await(warningNs))
+        if (timer.await(Math.max(warningNs, clock.firstCycleNs() + FIRST_CONTACT_NS)))
         {
             warningNs = CycleClock.NEVER;
             if (isAlone)

@@ -59,8 +59,8 @@ public final class TableSync
     private static final long NEW_PEER_GRACE_NS = 3_000 * CycleClock.MS_NS;
     private static final long CLOCK_WAIT_NS = 3_600_000 * CycleClock.MS_NS;
 
-    /** The time until which a new node waits for every seed, before it concludes that the cluster is new. */
-    private static final long SEED_DEADLINE_NS = CycleClock.START_NS + 30_000 * CycleClock.MS_NS;
+    /** The time for which a new node waits for every seed, before it concludes that the cluster is new. */
+    private static final long SEED_TIMEOUT_NS = 30_000 * CycleClock.MS_NS;
     private static final long FRUITLESS_EXPIRY_NS = 600_000 * CycleClock.MS_NS;
 
     private final CycleClock clock;
@@ -82,10 +82,10 @@ public final class TableSync
     private final PeerClocks clocks;
 
     /**
-     * The time before which this node does not conclude that no node has the tables. Members that knew its address
+     * The time during which this node does not conclude that no node has the tables. Members that knew its address
      * before a restart probe it once per <code>probeInterval</code>.
      */
-    private final long contactDeadlineNs;
+    private final long contactTimeoutNs;
     private final Isolation isolation;
     private final OriginTable origins;
 
@@ -149,7 +149,7 @@ public final class TableSync
             this::onMessage,
             (stream, first, last) -> health.onMalformed());
         final Settings settings = env.settings();
-        contactDeadlineNs = CycleClock.START_NS +
+        contactTimeoutNs =
             Math.min(2 * settings.get(EngineOption.PROBE_INTERVAL), settings.get(EngineOption.PEER_TIMEOUT));
         this.isolation = isolation;
         this.origins = origins;
@@ -163,7 +163,7 @@ public final class TableSync
             lastDigest = table.digest();
             changedNs = clock.nowNs();
         }
-        if (timer.await(contactDeadlineNs) && !peers.expectsOtherNodes() && !sources.isAdmitting().getAsBoolean())
+        if (timer.await(contactDeadlineNs()) && !peers.expectsOtherNodes() && !sources.isAdmitting().getAsBoolean())
         {
             // A node whose clock is wrong also appears to be alone, so a former cluster member waits longer.
             if (!table.hasSynced() || clock.nowNs() - CycleClock.START_NS >= CLOCK_WAIT_NS)
@@ -441,7 +441,7 @@ public final class TableSync
     private void completeWithoutWriter()
     {
         final boolean awaitsWriter = differsFromReadOnlyPeer && sources.isReadOnlyReplica();
-        if (awaitsWriter && !timer.await(SEED_DEADLINE_NS))
+        if (awaitsWriter && !timer.await(seedDeadlineNs()))
         {
             return;
         }
@@ -457,17 +457,27 @@ public final class TableSync
         completeWithoutSource();
     }
 
+    private long contactDeadlineNs()
+    {
+        return clock.firstCycleNs() + contactTimeoutNs;
+    }
+
+    private long seedDeadlineNs()
+    {
+        return clock.firstCycleNs() + SEED_TIMEOUT_NS;
+    }
+
     /** Returns true if no other node exists, or if all nodes that this node knows have left gracefully. */
     private boolean isLastNode()
     {
-        return clock.nowNs() >= contactDeadlineNs && !peers.expectsOtherNodes() && peers.candidateCount() == 0 &&
+        return clock.nowNs() >= contactDeadlineNs() && !peers.expectsOtherNodes() && peers.candidateCount() == 0 &&
             peers.discovery().silentSeedCount() == 0 && !sources.isAdmitting().getAsBoolean();
     }
 
     /** Only a seed starts without the nodes that it cannot reach. Any other node is more likely to be partitioned. */
     private boolean hasWaitedAsSeed()
     {
-        return timer.await(SEED_DEADLINE_NS) && (peers.discovery().isSeed() || isLastNode());
+        return timer.await(seedDeadlineNs()) && (peers.discovery().isSeed() || isLastNode());
     }
 
     /** Ends the initial sync although no established peer has confirmed it, unless this node must keep waiting. */
@@ -553,8 +563,8 @@ public final class TableSync
             }
         }
 
-        return clock.nowNs() < contactDeadlineNs ||
-            clock.nowNs() < SEED_DEADLINE_NS && !table.hasSynced() && peers.discovery().silentSeedCount() > 0;
+        return clock.nowNs() < contactDeadlineNs() ||
+            clock.nowNs() < seedDeadlineNs() && !table.hasSynced() && peers.discovery().silentSeedCount() > 0;
     }
 
     /**
@@ -564,8 +574,8 @@ public final class TableSync
     private boolean isFounder(final Peer peer)
     {
         return peers.discovery().isConfigured(peer.address()) && !peers.discovery().isSeed() &&
-            (clock.nowNs() - peer.liveSinceNs() < contactDeadlineNs - CycleClock.START_NS ||
-            clock.nowNs() < SEED_DEADLINE_NS && sources.entries().apply(peer.id()).startedMs() <
+            (clock.nowNs() - peer.liveSinceNs() < contactTimeoutNs ||
+            clock.nowNs() < seedDeadlineNs() && sources.entries().apply(peer.id()).startedMs() <
             sources.entries().apply(sources.localNode().id()).startedMs());
     }
 

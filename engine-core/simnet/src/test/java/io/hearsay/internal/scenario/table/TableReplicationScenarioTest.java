@@ -26,6 +26,7 @@ import io.hearsay.internal.simnet.cluster.TableClient;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -158,6 +159,23 @@ class TableReplicationScenarioTest
         waiting.add().discover("10.9.9.9:7400");
         waiting.run(20 * SECOND_NS);
         assertFalse(waiting.node(0).agent().state().table.isComplete());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 29"})
+    void shouldWaitForOtherNodesAfterSlowStart(final boolean hasSilentSeed, final int waitSeconds)
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(1);
+        final SimulatedNode seed = cluster.add();
+        seed.pause(40 * SECOND_NS);
+        seed.discover(seed.address(), hasSilentSeed ? "10.9.9.9:7400" : seed.address());
+
+        cluster.run(40 * SECOND_NS + SECOND_NS / 2);
+        cluster.assertNoErrors();
+        cluster.run(waitSeconds * SECOND_NS);
+        assertFalse(seed.agent().state().table.isComplete());
+        cluster.run(SECOND_NS);
+        assertTrue(seed.agent().state().table.isComplete());
     }
 
     @ParameterizedTest

@@ -40,8 +40,6 @@ public final class CrlBarrier
     /** The wait for other nodes. It ends before a node without seeds concludes that it is alone. */
     private final long contactTimeoutNs;
 
-    /** The time at which a node stops waiting for its seeds, so that it can join through other members. */
-    private final long seedDeadlineNs;
     private final long peerTimeoutNs;
     private long heldNs;
     private boolean isOpen;
@@ -63,7 +61,6 @@ public final class CrlBarrier
         this.sender = sender;
         peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
         contactTimeoutNs = Math.min(2 * env.settings().get(EngineOption.PROBE_INTERVAL), peerTimeoutNs) / 4 * 3;
-        seedDeadlineNs = CycleClock.START_NS + peerTimeoutNs;
     }
 
     /** Returns true if a node with a session may not become a peer yet, and asks it for its CRLs. */
@@ -150,8 +147,10 @@ public final class CrlBarrier
             return true;
         }
 
+        // A node eventually stops waiting for its seeds, so that it can join through other members.
+        final long seedDeadlineNs = clock.firstCycleNs() + peerTimeoutNs;
         // The wait begins with the first response, because discovery may have returned the seeds late.
-        final long sinceNs = seeds.isEmpty() && discovery.hasConclusiveResult() ? CycleClock.START_NS :
+        final long sinceNs = seeds.isEmpty() && discovery.hasConclusiveResult() ? clock.firstCycleNs() :
             seeds.stream().filter(Objects::nonNull).mapToLong(seed -> seed.respondedNs).min().orElse(CycleClock.NEVER);
         return timer.await(
             sinceNs == CycleClock.NEVER ? seedDeadlineNs : Math.min(sinceNs, seedDeadlineNs) + contactTimeoutNs);
