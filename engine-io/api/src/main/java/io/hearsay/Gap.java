@@ -5,7 +5,7 @@ import java.util.Set;
 /**
  * Notification that listeners of this node may have missed messages. Immutable.
  *
- * @see SubscriptionOptions#onGap
+ * @see SubscriptionOptions#gapHandler
  * @see Hearsay#onGap
  */
 public interface Gap

@@ -1,6 +1,6 @@
 package io.hearsay;
 
-/** Reports lost messages to the {@linkplain HearsayBuilder#onError error handler}. */
+/** Reports lost messages to the {@linkplain HearsayBuilder#errorHandler error handler}. */
 public final class GapException extends HearsayException
 {
     private static final long serialVersionUID = 1L;

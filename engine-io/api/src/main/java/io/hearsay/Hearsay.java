@@ -26,7 +26,7 @@ import io.hearsay.internal.node.callback.DirectCallbacks;
  * executor. Different listeners run concurrently, so state that they share must be thread-safe. A slow or blocked
  * callback delays no other callback, and may wait for a future. If it blocks for more than a second, the node becomes
  * {@linkplain State#DEGRADED degraded}. Anything that it throws goes to the
- * {@linkplain HearsayBuilder#onError error handler}. A callback can trade this isolation for lower latency with
+ * {@linkplain HearsayBuilder#errorHandler error handler}. A callback can trade this isolation for lower latency with
  * {@link #directExecutor()}.
  */
 public interface Hearsay extends AutoCloseable
@@ -209,8 +209,8 @@ public interface Hearsay extends AutoCloseable
 
     /**
      * Adds a listener for the gaps of all topics, which are ranges of lost messages. It is not ordered relative to the
-     * topics' listeners, so use {@link SubscriptionOptions#onGap} to reload state. The error handler also receives a
-     * {@link GapException}, at most once per second for each {@link GapCause}.
+     * topics' listeners, so use {@link SubscriptionOptions#gapHandler} to reload state. The error handler also receives
+     * a {@link GapException}, at most once per second for each {@link GapCause}.
      *
      * @param listener typically logs or counts the gaps.
      * @return the subscription.

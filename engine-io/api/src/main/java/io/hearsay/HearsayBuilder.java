@@ -422,7 +422,7 @@ public interface HearsayBuilder
      * Uses an engine that is already running, usually in another process on the same machine, instead of starting
      * one. The node shares that engine's membership and tables. If the engine restarts, the node reattaches, reads its
      * last copy of the tables until the engine has synced, and restores its ephemeral entries and endpoints.
-     * Only {@link #onError} and {@link #maxBlockTime} can be combined with this option.
+     * Only {@link #errorHandler} and {@link #maxBlockTime} can be combined with this option.
      *
      * @param directory the engine's directory.
      * @return this builder.
@@ -445,7 +445,7 @@ public interface HearsayBuilder
      * @param handler runs on a dedicated thread, and may block or throw.
      * @return this builder.
      */
-    HearsayBuilder onError(Consumer<? super Throwable> handler);
+    HearsayBuilder errorHandler(Consumer<? super Throwable> handler);
 
     /**
      * Creates the node without starting it. The node opens no sockets or files until {@link Hearsay#start()}.

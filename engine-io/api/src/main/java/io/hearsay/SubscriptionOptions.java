@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The options of a {@linkplain Topic#subscribe(Consumer, SubscriptionOptions) subscription to a topic}. Immutable, so
  * each option returns a modified copy:
  * <pre>{@code
- * orders.subscribe(book::add, SubscriptionOptions.defaults().onGap(gap -> book.reload()));
+ * orders.subscribe(book::add, SubscriptionOptions.defaults().gapHandler(gap -> book.reload()));
  * }</pre>
  */
 public final class SubscriptionOptions
@@ -21,24 +21,24 @@ public final class SubscriptionOptions
         new SubscriptionOptions(null, null, false, null, null, Integer.MAX_VALUE);
 
     private final @Nullable Executor executor;
-    private final @Nullable Consumer<? super Gap> gapListener;
+    private final @Nullable Consumer<? super Gap> gapHandler;
     private final boolean skipsWhenSlow;
-    private final @Nullable Instant replayStart;
+    private final @Nullable Instant historyStart;
     private final @Nullable String durableName;
     private final int maxAttempts;
 
     private SubscriptionOptions(
         final @Nullable Executor executor,
-        final @Nullable Consumer<? super Gap> gapListener,
+        final @Nullable Consumer<? super Gap> gapHandler,
         final boolean skipsWhenSlow,
-        final @Nullable Instant replayStart,
+        final @Nullable Instant historyStart,
         final @Nullable String durableName,
         final int maxAttempts)
     {
         this.executor = executor;
-        this.gapListener = gapListener;
+        this.gapHandler = gapHandler;
         this.skipsWhenSlow = skipsWhenSlow;
-        this.replayStart = replayStart;
+        this.historyStart = historyStart;
         this.durableName = durableName;
         this.maxAttempts = maxAttempts;
     }
@@ -63,20 +63,20 @@ public final class SubscriptionOptions
     public SubscriptionOptions executor(final Executor newExecutor)
     {
         Objects.requireNonNull(newExecutor, "executor");
-        return new SubscriptionOptions(newExecutor, gapListener, skipsWhenSlow, replayStart, durableName, maxAttempts);
+        return new SubscriptionOptions(newExecutor, gapHandler, skipsWhenSlow, historyStart, durableName, maxAttempts);
     }
 
     /**
-     * Sets a listener for the gaps that may affect this subscription. It is called in place of the lost messages, and
+     * Sets the handler for the gaps that may affect this subscription. It is called in place of the lost messages, and
      * never concurrently with the subscription's message listener.
      *
-     * @param listener typically clears or reloads the state that the application derives from the messages.
+     * @param handler typically clears or reloads the state that the application derives from the messages.
      * @return the modified options.
      */
-    public SubscriptionOptions onGap(final Consumer<? super Gap> listener)
+    public SubscriptionOptions gapHandler(final Consumer<? super Gap> handler)
     {
-        Objects.requireNonNull(listener, "listener");
-        return new SubscriptionOptions(executor, listener, skipsWhenSlow, replayStart, durableName, maxAttempts);
+        Objects.requireNonNull(handler, "handler");
+        return new SubscriptionOptions(executor, handler, skipsWhenSlow, historyStart, durableName, maxAttempts);
     }
 
     /**
@@ -88,7 +88,7 @@ public final class SubscriptionOptions
      */
     public SubscriptionOptions skipWhenSlow(final boolean isEnabled)
     {
-        return new SubscriptionOptions(executor, gapListener, isEnabled, replayStart, durableName, maxAttempts);
+        return new SubscriptionOptions(executor, gapHandler, isEnabled, historyStart, durableName, maxAttempts);
     }
 
     /**
@@ -100,10 +100,10 @@ public final class SubscriptionOptions
      *     does not reach back that far, the replay begins with its oldest message.
      * @return the modified options.
      */
-    public SubscriptionOptions replaySince(final Instant time)
+    public SubscriptionOptions historySince(final Instant time)
     {
         Objects.requireNonNull(time, "time");
-        return new SubscriptionOptions(executor, gapListener, skipsWhenSlow, time, durableName, maxAttempts);
+        return new SubscriptionOptions(executor, gapHandler, skipsWhenSlow, time, durableName, maxAttempts);
     }
 
     /**
@@ -130,7 +130,7 @@ public final class SubscriptionOptions
             throw new IllegalArgumentException("Invalid name \"" + name + "\" for a durable subscription. Use 1 to " +
                 MAX_NAME_LENGTH + " characters that are not all white space.");
         }
-        return new SubscriptionOptions(executor, gapListener, skipsWhenSlow, replayStart, name, maxAttempts);
+        return new SubscriptionOptions(executor, gapHandler, skipsWhenSlow, historyStart, name, maxAttempts);
     }
 
     /**
@@ -147,7 +147,7 @@ public final class SubscriptionOptions
         {
             throw new IllegalArgumentException("Invalid maxAttempts " + count + ". Use 1 to disable retries.");
         }
-        return new SubscriptionOptions(executor, gapListener, skipsWhenSlow, replayStart, durableName, count);
+        return new SubscriptionOptions(executor, gapHandler, skipsWhenSlow, historyStart, durableName, count);
     }
 
     /**
@@ -171,13 +171,13 @@ public final class SubscriptionOptions
     }
 
     /**
-     * Returns the value of the {@link #replaySince(Instant)} option.
+     * Returns the value of the {@link #historySince(Instant)} option.
      *
      * @return the time, or null if the subscription replays nothing.
      */
-    public @Nullable Instant replayStart()
+    public @Nullable Instant historyStart()
     {
-        return replayStart;
+        return historyStart;
     }
 
     /**
@@ -191,13 +191,13 @@ public final class SubscriptionOptions
     }
 
     /**
-     * Returns the value of the {@link #onGap(Consumer)} option.
+     * Returns the value of the {@link #gapHandler(Consumer)} option.
      *
      * @return the listener, or null if there is none.
      */
-    public @Nullable Consumer<? super Gap> gapListener()
+    public @Nullable Consumer<? super Gap> gapHandler()
     {
-        return gapListener;
+        return gapHandler;
     }
 
     /**

@@ -102,7 +102,7 @@ public final class CloseEngineStress
     /** A running engine with one attached client. */
     static class WithClient extends Launched
     {
-        final GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().deliverLocal(true));
+        final GossipClient client = GossipClient.attach(engine.directory(), new ClientContext().deliverLocal(true));
         private final UnsafeBuffer message = new UnsafeBuffer(ByteBuffer.allocateDirect(MESSAGE_LENGTH));
         private long accepted;
         private long received;
@@ -249,10 +249,10 @@ public final class CloseEngineStress
         @Actor
         public void application()
         {
-            final ClientContext context = new ClientContext().connectTimeoutNs(TimeUnit.MILLISECONDS.toNanos(1));
+            final ClientContext context = new ClientContext().attachTimeoutNs(TimeUnit.MILLISECONDS.toNanos(1));
             while (!isStopped)
             {
-                try (GossipClient client = GossipClient.connect(engine.directory(), context))
+                try (GossipClient client = GossipClient.attach(engine.directory(), context))
                 {
                     client.isConnected();
                 }

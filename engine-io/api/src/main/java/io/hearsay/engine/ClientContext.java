@@ -26,7 +26,7 @@ public final class ClientContext
     /** The maximum number of topics that can be passed to {@link #topics(int...)}. */
     public static final int MAX_TOPICS = ClientFileDescriptor.MAX_TOPICS - RESERVED_TOPICS;
 
-    private static final long DEFAULT_CONNECT_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long DEFAULT_ATTACH_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
 
     private boolean deliversLocal;
     private boolean skipsWhenSlow;
@@ -37,7 +37,7 @@ public final class ClientContext
     private int[] topics;
     private int publicationRingLength;
     private int deliveryRingLength;
-    private long connectTimeoutNs = DEFAULT_CONNECT_TIMEOUT_NS;
+    private long attachTimeoutNs = DEFAULT_ATTACH_TIMEOUT_NS;
     private AgentInvoker engineInvoker;
     private MemberHandler memberHandler;
     private GapHandler gapHandler;
@@ -229,22 +229,22 @@ public final class ClientContext
     }
 
     /**
-     * Sets how long <code>connect</code> waits for the engine to start, and then to accept the client. The default is 5
+     * Sets how long <code>attach</code> waits for the engine to start, and then to accept the client. The default is 5
      * seconds.
      *
-     * @param timeoutNs the timeout in nanoseconds. With 0, <code>connect</code> does not wait, and offers return
+     * @param timeoutNs the timeout in nanoseconds. With 0, <code>attach</code> does not wait, and offers return
      *     {@link GossipClient#NOT_CONNECTED} until the engine has responded.
      * @return this context.
      * @throws IllegalArgumentException if the timeout is negative.
      */
-    public ClientContext connectTimeoutNs(final long timeoutNs)
+    public ClientContext attachTimeoutNs(final long timeoutNs)
     {
         if (timeoutNs < 0)
         {
-            throw new IllegalArgumentException("Invalid connectTimeoutNs=" + timeoutNs + ": must not be negative.");
+            throw new IllegalArgumentException("Invalid attachTimeoutNs=" + timeoutNs + ": must not be negative.");
         }
 
-        connectTimeoutNs = timeoutNs;
+        attachTimeoutNs = timeoutNs;
         return this;
     }
 
@@ -404,13 +404,13 @@ public final class ClientContext
     }
 
     /**
-     * Returns the value of the {@link #connectTimeoutNs(long)} option.
+     * Returns the value of the {@link #attachTimeoutNs(long)} option.
      *
      * @return the timeout in nanoseconds.
      */
-    public long connectTimeoutNs()
+    public long attachTimeoutNs()
     {
-        return connectTimeoutNs;
+        return attachTimeoutNs;
     }
 
     /**

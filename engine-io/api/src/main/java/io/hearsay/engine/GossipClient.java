@@ -92,11 +92,11 @@ public interface GossipClient extends AutoCloseable
      * @param directory the engine directory, as returned by {@link GossipEngine#directory()}.
      * @return a new client, which the caller must close.
      * @throws IllegalStateException if the engine has not started and responded within
-     *     {@link ClientContext#connectTimeoutNs(long)}, if it rejects the client, or if a required JVM flag is missing.
+     *     {@link ClientContext#attachTimeoutNs(long)}, if it rejects the client, or if a required JVM flag is missing.
      */
-    static GossipClient connect(final Path directory)
+    static GossipClient attach(final Path directory)
     {
-        return connect(directory, new ClientContext());
+        return attach(directory, new ClientContext());
     }
 
     /**
@@ -107,11 +107,11 @@ public interface GossipClient extends AutoCloseable
      * @return a new client, which the caller must close.
      * @throws IllegalArgumentException if the options conflict with each other.
      * @throws IllegalStateException if the engine has not started and responded within
-     *     {@link ClientContext#connectTimeoutNs(long)}, if it rejects the client, or if a required JVM flag is missing.
+     *     {@link ClientContext#attachTimeoutNs(long)}, if it rejects the client, or if a required JVM flag is missing.
      */
-    static GossipClient connect(final Path directory, final ClientContext context)
+    static GossipClient attach(final Path directory, final ClientContext context)
     {
-        return EngineClient.connect(directory, null, context, Host.CURRENT.get());
+        return EngineClient.attach(directory, null, context, Host.CURRENT.get());
     }
 
     /**

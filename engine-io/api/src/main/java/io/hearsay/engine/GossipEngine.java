@@ -122,7 +122,7 @@ public interface GossipEngine extends AutoCloseable
     /**
      * Returns the directory that contains the engine's shared-memory files.
      *
-     * @return the path that other processes pass to {@link GossipClient#connect(Path)}.
+     * @return the path that other processes pass to {@link GossipClient#attach(Path)}.
      */
     Path directory();
 

@@ -65,8 +65,8 @@ class ClientDeathTest
         engine = GossipEngine.launch(TestEngines.context(parent.resolve("engine"))
             .option(EngineOption.CLIENT_LIVENESS_TIMEOUT.key(), timeout)
             .errorHandler(errors::add));
-        observer = GossipClient.connect(engine.directory(), new ClientContext().deliverLocal(true));
-        publisher = GossipClient.connect(engine.directory(), new ClientContext().publishOnly(true));
+        observer = GossipClient.attach(engine.directory(), new ClientContext().deliverLocal(true));
+        publisher = GossipClient.attach(engine.directory(), new ClientContext().publishOnly(true));
     }
 
     @AfterEach

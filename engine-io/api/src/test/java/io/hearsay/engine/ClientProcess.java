@@ -54,7 +54,7 @@ public final class ClientProcess
             case TRAFFIC -> context.deliverLocal(true);
             default -> context.publishOnly(true);
         }
-        client = GossipClient.connect(Path.of(args[0]), context);
+        client = GossipClient.attach(Path.of(args[0]), context);
     }
 
     /**

@@ -72,7 +72,7 @@ class CloseTest
         long expected = 0;
         for (int round = 0; round < ROUNDS; round++)
         {
-            final GossipClient client = GossipClient.connect(engine.directory());
+            final GossipClient client = GossipClient.attach(engine.directory());
             final AtomicLong accepted = new AtomicLong();
             final List<Runnable> actions = new ArrayList<>();
             actions.add(() -> offerUntilClosed(client, accepted));
@@ -120,7 +120,7 @@ class CloseTest
             final AtomicLong accepted = new AtomicLong();
             for (final GossipEngine engine : List.of(a, b, a))
             {
-                final GossipClient client = GossipClient.connect(engine.directory());
+                final GossipClient client = GossipClient.attach(engine.directory());
                 clients.add(client);
                 actions.add(() -> offerUntilClosed(client, accepted));
                 actions.add(() -> pollUntilClosed(client));

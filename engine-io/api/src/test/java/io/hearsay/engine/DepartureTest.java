@@ -56,8 +56,8 @@ class DepartureTest
     {
         final GossipEngine b = launch("b");
         final GossipEngine c = launch("c");
-        try (GossipClient atB = GossipClient.connect(b.directory());
-            GossipClient atC = GossipClient.connect(c.directory()))
+        try (GossipClient atB = GossipClient.attach(b.directory());
+            GossipClient atC = GossipClient.attach(c.directory()))
         {
             for (int round = 0; round < ROUNDS; round++)
             {
@@ -88,7 +88,7 @@ class DepartureTest
         final AgentRunner runner = !hasRunner ? null :
             new AgentRunner(new BackoffIdleStrategy(), errors::add, null, engine.agent());
         final Thread thread = hasRunner ? AgentRunner.startOnThread(runner) : null;
-        final GossipClient client = GossipClient.connect(engine.directory());
+        final GossipClient client = GossipClient.attach(engine.directory());
         final UnsafeBuffer message = new UnsafeBuffer(new byte[32]);
         for (int i = 0; i < count; i++)
         {

@@ -44,8 +44,8 @@ class DiagnosticsTest
             TestEngines.context(directory.resolve("a")).nodeName("a").errorHandler(errors::add));
             GossipEngine second = GossipEngine.launch(TestEngines.context(directory.resolve("b")).nodeName("b")
                 .errorHandler(errors::add).discovery(first.localAddress()));
-            GossipClient publisher = GossipClient.connect(first.directory());
-            GossipClient receiver = GossipClient.connect(second.directory());
+            GossipClient publisher = GossipClient.attach(first.directory());
+            GossipClient receiver = GossipClient.attach(second.directory());
             EngineStatus status = EngineStatus.open(second.directory()))
         {
             assertEquals(second.localAddress(), status.address());

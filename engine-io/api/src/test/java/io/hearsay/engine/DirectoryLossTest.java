@@ -111,7 +111,7 @@ class DirectoryLossTest
     {
         final Path full = directory.resolveSibling("full");
         Host.CURRENT.set(new FullHost());
-        try (Hearsay node = TestEngines.builder(full).discovery(engine.localAddress()).onError(errors::add)
+        try (Hearsay node = TestEngines.builder(full).discovery(engine.localAddress()).errorHandler(errors::add)
             .build().start();
             GossipClient client = GossipEngine.of(node).newClient();
             EngineStatus status = EngineStatus.open(full))

@@ -24,7 +24,7 @@ public final class EchoProcess
     {
         final UnsafeBuffer reply = new UnsafeBuffer(new byte[100]);
         final int[] length = new int[1];
-        try (GossipClient client = GossipClient.connect(
+        try (GossipClient client = GossipClient.attach(
             Path.of(args[0]), new ClientContext().history(History.inMemory())))
         {
             Await.until(

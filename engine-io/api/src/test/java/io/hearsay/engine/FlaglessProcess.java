@@ -27,7 +27,7 @@ final class FlaglessProcess
             Hearsay::builder,
             () -> TopicName.of("prices"),
             () -> GossipEngine.launch(new GossipEngine.Context().insecure(true)),
-            () -> GossipClient.connect(Path.of(args[0])),
+            () -> GossipClient.attach(Path.of(args[0])),
             () -> EngineStatus.open(Path.of(args[0])));
         for (final EntryPoint entryPoint : entryPoints)
         {

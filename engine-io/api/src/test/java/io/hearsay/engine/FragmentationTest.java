@@ -103,7 +103,7 @@ class FragmentationTest
         long position = 0;
         for (int i = 0; i < 100 && received.size() < 10; i++)
         {
-            try (GossipClient client = GossipClient.connect(engine.directory(), new ClientContext()
+            try (GossipClient client = GossipClient.attach(engine.directory(), new ClientContext()
                 .history(History.inJournalFrom(position))))
             {
                 for (int polls = 0; polls < 10 + i && client.poll(this::onMessage, 1) == 0; polls++)
@@ -131,7 +131,7 @@ class FragmentationTest
 
     private GossipClient connect(final GossipEngine engine, final ClientContext context)
     {
-        final GossipClient client = GossipClient.connect(engine.directory(), context);
+        final GossipClient client = GossipClient.attach(engine.directory(), context);
         open.add(client);
         return client;
     }

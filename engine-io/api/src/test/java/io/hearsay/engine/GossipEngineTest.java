@@ -104,7 +104,7 @@ class GossipEngineTest
             final GossipEngine.Context context = TestEngines.contextOf(property -> null)
                 .bind("127.0.0.1:0").directory(parent.resolve(name)).keyFile(key)
                 .discovery(() -> List.of(addresses())).errorHandler(errors::add);
-            clients.add(GossipClient.connect(launch(context).directory()));
+            clients.add(GossipClient.attach(launch(context).directory()));
         }
 
         assertTrue(engines.get(0).awaitMembers(3, Await.TIMEOUT_NS));
@@ -156,7 +156,7 @@ class GossipEngineTest
             final GossipEngine.Context context = TestEngines.contextOf(property -> null)
                 .bind("127.0.0.1:0").directory(parent.resolve(cluster)).keyFile(key)
                 .cluster(cluster).discovery(() -> List.of(addresses())).errorHandler(error -> {});
-            clients.add(GossipClient.connect(launch(context).directory()));
+            clients.add(GossipClient.attach(launch(context).directory()));
         }
 
         offer(clients.get(0), "only for prod");
@@ -174,9 +174,9 @@ class GossipEngineTest
     {
         final GossipEngine a = launch(context("a"));
         final GossipEngine b = launch(context("b"));
-        try (GossipClient receiver = GossipClient.connect(b.directory()))
+        try (GossipClient receiver = GossipClient.attach(b.directory()))
         {
-            final GossipClient sender = GossipClient.connect(a.directory());
+            final GossipClient sender = GossipClient.attach(a.directory());
             for (int i = 0; i < 100; i++)
             {
                 offer(sender, "m" + i);
@@ -194,7 +194,7 @@ class GossipEngineTest
         final GossipEngine a = launch(context("a"));
         final GossipEngine b = launch(context("b"));
         try (ChildJvm process = ChildJvm.start(EchoProcess.class, b.directory().toString());
-            GossipClient client = GossipClient.connect(a.directory()))
+            GossipClient client = GossipClient.attach(a.directory()))
         {
             await(
                 () -> b.counter("clients") == 1 || !process.isAlive(),
@@ -217,7 +217,7 @@ class GossipEngineTest
         {
             invoker.start();
             try (GossipClient client =
-                GossipClient.connect(engine.directory(), new ClientContext().deliverLocal(true).engineInvoker(invoker)))
+                GossipClient.attach(engine.directory(), new ClientContext().deliverLocal(true).engineInvoker(invoker)))
             {
                 offer(client, "own");
                 await(() -> poll(client) > 0, invoker::invoke);
@@ -244,8 +244,8 @@ class GossipEngineTest
                     assertEquals(GapCause.SLOW_CONSUMER, cause);
                     missed.add(last);
                 });
-            try (GossipClient observer = GossipClient.connect(engine.directory(), context);
-                GossipClient publisher = GossipClient.connect(
+            try (GossipClient observer = GossipClient.attach(engine.directory(), context);
+                GossipClient publisher = GossipClient.attach(
                     engine.directory(), new ClientContext().engineInvoker(invoker).publishOnly(true)))
             {
                 for (int i = 1; i <= 10_000; i++)
@@ -276,8 +276,8 @@ class GossipEngineTest
         {
             invoker.start();
             try (GossipClient from =
-                GossipClient.connect(a.directory(), new ClientContext().engineInvoker(invoker));
-                GossipClient to = GossipClient.connect(b.directory(), new ClientContext().engineInvoker(invoker)))
+                GossipClient.attach(a.directory(), new ClientContext().engineInvoker(invoker));
+                GossipClient to = GossipClient.attach(b.directory(), new ClientContext().engineInvoker(invoker)))
             {
                 offer(from, "over");
                 await(() -> poll(to) > 0, invoker::invoke);
@@ -370,7 +370,7 @@ class GossipEngineTest
     {
         final GossipEngine a = launch(context("a"));
         launch(context("b"));
-        final GossipClient client = GossipClient.connect(a.directory());
+        final GossipClient client = GossipClient.attach(a.directory());
         final List<Thread> threads = new ArrayList<>();
         final List<Throwable> failures = new CopyOnWriteArrayList<>();
         for (int i = 0; i < 3; i++)
@@ -414,7 +414,7 @@ class GossipEngineTest
     void shouldNotifyClientsOnClose()
     {
         final GossipEngine engine = launch(context("a"));
-        try (GossipClient client = GossipClient.connect(engine.directory()))
+        try (GossipClient client = GossipClient.attach(engine.directory()))
         {
             engine.close();
 
@@ -432,9 +432,9 @@ class GossipEngineTest
             engine.agent().doWork();
 
             final IllegalStateException ex = assertThrows(IllegalStateException.class,
-                () -> GossipClient.connect(engine.directory(), new ClientContext().connectTimeoutNs(0)));
+                () -> GossipClient.attach(engine.directory(), new ClientContext().attachTimeoutNs(0)));
             assertTrue(ex.getMessage().contains("is closing. Connect again after it restarts."), ex.getMessage());
-            assertTrue(ex.getMessage().contains("connectTimeoutNs"), ex.getMessage());
+            assertTrue(ex.getMessage().contains("attachTimeoutNs"), ex.getMessage());
             assertEquals(IllegalStateException.class, ex.getClass());
         }
     }

@@ -60,7 +60,7 @@ class HostileFilesTest
             .errorHandler(errors::add));
         invoker = new AgentInvoker(errors::add, null, engine.agent());
         invoker.start();
-        client = GossipClient.connect(
+        client = GossipClient.attach(
             engine.directory(), new ClientContext().deliverLocal(true).topics(1).engineInvoker(invoker));
     }
 

@@ -200,7 +200,7 @@ class HostileFloodTest
     private GossipClient connect(final GossipEngine engine, final int agent)
     {
         final GossipClient client =
-            GossipClient.connect(engine.directory(), new ClientContext().engineInvoker(agents.get(agent)));
+            GossipClient.attach(engine.directory(), new ClientContext().engineInvoker(agents.get(agent)));
         open.add(0, client);
         return client;
     }

@@ -32,7 +32,7 @@ class LateReceiptTest
         final FakeEngine engine = new FakeEngine(directory);
         invoker = new AgentInvoker(engine.errors::add, null, engine.agent);
         invoker.start();
-        client = GossipClient.connect(directory, new ClientContext().publishOnly(true).engineInvoker(invoker));
+        client = GossipClient.attach(directory, new ClientContext().publishOnly(true).engineInvoker(invoker));
         for (int i = 0; i < positions.length; i++)
         {
             positions[i] = client.offer(TestEngines.bytes("x"), 0, 1);

@@ -71,7 +71,7 @@ class MembersTest
 
     private GossipClient connect(final GossipEngine engine, final ClientContext context)
     {
-        return opened(GossipClient.connect(engine.directory(), context));
+        return opened(GossipClient.attach(engine.directory(), context));
     }
 
     /** Returns the address of a bound socket that never responds. */

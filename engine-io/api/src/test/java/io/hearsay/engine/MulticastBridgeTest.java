@@ -90,7 +90,7 @@ class MulticastBridgeTest
         }
         for (int i = 0; i < HOSTS; i++)
         {
-            clients.add(GossipClient.connect(parent.resolve("node-" + i), new ClientContext()
+            clients.add(GossipClient.attach(parent.resolve("node-" + i), new ClientContext()
                 .gapHandler((origin, first, last, cause) -> lostCount += last - first + 1)));
         }
         assertTrue(clients.get(0).awaitMembers(HOSTS, Await.TIMEOUT_NS));

@@ -119,7 +119,7 @@ class MulticastTest
         final AgentInvoker invoker = new AgentInvoker(errors::add, null, engine.agent());
         invoker.start();
         invokers.add(invoker);
-        clients.add(GossipClient.connect(engine.directory(), new ClientContext().engineInvoker(invoker)));
+        clients.add(GossipClient.attach(engine.directory(), new ClientContext().engineInvoker(invoker)));
     }
 
     /** Publishes a message, waits until all peers have received it, and returns the number of datagrams sent. */

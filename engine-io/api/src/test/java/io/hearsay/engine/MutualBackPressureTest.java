@@ -42,7 +42,7 @@ class MutualBackPressureTest
         private final GossipEngine engine = GossipEngine.launch(TestEngines.context(parent.resolve("" + nodes.size()))
             .logLength(MIN_BUFFER_LENGTH).errorHandler(errors::add).discovery(() ->
                 nodes.stream().map((node) -> node.engine.localAddress()).toList()));
-        private final GossipClient client = GossipClient.connect(engine.directory(), new ClientContext()
+        private final GossipClient client = GossipClient.attach(engine.directory(), new ClientContext()
             .publicationRingLength(MIN_BUFFER_LENGTH).deliveryRingLength(MIN_BUFFER_LENGTH)
             .gapHandler((origin, first, last, cause) -> gaps.add(cause)));
         private final UnsafeBuffer message = new UnsafeBuffer(new byte[FRAGMENTED_LENGTH]);

@@ -80,7 +80,7 @@ class PortablePathTest
         {
             final List<String> replayed = new CopyOnWriteArrayList<>();
             node.topic("runs").subscribe(
-                message -> replayed.add(message.value()), SubscriptionOptions.defaults().replaySince(Instant.EPOCH));
+                message -> replayed.add(message.value()), SubscriptionOptions.defaults().historySince(Instant.EPOCH));
             Await.until(() -> replayed.contains("2"), "the replay");
             System.out.println("replayed " + replayed);
         }

@@ -60,7 +60,7 @@ class ReceiptTest
 
     private GossipClient connect(final GossipEngine engine)
     {
-        return opened(GossipClient.connect(
+        return opened(GossipClient.attach(
             engine.directory(),
             new ClientContext().publishOnly(true).reattach(true).publicationRingLength(RING_LENGTH)));
     }
@@ -116,7 +116,7 @@ class ReceiptTest
     void shouldStopWaitingForConfirmationWhenEngineCloses()
     {
         final GossipEngine engine = launch("alone", "127.0.0.1:9");
-        final GossipClient client = opened(GossipClient.connect(engine.directory()));
+        final GossipClient client = opened(GossipClient.attach(engine.directory()));
         final long position = offer(client, 10);
         final CompletableFuture<Boolean> isConfirmed =
             CompletableFuture.supplyAsync(() -> client.awaitConfirmed(position, LONG_TIMEOUT_NS));

@@ -222,7 +222,7 @@ class ReplayTest
             assertTrue(position >= lastPosition);
             lastPosition = position;
             final List<Long> values = new ArrayList<>();
-            try (GossipClient other = GossipClient.connect(engine.directory(),
+            try (GossipClient other = GossipClient.attach(engine.directory(),
                 new ClientContext().history(History.inJournalFrom(position))))
             {
                 Await.until(() ->
@@ -410,7 +410,7 @@ class ReplayTest
 
     private GossipClient connect(final ClientContext context)
     {
-        final GossipClient client = GossipClient.connect(engine.directory(), context);
+        final GossipClient client = GossipClient.attach(engine.directory(), context);
         open.add(client);
         return client;
     }
@@ -422,7 +422,7 @@ class ReplayTest
 
     private void publish(final int count)
     {
-        try (GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().publishOnly(true)))
+        try (GossipClient client = GossipClient.attach(engine.directory(), new ClientContext().publishOnly(true)))
         {
             for (int i = 0; i < count; i++)
             {

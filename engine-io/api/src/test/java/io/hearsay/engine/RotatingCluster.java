@@ -74,7 +74,7 @@ final class RotatingCluster implements Agent, AutoCloseable
                 .externalAgent(true)));
             agent = new AgentInvoker(error -> faults.add(error.toString()), null, engine.agent());
             agent.start();
-            client = GossipClient.connect(engine.directory(), new ClientContext()
+            client = GossipClient.attach(engine.directory(), new ClientContext()
                 .engineInvoker(agent)
                 .gapHandler((origin, from, to, cause) -> faults.add("gap " + from + " … " + to + ", cause " + cause)));
         }

@@ -231,7 +231,7 @@ class SecretsOnDiskTest
     private GossipClient connect(final GossipEngine engine, final AgentInvoker invoker)
     {
         final GossipClient client =
-            GossipClient.connect(engine.directory(), new ClientContext().engineInvoker(invoker));
+            GossipClient.attach(engine.directory(), new ClientContext().engineInvoker(invoker));
         open.add(0, client);
         return client;
     }

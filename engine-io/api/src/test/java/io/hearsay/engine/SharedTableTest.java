@@ -56,7 +56,7 @@ class SharedTableTest
 
     private SharedTable table(final GossipEngine engine, final String name)
     {
-        return opened(GossipClient.connect(engine.directory(), new ClientContext().publishOnly(true))).table(name);
+        return opened(GossipClient.attach(engine.directory(), new ClientContext().publishOnly(true))).table(name);
     }
 
     @Test
@@ -103,7 +103,7 @@ class SharedTableTest
     @Test
     void shouldReadOwnWritesThroughAnyViewOfClient()
     {
-        final GossipClient client = opened(GossipClient.connect(launch("a").directory(), new ClientContext()));
+        final GossipClient client = opened(GossipClient.attach(launch("a").directory(), new ClientContext()));
         final SharedTable writer = client.table("limits");
         final SharedTable reader = client.table("limits");
 
@@ -191,7 +191,7 @@ class SharedTableTest
     {
         final GossipEngine first = GossipEngine.launch(TestEngines.context(parent.resolve("a"))
             .journal(journal.resolve("journal")).errorHandler(errors::add));
-        try (GossipClient client = GossipClient.connect(first.directory(), new ClientContext().publishOnly(true)))
+        try (GossipClient client = GossipClient.attach(first.directory(), new ClientContext().publishOnly(true)))
         {
             final SharedTable table = client.table("limits");
             table.put("EURUSD", "1000000");
@@ -204,7 +204,7 @@ class SharedTableTest
             final GossipEngine next = GossipEngine.launch(TestEngines.context(parent.resolve("a"))
                 .option(EngineOption.TABLE_LENGTH.key(), 128 * 1024 * 1024)
                 .journal(journal.resolve("journal")).errorHandler(errors::add));
-            try (GossipClient client = GossipClient.connect(next.directory(), new ClientContext().publishOnly(true)))
+            try (GossipClient client = GossipClient.attach(next.directory(), new ClientContext().publishOnly(true)))
             {
                 assertEquals("1000000", client.table("limits").get("EURUSD"));
             }

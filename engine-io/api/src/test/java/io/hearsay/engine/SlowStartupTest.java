@@ -31,7 +31,7 @@ class SlowStartupTest
             GossipEngine.launch(TestEngines.context(directory.resolve("node")).externalAgent(true)))
         {
             assertDoesNotThrow(
-                () -> GossipClient.connect(engine.directory(), new ClientContext().connectTimeoutNs(0)).close());
+                () -> GossipClient.attach(engine.directory(), new ClientContext().attachTimeoutNs(0)).close());
         }
         finally
         {

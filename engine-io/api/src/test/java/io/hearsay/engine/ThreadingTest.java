@@ -153,7 +153,7 @@ class ThreadingTest
         {
             limited.agent().doWork();
             limited.newClient().close();
-            final ClientContext context = new ClientContext().connectTimeoutNs(TimeUnit.HOURS.toNanos(1));
+            final ClientContext context = new ClientContext().attachTimeoutNs(TimeUnit.HOURS.toNanos(1));
             assertRefused("Run its agent", () -> limited.newClient(context));
         }
     }
@@ -169,7 +169,7 @@ class ThreadingTest
     {
         try (GossipEngine limited = GossipEngine.launch(
             TestEngines.context(parent.resolve("engine")).externalAgent(true).option("hearsay.maxClients", 1));
-            GossipClient client = GossipClient.connect(limited.directory()))
+            GossipClient client = GossipClient.attach(limited.directory()))
         {
             assertTrue(client.isConnected());
             assertTrue(assertThrows(IllegalStateException.class, limited::newClient).getMessage().contains("limit"));

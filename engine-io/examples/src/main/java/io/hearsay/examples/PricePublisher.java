@@ -29,7 +29,7 @@ public final class PricePublisher
     {
         final Path directory = Path.of(args[0]);
         // begin
-        try (GossipClient client = GossipClient.connect(directory, new ClientContext().publishOnly(true)))
+        try (GossipClient client = GossipClient.attach(directory, new ClientContext().publishOnly(true)))
         {
             final MessageClaim claim = client.newClaim();
             long sequence = 0;

@@ -31,7 +31,7 @@ class AeronExampleTest
                 .aeronDirectoryName(directory.resolve("aeron").toString()).threadingMode(ThreadingMode.SHARED));
             Aeron aeron = Aeron.connect(new Aeron.Context().aeronDirectoryName(driver.aeronDirectoryName()));
             GossipEngine engine = GossipEngine.launch(TestEngines.context(directory.resolve("node")));
-            GossipClient client = GossipClient.connect(engine.directory());
+            GossipClient client = GossipClient.attach(engine.directory());
             Subscription subscription = aeron.addSubscription("aeron:ipc", 1001))
         {
             final AtomicBoolean isReceived = new AtomicBoolean();

@@ -172,7 +172,7 @@ class ExamplesTest
         final String secret = "a long secret of many words";
         try (GossipEngine engine = GossipEngine.launch(
                 new GossipEngine.Context().bind("127.0.0.1:0").directory(node).passphrase(secret).journal(journal));
-            GossipClient client = GossipClient.connect(engine.directory()))
+            GossipClient client = GossipClient.attach(engine.directory()))
         {
             assertTrue(client.offer(new UnsafeBuffer(new byte[3]), 0, 3) > 0);
             Await.until(

@@ -192,7 +192,8 @@ class TestClusterSettingsTest
             final Hearsay sender = nodes.get("a");
             final List<String> events = new ArrayList<>();
             nodes.get("b").topic("y").subscribe(
-                message -> events.add(message.value()), SubscriptionOptions.defaults().onGap(gap -> events.add("gap")));
+                message -> events.add(message.value()),
+                SubscriptionOptions.defaults().gapHandler(gap -> events.add("gap")));
             cluster.delay("b", "a", ofMillis(50));
             for (final String value : List.of("first", "lost", "held back"))
             {
@@ -272,7 +273,7 @@ class TestClusterSettingsTest
 
     private void join(final String name)
     {
-        nodes.put(name, cluster.start(name, () -> Hearsay.builder().onError(expected -> {}).build().start()));
+        nodes.put(name, cluster.start(name, () -> Hearsay.builder().errorHandler(expected -> {}).build().start()));
         nodes.get(name).topic("x").subscribe(message ->
             arrivalsMs.put(name + message.value().strip(), cluster.clock().millis()));
     }

@@ -24,7 +24,7 @@ final class AttachedHearsayProduct implements Product
         handlers = new MessageHandler[spec.nodes()];
         for (int i = 0; i < clients.length; i++)
         {
-            clients[i] = GossipClient.connect(
+            clients[i] = GossipClient.attach(
                 Path.of(layout.directory(), "" + i),
                 new ClientContext().manualKeepAlive(true).publishOnly(i == 0 && spec.publishers() == 1));
             handlers[i] = HearsayProduct.handler(i, deliveryHandler);

@@ -206,7 +206,7 @@ final class HearsayProduct implements Product
                 invoker.start();
                 context.engineInvoker(invoker);
             }
-            client = GossipClient.connect(engine.directory(), isReceiver ? context : context.publishOnly(true));
+            client = GossipClient.attach(engine.directory(), isReceiver ? context : context.publishOnly(true));
             handler = handler(number, deliveryHandler);
         }
 

@@ -208,7 +208,7 @@ public final class CycleEvents
         // Another thread connects the client, so that all cycles of its departure are run by the cluster.
         final GossipEngine engine = cluster.node(0).engine();
         final CompletableFuture<GossipClient> client =
-            CompletableFuture.supplyAsync(() -> GossipClient.connect(engine.directory(), new ClientContext()));
+            CompletableFuture.supplyAsync(() -> GossipClient.attach(engine.directory(), new ClientContext()));
         cluster.runUntil(client::isDone);
         measure("detach", () ->
         {

@@ -88,7 +88,7 @@ final class TimedCluster implements AutoCloseable
 
     private static GossipClient connect(final GossipEngine engine, final AgentInvoker invoker)
     {
-        return GossipClient.connect(
+        return GossipClient.attach(
             engine.directory(), new ClientContext().manualKeepAlive(true).engineInvoker(invoker));
     }
 

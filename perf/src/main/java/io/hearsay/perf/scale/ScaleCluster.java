@@ -84,7 +84,7 @@ final class ScaleCluster implements AutoCloseable
         void connect()
         {
             final MessageHandler handler = (payload, offset, length, header) -> received++;
-            client = host.call(() -> GossipClient.connect(engine.directory(), new ClientContext()));
+            client = host.call(() -> GossipClient.attach(engine.directory(), new ClientContext()));
             host.start(() -> offer() + client.poll(handler, BATCH), () -> {});
         }
 

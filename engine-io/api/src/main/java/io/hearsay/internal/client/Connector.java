@@ -93,7 +93,7 @@ final class Connector
     }
 
     /**
-     * Attaches to the engine, and waits within the connect timeout until it has started and responded.
+     * Attaches to the engine, and waits within the attach timeout until it has started and responded.
      *
      * @throws IllegalStateException if the engine is not running, does not respond or rejects the client.
      */
@@ -118,11 +118,11 @@ final class Connector
                 {
                     throw ex;
                 }
-                if (host.nanoTime() - startNs >= context.connectTimeoutNs())
+                if (host.nanoTime() - startNs >= context.attachTimeoutNs())
                 {
                     throw new IllegalStateException(ex.getMessage() + " To wait for longer than " +
-                        TimeUnit.NANOSECONDS.toMillis(context.connectTimeoutNs()) +
-                        " ms, increase ClientContext.connectTimeoutNs().", ex.getCause());
+                        TimeUnit.NANOSECONDS.toMillis(context.attachTimeoutNs()) +
+                        " ms, increase ClientContext.attachTimeoutNs().", ex.getCause());
                 }
                 if (Thread.currentThread().isInterrupted() || blocksEngine())
                 {
@@ -322,7 +322,7 @@ final class Connector
 
     private void awaitResponse(final ClientConnection connection, final Wait wait)
     {
-        final long timeoutNs = context.connectTimeoutNs();
+        final long timeoutNs = context.attachTimeoutNs();
         final LocalEngine local = connection.handle.local();
         if (local != null)
         {
@@ -364,8 +364,8 @@ final class Connector
     String timeoutMessage()
     {
         return "The engine in " + directory + " did not respond within " +
-            TimeUnit.NANOSECONDS.toMillis(context.connectTimeoutNs()) + " ms. Check whether it is stalled, or " +
-            "whether its application runs its agent. To wait for longer, increase ClientContext.connectTimeoutNs().";
+            TimeUnit.NANOSECONDS.toMillis(context.attachTimeoutNs()) + " ms. Check whether it is stalled, or " +
+            "whether its application runs its agent. To wait for longer, increase ClientContext.attachTimeoutNs().";
     }
 
     String rejectionMessage(final ClientConnection connection)

@@ -55,7 +55,7 @@ public final class EngineClient implements GossipClient
     }
 
     /** Creates a client, whose heartbeats are sent in the background unless the context disables that. */
-    public static EngineClient connect(
+    public static EngineClient attach(
         final Path directory, final LocalEngine engine, final ClientContext context, final Host host)
     {
         DirectCall.forbid("attach a client");

@@ -62,7 +62,7 @@ final class Reconnector
             {
                 candidate.close();
             }
-            responseDeadlineNs = nowNs + Math.max(MIN_RESPONSE_TIMEOUT_NS, connector.context.connectTimeoutNs());
+            responseDeadlineNs = nowNs + Math.max(MIN_RESPONSE_TIMEOUT_NS, connector.context.attachTimeoutNs());
         }
         catch (final RuntimeException ex)
         {

@@ -94,7 +94,7 @@ public final class EmbeddedEngine implements GossipEngine
         {
             throw new IllegalStateException("Cannot attach a client, because the engine is closed.");
         }
-        return EngineClient.connect(directory, agent.local(), context, host);
+        return EngineClient.attach(directory, agent.local(), context, host);
     }
 
     @Override

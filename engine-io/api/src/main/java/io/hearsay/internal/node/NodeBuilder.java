@@ -148,7 +148,7 @@ public final class NodeBuilder implements HearsayBuilder
     }
 
     @Override
-    public HearsayBuilder onError(final Consumer<? super Throwable> handler)
+    public HearsayBuilder errorHandler(final Consumer<? super Throwable> handler)
     {
         errorHandler = handler::accept;
         return this;

@@ -197,7 +197,8 @@ public final class WarmUp implements AutoCloseable
 
     private HearsayBuilder builder(final Path directory, final byte[] key)
     {
-        final HearsayBuilder builder = builders.get().bind("127.0.0.1:0").directory(directory).onError(ignore -> {});
+        final HearsayBuilder builder =
+            builders.get().bind("127.0.0.1:0").directory(directory).errorHandler(ignore -> {});
         return GossipEngine.configure(builder, context ->
         {
             context.option("hearsay.logLength", "256k").option("hearsay.tableLength", "256k")

@@ -67,8 +67,8 @@ final class PollingAllocationProcess
     {
         this.results = results;
         this.engines = engines;
-        client = GossipClient.connect(a.directory(), context());
-        server = GossipClient.connect(b.directory(), context().requestHandler(this::onRequest));
+        client = GossipClient.attach(a.directory(), context());
+        server = GossipClient.attach(b.directory(), context().requestHandler(this::onRequest));
     }
 
     public static void main(final String[] args)
@@ -103,7 +103,7 @@ final class PollingAllocationProcess
 
     private static ClientContext context()
     {
-        return new ClientContext().connectTimeoutNs(0).manualKeepAlive(true).gapHandler((id, first, last, cause) -> {});
+        return new ClientContext().attachTimeoutNs(0).manualKeepAlive(true).gapHandler((id, first, last, cause) -> {});
     }
 
     private void run(final GossipEngine engine)

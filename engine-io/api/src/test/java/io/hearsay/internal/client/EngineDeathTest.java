@@ -150,15 +150,15 @@ class EngineDeathTest
     void shouldReattachAfterEachCrashWithoutDuplicatesPerEngine()
     {
         peer = closeable(engine("peer"));
-        peerClient = closeable(GossipClient.connect(peer.directory()));
+        peerClient = closeable(GossipClient.attach(peer.directory()));
         final ChildJvm[] engine = {startEngine()};
         final long[] nodeId = {nodeId(engine[0])};
         final Path directory = parent.resolve(ENGINE);
-        offering = closeable(GossipClient.connect(directory, context().reattach(true).publishOnly(true)));
-        polling = closeable(GossipClient.connect(
+        offering = closeable(GossipClient.attach(directory, context().reattach(true).publishOnly(true)));
+        polling = closeable(GossipClient.attach(
             directory, context().reattach(true).deliverLocal(true).history(History.inMemory())
             .gapHandler((origin, first, last, cause) -> gaps.add(cause))));
-        nonReattaching = closeable(GossipClient.connect(directory, context()));
+        nonReattaching = closeable(GossipClient.attach(directory, context()));
 
         await(() -> peerClient.table("t").awaitInitialSync(0), "the cluster to be founded");
         Seeded.run(Seeded.count(1, 3), random ->

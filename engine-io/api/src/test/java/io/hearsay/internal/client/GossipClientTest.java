@@ -74,7 +74,7 @@ class GossipClientTest
 
     private GossipClient connect(final ClientContext context)
     {
-        return GossipClient.connect(directory, context.engineInvoker(invoker));
+        return GossipClient.attach(directory, context.engineInvoker(invoker));
     }
 
     private int poll(final GossipClient client)
@@ -306,7 +306,7 @@ class GossipClientTest
 
             engine.agent.local().close(); // Without a doorbell, a new client can only check the age of the heartbeat.
             final IllegalStateException rejection =
-                assertThrows(IllegalStateException.class, () -> connect(new ClientContext().connectTimeoutNs(0)));
+                assertThrows(IllegalStateException.class, () -> connect(new ClientContext().attachTimeoutNs(0)));
             assertTrue(rejection.getMessage().contains("is no longer running"), rejection.getMessage());
         }
     }
@@ -433,7 +433,7 @@ class GossipClientTest
     @Test
     void shouldNotBeConnectedBeforeEngineResponds()
     {
-        try (GossipClient client = GossipClient.connect(directory, new ClientContext().connectTimeoutNs(0)))
+        try (GossipClient client = GossipClient.attach(directory, new ClientContext().attachTimeoutNs(0)))
         {
             assertFalse(client.isConnected());
             assertEquals(GossipClient.NOT_CONNECTED, client.offer(message, 0, 1));
@@ -448,7 +448,7 @@ class GossipClientTest
     {
         final IllegalStateException timeout = assertThrows(
             IllegalStateException.class,
-            () -> GossipClient.connect(directory, new ClientContext().connectTimeoutNs(1)));
+            () -> GossipClient.attach(directory, new ClientContext().attachTimeoutNs(1)));
         assertTrue(timeout.getMessage().contains("did not respond"), timeout.getMessage());
 
         engine.maxClients = 0;
@@ -457,13 +457,13 @@ class GossipClientTest
         assertTrue(tooMany.getMessage().contains("hearsay.maxClients"), tooMany.getMessage());
 
         final IllegalStateException none = assertThrows(
-            IllegalStateException.class, () -> GossipClient.connect(parent.resolve("nowhere")));
+            IllegalStateException.class, () -> GossipClient.attach(parent.resolve("nowhere")));
         assertTrue(none.getMessage().contains("nowhere"), none.getMessage());
 
         final Path other = Files.createDirectory(parent.resolve("other"));
         Files.write(other.resolve(EngineFileDescriptor.FILE_NAME), new byte[8_192]);
         final IllegalStateException noEngine =
-            assertThrows(IllegalStateException.class, () -> GossipClient.connect(other));
+            assertThrows(IllegalStateException.class, () -> GossipClient.attach(other));
         assertTrue(noEngine.getMessage().contains("is not a valid engine file"), noEngine.getMessage());
         invoker.invoke();
         invoker.invoke();

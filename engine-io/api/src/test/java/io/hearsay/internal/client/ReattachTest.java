@@ -91,7 +91,7 @@ class ReattachTest
 
     private GossipClient connect(final ClientContext context)
     {
-        return GossipClient.connect(directory, context);
+        return GossipClient.attach(directory, context);
     }
 
     private void runHeartbeats(final GossipClient client)
@@ -168,7 +168,7 @@ class ReattachTest
         closingInvoker.start();
 
         final Exception ex = assertThrows(IllegalStateException.class,
-            () -> connect(context().engineInvoker(closingInvoker).connectTimeoutNs(10_000_000)));
+            () -> connect(context().engineInvoker(closingInvoker).attachTimeoutNs(10_000_000)));
 
         assertTrue(ex.getMessage().matches(".* is (closing|no longer running).*"), ex.getMessage());
     }

@@ -75,7 +75,7 @@ class RequestTest
 
     private GossipClient connect(final int engine, final ClientContext context)
     {
-        final GossipClient client = GossipClient.connect(engines.get(engine).directory(), context);
+        final GossipClient client = GossipClient.attach(engines.get(engine).directory(), context);
         clients.add(client);
         return client;
     }

@@ -64,7 +64,7 @@ class WakeUpTest
     {
         ChildJvm.endWithParent();
         final GossipClient client =
-            GossipClient.connect(Path.of(args[0]), new ClientContext().deliverLocal(true).topics(1));
+            GossipClient.attach(Path.of(args[0]), new ClientContext().deliverLocal(true).topics(1));
         System.out.println("ready");
         while (client.awaitDelivery(NEVER_NS))
         {

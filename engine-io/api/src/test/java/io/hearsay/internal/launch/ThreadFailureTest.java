@@ -80,7 +80,7 @@ class ThreadFailureTest
     private void publish(final GossipEngine engine, final int count)
     {
         final long goal = engine.counter("messages-published") + count;
-        try (GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().publishOnly(true)))
+        try (GossipClient client = GossipClient.attach(engine.directory(), new ClientContext().publishOnly(true)))
         {
             for (int i = 0; i < count; i++)
             {
@@ -151,7 +151,7 @@ class ThreadFailureTest
     void shouldFailNodeWhenJournalThreadFails()
     {
         try (Hearsay node = GossipEngine.configure(
-            Hearsay.builder().onError(errors::add),
+            Hearsay.builder().errorHandler(errors::add),
             context -> withJournal(context).directory(parent.resolve("engine")).bind("127.0.0.1:0").insecure(true))
             .build().start())
         {
@@ -197,7 +197,7 @@ class ThreadFailureTest
     void shouldCloseClientsWhenEngineThreadFails()
     {
         try (GossipEngine engine = GossipEngine.launch(context().idleStrategy(new FaultyIdleStrategy()));
-            GossipClient client = GossipClient.connect(engine.directory()))
+            GossipClient client = GossipClient.attach(engine.directory()))
         {
             fault = new StackOverflowError();
             Await.until(client::isClosed, "the client to close");
@@ -250,7 +250,7 @@ class ThreadFailureTest
             errors.add(error);
             throw new AssertionError(error.getMessage());
         });
-        try (GossipClient client = GossipClient.connect(engine.directory(), context))
+        try (GossipClient client = GossipClient.attach(engine.directory(), context))
         {
             engine.close();
             Files.createDirectories(engine.directory());

@@ -186,7 +186,7 @@ final class NodeCommand implements Callable<Integer>
     static GossipClient attach(
         final GossipEngine engine, final GapHandler gapHandler, final MemberHandler memberHandler)
     {
-        return GossipClient.connect(
+        return GossipClient.attach(
             engine.directory(),
             new ClientContext().history(History.inMemory()).skipWhenSlow(true).gapHandler(gapHandler).memberHandler(
                 (event, member) ->

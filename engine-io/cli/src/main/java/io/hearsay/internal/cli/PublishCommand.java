@@ -62,7 +62,7 @@ final class PublishCommand implements Callable<Integer>
         final ProcessContext process = ProcessContext.of(spec);
         final ClientConsole console = new ClientConsole(process.output().buffered(), err);
         final StopSignal signal = new StopSignal(process, console::stop);
-        try (GossipClient client = GossipClient.connect(target.running(), ClientConsole.context().publishOnly(true)))
+        try (GossipClient client = GossipClient.attach(target.running(), ClientConsole.context().publishOnly(true)))
         {
             final int flags = isBestEffort ? GossipClient.BEST_EFFORT : GossipClient.RELIABLE;
             final LinePublisher publisher = new LinePublisher(

@@ -61,7 +61,7 @@ final class SendCommand implements Callable<Integer>
         final ClientContext context = ClientConsole.context().topics(NO_TOPIC).skipWhenSlow(true).gapHandler(
             (node, first, last, cause) ->
                 lostCount[0] += cause == GapCause.UNDELIVERABLE ? last : 0);
-        try (GossipClient client = GossipClient.connect(target.running(), context))
+        try (GossipClient client = GossipClient.attach(target.running(), context))
         {
             final long node = MemberSnapshot.require(destination, client.members()).nodeId();
             final LinePublisher publisher = new LinePublisher(

@@ -261,7 +261,7 @@ final class TableCommand implements Runnable
 
     private int withTable(final String name, final TableTask task) throws IOException
     {
-        try (GossipClient client = GossipClient.connect(target.running(), ClientConsole.context().publishOnly(true)))
+        try (GossipClient client = GossipClient.attach(target.running(), ClientConsole.context().publishOnly(true)))
         {
             return task.run(client, client.table(name));
         }

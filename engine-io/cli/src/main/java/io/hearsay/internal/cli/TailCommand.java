@@ -95,7 +95,7 @@ final class TailCommand implements Callable<Integer>
             new MessagePrinter(out, err, isJson, process.isTerminal().getAsBoolean());
         final ClientConsole console = new ClientConsole(out, err);
         final StopSignal signal = new StopSignal(process, console::stop);
-        try (GossipClient client = GossipClient.connect(target.running(), context.gapHandler(printer)))
+        try (GossipClient client = GossipClient.attach(target.running(), context.gapHandler(printer)))
         {
             return console.print(client, filter(printer), count == null ? ClientConsole.UNLIMITED : count);
         }

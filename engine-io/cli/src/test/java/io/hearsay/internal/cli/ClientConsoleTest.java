@@ -94,7 +94,7 @@ class ClientConsoleTest
     {
         try (GossipEngine a = GossipEngine.launch(context("a"));
             GossipEngine b = GossipEngine.launch(context("b", a.localAddress()));
-            GossipClient publisher = GossipClient.connect(b.directory()))
+            GossipClient publisher = GossipClient.attach(b.directory()))
         {
             publish(publisher, "early");
             Await.until(() -> a.counter("messages-by-push") +
@@ -115,7 +115,7 @@ class ClientConsoleTest
         final int logLength = 64 * 1024;
         try (GossipEngine a = GossipEngine.launch(context("a").logLength(logLength));
             GossipEngine b = GossipEngine.launch(context("b", a.localAddress()).logLength(logLength));
-            GossipClient publisher = GossipClient.connect(b.directory());
+            GossipClient publisher = GossipClient.attach(b.directory());
             GossipClient client = NodeCommand.attach(a, (origin, first, last, cause) -> {}, (event, member) -> {}))
         {
             assertTrue(b.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
@@ -135,7 +135,7 @@ class ClientConsoleTest
             final AgentInvoker invoker = new AgentInvoker(Throwable::printStackTrace, null, engine.agent());
             invoker.start();
             try (GossipClient client =
-                GossipClient.connect(engine.directory(), new ClientContext().engineInvoker(invoker)))
+                GossipClient.attach(engine.directory(), new ClientContext().engineInvoker(invoker)))
             {
                 final LinePublisher publisher = publisher(client, "one\ntwo", false);
                 publisher.run();
@@ -153,7 +153,7 @@ class ClientConsoleTest
     void shouldWaitForBackgroundPublisher()
     {
         try (GossipEngine engine = GossipEngine.launch(context("a"));
-            GossipClient client = GossipClient.connect(engine.directory()))
+            GossipClient client = GossipClient.attach(engine.directory()))
         {
             final LinePublisher publisher = publisher(client, "x\n".repeat(10_000), false);
             new Thread(publisher).start();
@@ -171,7 +171,7 @@ class ClientConsoleTest
     {
         final GossipEngine a = GossipEngine.launch(context("a"));
         try (GossipEngine b = GossipEngine.launch(context("b", a.localAddress()));
-            GossipClient client = GossipClient.connect(b.directory(), new ClientContext().publishOnly(true)))
+            GossipClient client = GossipClient.attach(b.directory(), new ClientContext().publishOnly(true)))
         {
             final LinePublisher publisher = publisher(client, "x\n".repeat(1_000), false);
             publisher.run();
@@ -195,7 +195,7 @@ class ClientConsoleTest
     void shouldPrintMemberCountUnlessInputIsEmpty()
     {
         try (GossipEngine engine = GossipEngine.launch(context("a"));
-            GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().publishOnly(true)))
+            GossipClient client = GossipClient.attach(engine.directory(), new ClientContext().publishOnly(true)))
         {
             for (final String input : List.of("", "one\ntwo\n"))
             {
@@ -213,7 +213,7 @@ class ClientConsoleTest
     void shouldReportBothNumbersWhenTooFewMembersAcknowledge()
     {
         try (GossipEngine engine = GossipEngine.launch(context("a").minMembers(2).errorHandler(error -> {}));
-            GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().publishOnly(true)))
+            GossipClient client = GossipClient.attach(engine.directory(), new ClientContext().publishOnly(true)))
         {
             final LinePublisher publisher = publisher(client, "x", false);
             publisher.run();
@@ -230,7 +230,7 @@ class ClientConsoleTest
         try (GossipEngine engine = GossipEngine.launch(context("a", "127.0.0.1:9")
             .option(EngineOption.DELIVERY_TIMEOUT.key(), EngineOption.DELIVERY_TIMEOUT.min())
             .errorHandler(error -> {}));
-            GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().publishOnly(true)))
+            GossipClient client = GossipClient.attach(engine.directory(), new ClientContext().publishOnly(true)))
         {
             final LinePublisher isolated = publisher(client, "lost", false);
             isolated.run();
@@ -246,7 +246,7 @@ class ClientConsoleTest
     {
         final String text = "first line\r\n" + "x".repeat(100_000) + "\n";
         try (GossipEngine engine = GossipEngine.launch(context("a"));
-            GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().deliverLocal(true)))
+            GossipClient client = GossipClient.attach(engine.directory(), new ClientContext().deliverLocal(true)))
         {
             for (final String input : List.of(text, ""))
             {
@@ -264,7 +264,7 @@ class ClientConsoleTest
     void shouldFailForALineThatIsTooLong()
     {
         try (GossipEngine engine = GossipEngine.launch(context("a"));
-            GossipClient client = GossipClient.connect(engine.directory()))
+            GossipClient client = GossipClient.attach(engine.directory()))
         {
             final LinePublisher publisher =
                 publisher(client, "x".repeat(1 << 20) + "\r\n" + "x".repeat((1 << 20) + 1) + "\nshort", false);
@@ -283,7 +283,7 @@ class ClientConsoleTest
     void shouldFailWhenInputThreadTerminates()
     {
         try (GossipEngine engine = GossipEngine.launch(context("a"));
-            GossipClient client = GossipClient.connect(engine.directory()))
+            GossipClient client = GossipClient.attach(engine.directory()))
         {
             final InputStream in = new InputStream()
             {
@@ -311,7 +311,7 @@ class ClientConsoleTest
             final AgentInvoker invoker = new AgentInvoker(Throwable::printStackTrace, null, engine.agent());
             invoker.start();
             try (GossipClient client =
-                GossipClient.connect(engine.directory(),
+                GossipClient.attach(engine.directory(),
                     new ClientContext().engineInvoker(invoker).publicationRingLength(64 * 1024)))
             {
                 final LinePublisher publisher = publisher(client, ("y".repeat(8_000) + "\n").repeat(20), true);
@@ -332,7 +332,7 @@ class ClientConsoleTest
     void shouldReportClosedEngine()
     {
         final GossipEngine engine = GossipEngine.launch(context("a"));
-        try (GossipClient client = GossipClient.connect(engine.directory()))
+        try (GossipClient client = GossipClient.attach(engine.directory()))
         {
             final LinePublisher complete = publisher(client, "in time\n", false);
             complete.run();
@@ -352,7 +352,7 @@ class ClientConsoleTest
     void shouldPrintMessagesDeliveredBeforeEngineClosed()
     {
         final GossipEngine engine = GossipEngine.launch(context("a"));
-        try (GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().deliverLocal(true)))
+        try (GossipClient client = GossipClient.attach(engine.directory(), new ClientContext().deliverLocal(true)))
         {
             publish(client, "last", "words");
             Await.until(() -> engine.counter("messages-delivered") == 2, "the delivery");
@@ -368,7 +368,7 @@ class ClientConsoleTest
     void shouldStopAtCountOrBrokenPipe()
     {
         try (GossipEngine engine = GossipEngine.launch(context("a"));
-            GossipClient client = GossipClient.connect(engine.directory(), new ClientContext().deliverLocal(true)))
+            GossipClient client = GossipClient.attach(engine.directory(), new ClientContext().deliverLocal(true)))
         {
             publish(client, "one", "two", "three");
             assertEquals(0, tail(client, true, 2));
@@ -464,11 +464,11 @@ class ClientConsoleTest
     void shouldReportReplayPosition()
     {
         try (GossipEngine engine = GossipEngine.launch(context("a").journal(directory.resolve("j")));
-            GossipClient client = GossipClient.connect(engine.directory()))
+            GossipClient client = GossipClient.attach(engine.directory()))
         {
             publish(client, "one", "two");
             TestEngines.awaitWritten(directory.resolve("j"), 2 + TestEngines.STARTUP_MESSAGES);
-            try (GossipClient reader = GossipClient.connect(
+            try (GossipClient reader = GossipClient.attach(
                 engine.directory(), new ClientContext().history(HistoryParser.parse("beginning"))))
             {
                 assertEquals(0, tail(reader, false, 1));

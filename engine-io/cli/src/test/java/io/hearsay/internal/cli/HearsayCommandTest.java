@@ -280,7 +280,7 @@ class HearsayCommandTest
         try (GossipEngine sender = GossipEngine.launch(TestEngines.context(a));
             GossipEngine receiver = GossipEngine.launch(
                 TestEngines.context(directory.resolve("b")).discovery(sender.localAddress()));
-            GossipClient client = GossipClient.connect(a))
+            GossipClient client = GossipClient.attach(a))
         {
             assertTrue(sender.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
             assertTrue(client.offerTo(receiver.nodeId(), new UnsafeBuffer(new byte[1]), 0, 1) > 0);

@@ -209,7 +209,7 @@ class NodeProcessTest
                 readyAddress(node.errorReader(UTF_8));
                 if (client == null)
                 {
-                    client = GossipClient.connect(Path.of(path), new ClientContext()
+                    client = GossipClient.attach(Path.of(path), new ClientContext()
                         .history(History.inJournal()).reattach(true));
                 }
                 type(node, ("incarnation " + incarnation + "\n").repeat(100));

@@ -43,7 +43,7 @@ class TerminalWidthTest
         try (GossipEngine engine = GossipEngine.launch(TestEngines.context(a).journal(Path.of(journal)));
             GossipEngine other = GossipEngine.launch(TestEngines.context(directory.resolve("b"))
                 .nodeName("n".repeat(100)).discovery(engine.localAddress()));
-            GossipClient client = GossipClient.connect(a))
+            GossipClient client = GossipClient.attach(a))
         {
             other.updateMetadata("zone=" + "m".repeat(1_000));
             assertTrue(engine.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));

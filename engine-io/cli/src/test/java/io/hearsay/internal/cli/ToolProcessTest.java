@@ -60,7 +60,7 @@ class ToolProcessTest
     void shouldPipeMessagesInAndOut() throws IOException, InterruptedException
     {
         try (GossipEngine engine = launch();
-            GossipClient client = GossipClient.connect(engine.directory()))
+            GossipClient client = GossipClient.attach(engine.directory()))
         {
             final Process tail = processes.start(
                 "tail", "--dir", node(), "--from", "memory", "--topic", "7,8");

@@ -61,7 +61,7 @@ public final class AeronDemo
         engines = cluster.launch(NODES);
         for (int i = 0; i < NODES; i++)
         {
-            clients.add(cluster.closeLater(GossipClient.connect(
+            clients.add(cluster.closeLater(GossipClient.attach(
                 engines.get(i).directory(), new ClientContext().topics(IN_TOPIC))));
             toAeron.add(new DeliveryCheck("node " + i + " to Aeron", messages));
             fromAeron.add(new DeliveryCheck("Aeron to node " + i, messages));

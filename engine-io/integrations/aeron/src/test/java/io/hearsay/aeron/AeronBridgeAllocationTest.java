@@ -128,7 +128,7 @@ class AeronBridgeAllocationTest
         engine = new AgentInvoker(Throwable::printStackTrace, null, node.agent());
         engine.start();
         resources.add(engine);
-        client = GossipClient.connect(
+        client = GossipClient.attach(
             node.directory(), new ClientContext().engineInvoker(engine).topics(IN_TOPIC).deliverLocal(true));
         resources.add(client);
         final AeronBridge measured = AeronBridge.connect(new AeronBridge.Context()

@@ -201,7 +201,7 @@ final class BridgeFixture implements AutoCloseable
     GossipClient client(final int node, final ClientContext context)
     {
         final GossipClient client =
-            GossipClient.connect(engineDirectory(node), context.engineInvoker(engineInvoker(node)));
+            GossipClient.attach(engineDirectory(node), context.engineInvoker(engineInvoker(node)));
         clients.add(client);
         return client;
     }

@@ -579,7 +579,7 @@ class CachingTest
         @Bean
         HearsayBuilder builder()
         {
-            return Hearsay.builder().onError(ERRORS::add);
+            return Hearsay.builder().errorHandler(ERRORS::add);
         }
 
         @Bean

@@ -173,7 +173,7 @@ class DurableListenerTest
             .initializers(context ->
             {
                 context.getBeanFactory().registerSingleton("database", database);
-                context.getBeanFactory().registerSingleton("builder", Hearsay.builder().onError(errors::add));
+                context.getBeanFactory().registerSingleton("builder", Hearsay.builder().errorHandler(errors::add));
             })
             .properties(
                 "spring.main.banner-mode=off", "logging.level.root=off", "hearsay.bind=127.0.0.1:0",

@@ -27,7 +27,7 @@ class LivenessTest
         try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext())
         {
             context.registerBean(Hearsay.class, () -> GossipEngine.configure(
-                Hearsay.builder().onError(ignore -> {}),
+                Hearsay.builder().errorHandler(ignore -> {}),
                 options -> options.directory(parent.resolve("engine")).bind("127.0.0.1:0").insecure(true)
                 .threadFactory(task ->
                 {

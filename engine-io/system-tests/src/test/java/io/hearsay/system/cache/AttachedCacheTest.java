@@ -20,7 +20,8 @@ class AttachedCacheTest extends SimulatedFixture
     {
         final Path directory = simulation.directory().resolve("shared");
         final Hearsay engine = join("engine", context -> context.directory(directory));
-        final Hearsay service = create("service", builder -> builder.attach(directory).onError(errors::add)).start();
+        final Hearsay service =
+            create("service", builder -> builder.attach(directory).errorHandler(errors::add)).start();
         final NearCache<String, String> cache =
             NearCache.create(service, "cache", Caffeine.newBuilder().executor(Runnable::run));
         simulation.run(ofSeconds(1));

@@ -89,7 +89,7 @@ class BlockedCallbackTest extends SimulatedFixture
             {
                 events.add(message.value().trim());
             }
-        }, SubscriptionOptions.defaults().onGap(gap -> next.addAndGet(gap.count())));
+        }, SubscriptionOptions.defaults().gapHandler(gap -> next.addAndGet(gap.count())));
 
         IntStream.range(0, 1_500).forEach(i -> a.topic("slow").publish(i + " ".repeat(1_000)));
         a.topic("end").publish("");

@@ -238,7 +238,7 @@ class DirectCallbackTest extends SimulatedFixture
         b.topic("prices").subscribe(
             message -> host("b").pause(TimeUnit.MILLISECONDS.toNanos(1)),
             SubscriptionOptions.defaults().executor(directExecutor()).skipWhenSlow(true)
-            .onGap(gap -> events.add(gap.cause() + " " + DirectCall.isActive())));
+            .gapHandler(gap -> events.add(gap.cause() + " " + DirectCall.isActive())));
 
         IntStream.range(0, 3_000).forEach(i -> a.topic("prices").publish(""));
 

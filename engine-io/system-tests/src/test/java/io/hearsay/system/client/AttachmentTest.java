@@ -323,13 +323,14 @@ class AttachmentTest extends PollingFixture
         if (api == Api.TYPED)
         {
             final Hearsay node =
-                host("client").call(() -> Hearsay.builder().attach(directory).onError(errors::add).build().start());
+                host("client").call(
+                    () -> Hearsay.builder().attach(directory).errorHandler(errors::add).build().start());
             resources.add(node);
             return new Application(
                 () -> node.state() == Hearsay.State.RUNNING, value -> node.table("t").put("key", value), node);
         }
 
-        final GossipClient client = host("client").call(() -> GossipClient.connect(
+        final GossipClient client = host("client").call(() -> GossipClient.attach(
             directory, new ClientContext().reattach(api == Api.REATTACHING).errorHandler(errors::add)));
         resources.add(client);
         return new Application(client::isConnected, value -> client.table("t").put("key", value), client);

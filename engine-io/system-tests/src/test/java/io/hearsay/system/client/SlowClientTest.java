@@ -102,7 +102,7 @@ class SlowClientTest extends PollingFixture
     }
 
     @Test
-    void shouldNotWaitForClientBecauseOfItsOwnMessages()
+    void shouldNotWaitForClientBecauseOfMessagesThatItPublished()
     {
         publisher.stall();
 

@@ -35,7 +35,7 @@ final class ReplacementWorkload
     {
         this.generation = generation;
         node = Hearsay.builder().nodeName(Integer.toString(generation))
-            .onError(error -> log("ERROR", error)).build();
+            .errorHandler(error -> log("ERROR", error)).build();
         node.onGap(gap -> log("ERROR", gap));
         topic = node.topic("events");
         topic.subscribe(message -> log("DELIVERED", Payloads.nameOf(message.value())));

@@ -72,7 +72,7 @@ final class Workload
         hasCertificates = System.getProperty("hearsay.certificates") != null;
         log = new EventLog(logFile);
         random = new Random(name.hashCode());
-        hearsay = Hearsay.builder().option("hearsay.discovery", seed).onError(log::addError).build();
+        hearsay = Hearsay.builder().option("hearsay.discovery", seed).errorHandler(log::addError).build();
         probe = new IsolationProbe(hearsay);
         clients = new ClientObserver(hearsay, (kind, text) -> log.add(EventLog.Type.CLIENT_TRACE, kind, text));
         topic = hearsay.topic(Subscriber.EVENTS);
@@ -80,7 +80,7 @@ final class Workload
 
         hearsay.onMember((event, member) -> log.add(EventLog.Type.MEMBER, event, member.nodeId()));
         final SubscriptionOptions options = SubscriptionOptions.defaults()
-            .onGap(gap -> log.add(EventLog.Type.GAP, gap.nodeId(), gap.count(), gap.cause()));
+            .gapHandler(gap -> log.add(EventLog.Type.GAP, gap.nodeId(), gap.count(), gap.cause()));
         topic.subscribe(
             message -> log.add(
                 EventLog.Type.DELIVERY, Payloads.nameOf(message.value()), message.sender().nodeId(),

@@ -54,6 +54,7 @@ class ClusterRestartTest extends SimulatedFixture
             simulation.newHost("n" + processes.size(), addresses.get(slot), addresses.get(0), Map.of());
         processes.add(process);
         process.mount(disk);
-        return process.call(() -> Hearsay.builder().journal(disk.directory()).onError(ignore -> {}).build()).start();
+        return process.call(() -> Hearsay.builder().journal(disk.directory()).errorHandler(ignore -> {}).build())
+            .start();
     }
 }

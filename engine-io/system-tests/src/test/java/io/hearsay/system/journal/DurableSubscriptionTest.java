@@ -76,7 +76,7 @@ class DurableSubscriptionTest extends SimulatedFixture
     {
         process = simulation.newHost("journaled", simulation.newAddress(), seedAddress, Map.of());
         process.mount(disk);
-        node = process.call(() -> Hearsay.builder().journal(disk.directory()).onError(errors::add)
+        node = process.call(() -> Hearsay.builder().journal(disk.directory()).errorHandler(errors::add)
             .journalAge(journalAge).option("hearsay.deliveryRingLength", isQueueSmall ? "64k" : "4m").build());
         beforeStart.accept(node);
         process.call(node::start);
@@ -169,7 +169,7 @@ class DurableSubscriptionTest extends SimulatedFixture
 
         node.topic(TOPIC).subscribe(
             message -> events.add(block() + " " + message.value()),
-            SubscriptionOptions.defaults().executor(Hearsay.directExecutor()).replaySince(Instant.EPOCH));
+            SubscriptionOptions.defaults().executor(Hearsay.directExecutor()).historySince(Instant.EPOCH));
         awaitBlocked();
         get(node.topic(TOPIC).publish("2"));
         release();
@@ -493,7 +493,7 @@ class DurableSubscriptionTest extends SimulatedFixture
         assertTrue(assertThrows(IllegalStateException.class, () -> topic.subscribe(this::process, DURABLE))
             .getMessage().contains("has no journal"));
         for (final SubscriptionOptions options : List.of(
-            DURABLE.skipWhenSlow(true), DURABLE.replaySince(Instant.EPOCH),
+            DURABLE.skipWhenSlow(true), DURABLE.historySince(Instant.EPOCH),
             SubscriptionOptions.defaults().maxAttempts(2)))
         {
             assertThrows(IllegalArgumentException.class, () -> topic.subscribe(this::process, options));
@@ -546,7 +546,7 @@ class DurableSubscriptionTest extends SimulatedFixture
         {
             events.add(message.value() + " " + message.isRedelivered());
             failIf(message.value().equals("1"), message);
-        }, DURABLE.maxAttempts(3).onGap(gap -> events.add(gap.cause() + " " + gap.count()))));
+        }, DURABLE.maxAttempts(3).gapHandler(gap -> events.add(gap.cause() + " " + gap.count()))));
         publish(publisher, 1, 3);
         await(() -> !processed.isEmpty(), "the next message");
         node.close();
@@ -643,7 +643,7 @@ class DurableSubscriptionTest extends SimulatedFixture
 
     private SubscriptionOptions recordingGaps()
     {
-        return DURABLE.onGap(gap -> events.add(gap.cause() + " after " + processed.size()));
+        return DURABLE.gapHandler(gap -> events.add(gap.cause() + " after " + processed.size()));
     }
 
     @Test
@@ -769,7 +769,7 @@ class DurableSubscriptionTest extends SimulatedFixture
         Files.write(disk.directory().resolve("subscriptions"), new byte[40]);
 
         start(created -> created.topic(TOPIC).subscribe(
-            this::process, DURABLE.onGap(gap -> events.add(gap.cause().name()))));
+            this::process, DURABLE.gapHandler(gap -> events.add(gap.cause().name()))));
 
         assertEquals("NOT_IN_JOURNAL", take(events));
         awaitError("subscriptions is damaged");
@@ -793,14 +793,14 @@ class DurableSubscriptionTest extends SimulatedFixture
             simulation.run(ofMillis(1));
             if (i == 150)
             {
-                node.topic(TOPIC).subscribe(this::process, SubscriptionOptions.defaults().replaySince(time));
+                node.topic(TOPIC).subscribe(this::process, SubscriptionOptions.defaults().historySince(time));
             }
         }
         await(() -> processed.size() >= 390, "the replay");
         assertEquals(range(10, 400), numbers());
 
         processed.clear();
-        node.topic(TOPIC).subscribe(this::process, SubscriptionOptions.defaults().replaySince(Instant.MIN));
+        node.topic(TOPIC).subscribe(this::process, SubscriptionOptions.defaults().historySince(Instant.MIN));
         await(() -> processed.size() >= 400, "the replay of an idle topic");
         node.close();
         assertEquals(range(0, 400), numbers());
@@ -811,7 +811,7 @@ class DurableSubscriptionTest extends SimulatedFixture
     void shouldRejectAReplayWithoutAJournal()
     {
         final Topic<String> topic = join("a").topic(TOPIC);
-        final SubscriptionOptions options = SubscriptionOptions.defaults().replaySince(Instant.EPOCH);
+        final SubscriptionOptions options = SubscriptionOptions.defaults().historySince(Instant.EPOCH);
 
         assertTrue(assertThrows(IllegalStateException.class, () -> topic.subscribe(this::process, options))
             .getMessage().contains("has no journal"));

@@ -37,7 +37,7 @@ class JournalOutageTest extends SimulatedFixture
     {
         final SimulatedHost process = simulation.newHost("journaled", simulation.newAddress(), seed, Map.of());
         process.mount(disk);
-        return process.call(() -> Hearsay.builder().journal(disk.directory()).onError(ignore -> {}).build());
+        return process.call(() -> Hearsay.builder().journal(disk.directory()).errorHandler(ignore -> {}).build());
     }
 
     private void publishBacklog(final Hearsay publisher)

@@ -232,7 +232,7 @@ class DeploymentTest extends SimulatedFixture
             final SimulatedHost host = simulation.newHost(
                 "n" + nodes.size(), simulation.newAddress(), host("seed").address(),
                 Map.of("hearsay.advertise", advertised));
-            nodes.add(host.call(() -> Hearsay.builder().onError(errors::add).build().start()));
+            nodes.add(host.call(() -> Hearsay.builder().errorHandler(errors::add).build().start()));
         }
 
         awaitError(error);
@@ -291,7 +291,7 @@ class DeploymentTest extends SimulatedFixture
     {
         final Hearsay seed = startAt(List.of(simulation.newAddress(), simulation.newAddress()), 0);
         final SimulatedHost host = simulation.newHost("b", simulation.newAddress(), simulation.newAddress(), Map.of());
-        final Hearsay stranger = host.call(() -> Hearsay.builder().onError(errors::add).build().start());
+        final Hearsay stranger = host.call(() -> Hearsay.builder().errorHandler(errors::add).build().start());
         nodes.add(stranger);
 
         assertFalse(stranger.awaitInitialSync(Duration.ofMinutes(1)));
@@ -302,7 +302,7 @@ class DeploymentTest extends SimulatedFixture
     private Hearsay startAt(final List<String> seeds, final int index)
     {
         final SimulatedHost host = simulation.newHost("n" + index, seeds.get(index), String.join(",", seeds), Map.of());
-        final Hearsay node = host.call(() -> Hearsay.builder().onError(errors::add).build().start());
+        final Hearsay node = host.call(() -> Hearsay.builder().errorHandler(errors::add).build().start());
         nodes.add(node);
         return node;
     }

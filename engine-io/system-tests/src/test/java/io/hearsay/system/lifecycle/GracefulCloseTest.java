@@ -168,7 +168,7 @@ class GracefulCloseTest extends PollingFixture
         simulation.network().link(
             host("a").address(), host("b").address(), SimulatedLink.LAN.withBandwidth(1_500_000, 64_000));
         final Hearsay attached = create("a", builder ->
-            builder.attach(GossipEngine.of(a).directory()).onError(errors::add)).start();
+            builder.attach(GossipEngine.of(a).directory()).errorHandler(errors::add)).start();
         IntStream.range(0, 1_500).forEach(i -> attached.topic("t" + i % 8, Codec.bytes()).tryPublish(new byte[5_000]));
 
         close(attached);

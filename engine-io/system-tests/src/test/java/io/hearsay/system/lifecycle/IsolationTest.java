@@ -244,7 +244,7 @@ class IsolationTest extends SimulatedFixture
     {
         final Hearsay a = start("a", "", Map.of());
         final Hearsay attached = hostsByNode.get(a).call(
-            () -> Hearsay.builder().attach(GossipEngine.of(a).directory()).onError(errors::add).build().start());
+            () -> Hearsay.builder().attach(GossipEngine.of(a).directory()).errorHandler(errors::add).build().start());
         nodes.add(attached);
         attached.topic("orders").subscribe(message -> block());
         a.topic("orders").publish("order");
@@ -261,7 +261,7 @@ class IsolationTest extends SimulatedFixture
 
     private Hearsay start(final SimulatedHost host, final Consumer<Hearsay> beforeStart)
     {
-        final Hearsay node = host.call(() -> Hearsay.builder().onError(errors::add).build());
+        final Hearsay node = host.call(() -> Hearsay.builder().errorHandler(errors::add).build());
         nodes.add(node);
         hostsByNode.put(node, host);
         beforeStart.accept(node);

@@ -39,7 +39,7 @@ class NodeLifecycleTest extends SimulatedFixture
     private Hearsay attach(final Hearsay owner)
     {
         return create(owner.self().name(), builder ->
-            builder.attach(GossipEngine.of(owner).directory()).onError(errors::add))
+            builder.attach(GossipEngine.of(owner).directory()).errorHandler(errors::add))
             .start();
     }
 

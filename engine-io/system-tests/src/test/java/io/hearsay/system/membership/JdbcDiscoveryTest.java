@@ -229,7 +229,7 @@ class JdbcDiscoveryTest
     {
         final int index = nodes.size();
         nodes.add(options.apply(TestEngines.builder(directory.resolve("node-" + index)))
-            .option("hearsay.probeInterval", "100ms").onError(errors::add)
+            .option("hearsay.probeInterval", "100ms").errorHandler(errors::add)
             .jdbcDiscovery(proxy(DataSource.class, (self, method, arguments) -> connect(index))).build());
         return nodes.get(index);
     }

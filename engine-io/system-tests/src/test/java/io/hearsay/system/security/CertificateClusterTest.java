@@ -217,6 +217,6 @@ class CertificateClusterTest
     {
         return Hearsay.builder().nodeName(name).bind("127.0.0.1:0").directory(parent.resolve(name))
             .discovery(nodes.stream().map(node -> GossipEngine.of(node).localAddress()).limit(1).toArray(String[]::new))
-            .onError(error -> errors.add(error.getMessage()));
+            .errorHandler(error -> errors.add(error.getMessage()));
     }
 }

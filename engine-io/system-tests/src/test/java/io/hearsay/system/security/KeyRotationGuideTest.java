@@ -201,7 +201,7 @@ class KeyRotationGuideTest
         {
             host = simulation.newHost(
                 name, address, nodes.get(0).address, Map.of("hearsay.keyFile", volume.resolve(KEY_FILE).toString()));
-            hearsay = host.call(() -> Hearsay.builder().onError(problems::add).build());
+            hearsay = host.call(() -> Hearsay.builder().errorHandler(problems::add).build());
             hearsay.onGap(problems::add);
             hearsay.topic("load").subscribe(message -> received.add(message.value()));
             hearsay.start();

@@ -120,7 +120,7 @@ final class Application
         this.node = node;
         this.host = host;
         this.clock = clock;
-        final HearsayBuilder builder = Hearsay.builder().onError(this::onError);
+        final HearsayBuilder builder = Hearsay.builder().errorHandler(this::onError);
         hearsay = (sharedDirectory == null ? builder : builder.directory(sharedDirectory)).build();
         clientObserver = sharedDirectory == null ? null : new ClientObserver(hearsay, node.clientTraces::add);
         table = hearsay.table(TABLE);
@@ -214,7 +214,7 @@ final class Application
 
     private SubscriptionOptions recordingGaps(final String topic)
     {
-        return named("listener").onGap(gap ->
+        return named("listener").gapHandler(gap ->
             node.listener().add(new Subscriber.GapNotice(nowNs(), gap.nodeId(), gap.count(), gap.cause(), topic)));
     }
 

@@ -49,12 +49,13 @@ final class AttachedNode
 
     private Hearsay start()
     {
-        hearsay = Hearsay.builder().attach(GossipEngine.of(owner.hearsay()).directory()).onError(this::onError).build();
+        hearsay =
+            Hearsay.builder().attach(GossipEngine.of(owner.hearsay()).directory()).errorHandler(this::onError).build();
         hearsay.onMember((event, member) -> add(new Subscriber.MemberChange(cluster.nowNs(), event, member.nodeId())));
         hearsay.topic(Subscriber.EVENTS).subscribe(
             message -> add(new Subscriber.Delivery(
                 cluster.nowNs(), cluster.history().find(message.value()), message.sender().nodeId(), true)),
-            SubscriptionOptions.defaults().onGap(
+            SubscriptionOptions.defaults().gapHandler(
                 gap -> add(new Subscriber.GapNotice(cluster.nowNs(), gap.nodeId(), gap.count(), gap.cause()))));
         hearsay.start();
         subscriber = node.subscribe("the attached node", Subscriber.Mode.ATTACHED, cluster.nowNs());

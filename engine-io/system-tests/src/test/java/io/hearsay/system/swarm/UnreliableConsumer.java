@@ -83,7 +83,7 @@ final class UnreliableConsumer
         for (final String name : List.of(Subscriber.EVENTS, Subscriber.BULK))
         {
             final Topic<String> topic = process.hearsay().topic(name);
-            final SubscriptionOptions options = SubscriptionOptions.defaults().durable("consumer").onGap(gap ->
+            final SubscriptionOptions options = SubscriptionOptions.defaults().durable("consumer").gapHandler(gap ->
                 record(new Subscriber.GapNotice(cluster.nowNs(), gap.nodeId(), gap.count(), gap.cause(), name)));
             if (isAsync)
             {

@@ -82,7 +82,7 @@ class AttachedTableTest extends PollingFixture
 
     private Hearsay service(final String name)
     {
-        final Hearsay node = create(name, builder -> builder.attach(directory).onError(errors::add)).start();
+        final Hearsay node = create(name, builder -> builder.attach(directory).errorHandler(errors::add)).start();
         assertTrue(node.awaitInitialSync(LONG));
         return node;
     }
@@ -90,7 +90,7 @@ class AttachedTableTest extends PollingFixture
     private GossipClient connect()
     {
         final ClientContext context = new ClientContext().reattach(true).publishOnly(true).errorHandler(errors::add);
-        return host("client").call(() -> GossipClient.connect(directory, context));
+        return host("client").call(() -> GossipClient.attach(directory, context));
     }
 
     private void putEphemeral(final SharedTable table, final String key, final String value)

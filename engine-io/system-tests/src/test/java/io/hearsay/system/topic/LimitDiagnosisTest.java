@@ -31,7 +31,7 @@ class LimitDiagnosisTest extends SimulatedFixture
 
     private Topic<String> start(final int size)
     {
-        final Hearsay publisher = create("n0", builder -> builder.maxBlockTime(Duration.ZERO).onError(errors::add)
+        final Hearsay publisher = create("n0", builder -> builder.maxBlockTime(Duration.ZERO).errorHandler(errors::add)
             .option("hearsay.publicationRingLength", "64k")).start();
         IntStream.range(1, size).forEach(i -> join("n" + i, SimulatedFixture::smallQueue));
         return publisher.topic("bulk");

@@ -131,7 +131,8 @@ class MaxLagTest extends SimulatedFixture
     {
         start(1);
         final Hearsay node = !paused.startsWith("attached") ? c :
-            create("service", builder -> builder.attach(GossipEngine.of(c).directory()).onError(errors::add)).start();
+            create("service", builder -> builder.attach(GossipEngine.of(c).directory()).errorHandler(errors::add))
+                .start();
         simulation.run(ofSeconds(1));
         final NearCache<String, String> writer = cacheOf(a);
         final NearCache<String, String> reader = cacheOf(node);

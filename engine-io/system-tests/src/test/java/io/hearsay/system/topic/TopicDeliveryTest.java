@@ -173,7 +173,8 @@ class TopicDeliveryTest extends SimulatedFixture
     void shouldRejectMessagesDuringBackPressure()
     {
         final Hearsay a = create("a", builder ->
-            GossipEngine.configure(builder.maxBlockTime(Duration.ofMillis(10)).onError(errors::add), this::freezable))
+            GossipEngine.configure(
+                builder.maxBlockTime(Duration.ofMillis(10)).errorHandler(errors::add), this::freezable))
             .start();
         final Topic<byte[]> topic = a.topic("x", Codec.bytes());
         freeze();

@@ -28,7 +28,7 @@ public final class ClientObserver
         // The node's other subscriptions record the same gaps.
         hearsay.topic(ClientWorkload.FEED).subscribe(
             message -> recorder.accept(ClientTraces.Kind.MESSAGE, message.value()),
-            SubscriptionOptions.defaults().onGap(gap -> {}));
+            SubscriptionOptions.defaults().gapHandler(gap -> {}));
         hearsay.onState(this::onState);
     }
 

@@ -50,7 +50,7 @@ final class PollingWorkload extends ClientWorkload
     {
         final ClientContext context = new ClientContext().reattach(mode == Mode.REATTACHING);
         // An embedded client shares the log with its node, so only a handler can attribute its errors.
-        client = GossipClient.connect(directory, mode == Mode.EMBEDDED ? context.errorHandler(this::onError) : context);
+        client = GossipClient.attach(directory, mode == Mode.EMBEDDED ? context.errorHandler(this::onError) : context);
         table = client.table(TABLE);
     }
 

@@ -24,11 +24,11 @@ final class TypedWorkload extends ClientWorkload
     @Override
     void attach(final Path directory)
     {
-        hearsay = Hearsay.builder().attach(directory).onError(this::onError).build();
+        hearsay = Hearsay.builder().attach(directory).errorHandler(this::onError).build();
         table = hearsay.table(TABLE);
         hearsay.topic(Subscriber.EVENTS).subscribe(
             message -> recorder.onMessage(message.value()),
-            SubscriptionOptions.defaults().onGap(gap -> recorder.add(ClientHistory.Kind.GAP, gap.cause().name())));
+            SubscriptionOptions.defaults().gapHandler(gap -> recorder.add(ClientHistory.Kind.GAP, gap.cause().name())));
         hearsay.endpoint(name).serveSync(Message::value);
         hearsay.start();
     }

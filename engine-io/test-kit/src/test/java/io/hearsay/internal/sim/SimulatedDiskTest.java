@@ -44,7 +44,7 @@ class SimulatedDiskTest
     {
         host = simulation.newHost("a", address, "", Map.of());
         host.mount(disk);
-        node = host.call(() -> Hearsay.builder().journal(disk.directory()).onError(errors::add).build().start());
+        node = host.call(() -> Hearsay.builder().journal(disk.directory()).errorHandler(errors::add).build().start());
         simulation.run(ofMillis(100));
     }
 

@@ -222,7 +222,7 @@ public final class DeliveryLedger
         require(
             !omitsOwn(client, origin) || !offersOf(origin).publishedBy(client.id()).contains(sequence) &&
             (hasForgeries(origin) || account.received.total() <= subscribedCount(client, origin)), client,
-            "received its own message without enabling local delivery", origin, sequence);
+            "received a message that it published without enabling local delivery", origin, sequence);
         final Account order = account(client, message.origin());
         requireOrder(client, order, origin, sequence);
         order.advance(sequence, sequence);
@@ -345,7 +345,7 @@ public final class DeliveryLedger
         known.times.put(sequence, message.publishedMs());
     }
 
-    /** Checks that a client skips only table entries and its own messages. */
+    /** Checks that a client skips only table entries and the messages that it published. */
     private void requireOrder(
         final SimulatedClient client, final Account account, final long origin, final long sequence)
     {

@@ -70,7 +70,7 @@ class DeliveryLedgerTest
         final long localId = client.node().nodeId();
         ledger.onOffered(client, 0, new byte[]{1});
         assertFails(
-            "its own message",
+            "a message that it published",
             () -> ledger.onReceived(client, new ReceivedMessage(localId, 1, 0, 0, new byte[]{1}, 0)));
     }
 

@@ -11,7 +11,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Finds the table messages in one node's log, such as member entries. They use sequences and appear in counters but
- * are not delivered to clients, so the checkers have to account for them. It also tells the ledger which client
+ * are not delivered to clients, so the checkers have to account for them. It also reports to the ledger which client
  * published each of the other local broadcasts.
  */
 final class TableTraffic

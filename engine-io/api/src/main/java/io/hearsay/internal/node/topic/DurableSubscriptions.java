@@ -114,9 +114,9 @@ public final class DurableSubscriptions
             return;
         }
 
-        if (options.replayStart() != null || options.skipsWhenSlow())
+        if (options.historyStart() != null || options.skipsWhenSlow())
         {
-            throw new IllegalArgumentException("Cannot create the " + key + " with replaySince or skipWhenSlow, " +
+            throw new IllegalArgumentException("Cannot create the " + key + " with historySince or skipWhenSlow, " +
                 "because it processes every message from its stored position. Remove that option or the name.");
         }
         if (isAttached)
@@ -176,7 +176,7 @@ public final class DurableSubscriptions
     private Runnable connect(final TopicSubscription subscription, final long livePosition)
     {
         final StoredPosition.Key key = subscription.key();
-        if (key == null && subscription.options.replayStart() == null)
+        if (key == null && subscription.options.historyStart() == null)
         {
             return () -> {};
         }
@@ -185,7 +185,7 @@ public final class DurableSubscriptions
             throw new IllegalStateException("Cannot " +
                 (key == null ? "replay topic \"" + subscription.name + "\"" : "create the " + key) +
                 ", because the engine has no journal. Set hearsay.journal, or subscribe without " +
-                (key == null ? "replaySince." : "a name."));
+                (key == null ? "historySince." : "a name."));
         }
         if (key == null)
         {

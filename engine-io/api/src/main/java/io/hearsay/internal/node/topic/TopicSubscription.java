@@ -232,9 +232,9 @@ public final class TopicSubscription
 
     void callGapListener(final MessageGap gap)
     {
-        if (options.gapListener() != null && !(gap.isReplayable() ? isStopped() : registration.isEnded()))
+        if (options.gapHandler() != null && !(gap.isReplayable() ? isStopped() : registration.isEnded()))
         {
-            options.gapListener().accept(gap);
+            options.gapHandler().accept(gap);
         }
     }
 
@@ -351,7 +351,7 @@ public final class TopicSubscription
     /** Queues a gap. While the mailbox is full, adjacent gaps are merged. */
     void onGap(final MessageGap gap)
     {
-        if (options.gapListener() != null)
+        if (options.gapHandler() != null)
         {
             final Runnable last = mailbox.isFull() ? mailbox.removeLastIf(GapCall.class::isInstance) : null;
             final long position = durable == null || !gap.isReplayable() ? JournalMark.UNKNOWN :

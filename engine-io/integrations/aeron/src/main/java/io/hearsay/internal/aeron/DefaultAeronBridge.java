@@ -40,7 +40,7 @@ public final class DefaultAeronBridge implements AeronBridge
         limit = options.limit();
         intervalNs = options.retryIntervalNs();
         driver = new DriverLink(options.aeronContexts(), errors(options), counters, intervalNs);
-        gossip = GossipClient.connect(options.engineDirectory(), options.client());
+        gossip = GossipClient.attach(options.engineDirectory(), options.client());
         final Int2ObjectHashMap<OutboundStream> outputs = new Int2ObjectHashMap<>();
         final Map<StreamAddress, OutboundStream> streams = new LinkedHashMap<>();
         for (final StreamMapping out : options.streams().outputs())
