@@ -11,12 +11,14 @@ import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.TreeMap;
 
 import io.hearsay.internal.crypto.keys.PathCheck;
 import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.platform.Platform;
 import io.hearsay.internal.shm.DirectoryLock;
+import io.hearsay.internal.shm.FileSignature;
 import io.hearsay.internal.shm.MappedFiles;
 
 import static java.nio.file.StandardOpenOption.READ;
@@ -40,6 +42,7 @@ final class JournalDirectory
     static DirectoryLock claim(final Path path) throws IOException
     {
         PathCheck.ofProcess().createDirectory(path);
+        requireNoForeignFiles(path);
         final DirectoryLock lock = DirectoryLock.tryAcquire(path, LOCK_NAME);
         if (lock == null)
         {
@@ -57,6 +60,20 @@ final class JournalDirectory
         {
             lock.close();
             throw ex;
+        }
+    }
+
+    /** Protects the files that recovery would delete. Only a directory with a lock file can have incomplete files. */
+    private static void requireNoForeignFiles(final Path path) throws IOException
+    {
+        for (final String name :
+            List.of(RememberedMembers.FILE_NAME, StoredPosition.FILE_NAME, TableCheckpoints.FILE_NAME))
+        {
+            final Path file = temporaryOf(path.resolve(name));
+            if (Files.notExists(path.resolve(LOCK_NAME)) && !FileSignature.of(file).isDisposable())
+            {
+                throw FileSignature.conflict(file);
+            }
         }
     }
 

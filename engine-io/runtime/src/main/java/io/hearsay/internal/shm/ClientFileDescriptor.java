@@ -201,7 +201,7 @@ public final class ClientFileDescriptor
 
     static boolean isFileName(final String fileName)
     {
-        return fileName.startsWith("client-") && fileName.endsWith(".dat");
+        return fileName.matches("client-\\d+\\.dat");
     }
 
     /** Returns true if the length is a valid ring capacity, which is a power of two within the allowed range. */

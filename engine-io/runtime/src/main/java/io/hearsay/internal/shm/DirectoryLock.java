@@ -1,6 +1,7 @@
 package io.hearsay.internal.shm;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -233,6 +234,13 @@ public final class DirectoryLock implements AutoCloseable
      */
     boolean isLinked() throws IOException
     {
+        final ByteBuffer start = ByteBuffer.allocate(Long.BYTES);
+        channel.read(start, 0);
+        if (start.getLong(0) != 0)
+        {
+            throw FileSignature.conflict(file); // A lock file contains only zeros, and is truncated below.
+        }
+
         // Verify that the path still refers to the locked file: give the locked file a pseudorandom length, and check
         // that the path reports that length. Opening the path again would be unsafe, because closing any descriptor of
         // a file releases the process's POSIX lock on the file.

@@ -11,6 +11,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,9 @@ public final class EngineDirectory implements AutoCloseable
     private static final int MAX_PATH_LENGTH = 4_096;
     private static final String RULES_FILE_NAME = "authorization.rules";
     private static final String LOCK_FILE_NAME = "engine.lock";
+    /** The files that are created under a temporary name. */
+    private static final List<String> RENAMED_FILE_NAMES =
+        List.of(EngineFileDescriptor.FILE_NAME, TableFile.FILE_NAME, RULES_FILE_NAME);
     private static final int LOCK_ATTEMPTS = 100;
     private static final int RECLAIM_ATTEMPTS = 50;
     private static final long RECLAIM_PAUSE_NS = 5_000_000;
@@ -110,6 +114,7 @@ public final class EngineDirectory implements AutoCloseable
         {
             reclaimSiblings(path.toAbsolutePath());
         }
+        requireNoForeignFiles(path);
         final EngineDirectory directory = new EngineDirectory(path, lock(path));
         try
         {
@@ -147,17 +152,21 @@ public final class EngineDirectory implements AutoCloseable
 
     private static void reclaim(final Path path)
     {
-        try (DirectoryLock lock = DirectoryLock.tryAcquire(path, LOCK_FILE_NAME))
+        try
         {
-            if (lock != null && lock.isLinked())
+            requireNoForeignFiles(path);
+            try (DirectoryLock lock = DirectoryLock.tryAcquire(path, LOCK_FILE_NAME))
             {
-                markOldClosed(path);
-                new EngineDirectory(path, lock).close();
+                if (lock != null && lock.isLinked())
+                {
+                    markOldClosed(path);
+                    new EngineDirectory(path, lock).close();
+                }
             }
         }
         catch (final IOException ignore)
         {
-            // Another process has deleted the directory first, or it is not this user's.
+            // Another process has deleted the directory first, it is not this user's, or it has foreign files.
         }
     }
 
@@ -281,20 +290,70 @@ public final class EngineDirectory implements AutoCloseable
     private void deleteFiles() throws IOException
     {
         PlatformFiles.purge(path);
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(path))
+        for (final Path file : filesWithReservedNames(path))
         {
-            for (final Path file : files)
+            if (!hasForeignHeader(file))
             {
-                final String name = file.getFileName().toString();
-                if (name.startsWith(EngineFileDescriptor.FILE_NAME) ||
-                    name.startsWith(TableFile.FILE_NAME) || name.startsWith(RULES_FILE_NAME) ||
-                    name.equals(JOURNAL_PATH_FILE_NAME) || name.equals(EngineFileDescriptor.SOCKET_NAME) ||
-                    ClientFileDescriptor.isFileName(name))
-                {
-                    PlatformFiles.unlink(file);
-                }
+                PlatformFiles.unlink(file);
             }
         }
+    }
+
+    /** Must precede the creation of the lock file, which would mark the directory as an engine's. */
+    private static void requireNoForeignFiles(final Path path) throws IOException
+    {
+        for (final Path file : filesWithReservedNames(path))
+        {
+            if (hasForeignHeader(file) || !wasClaimed(path) && !isDisposable(file))
+            {
+                throw FileSignature.conflict(file);
+            }
+        }
+    }
+
+    /**
+     * Returns true if an engine has used a directory, which may thus contain its text files and incomplete files. An
+     * engine creates its lock file first and deletes it last, but a cleaner of temporary files may have removed it.
+     */
+    private static boolean wasClaimed(final Path path) throws IOException
+    {
+        return Files.exists(path.resolve(LOCK_FILE_NAME), NOFOLLOW_LINKS) ||
+            FileSignature.of(path.resolve(EngineFileDescriptor.FILE_NAME)) == FileSignature.HEARSAY;
+    }
+
+    /** A client may still be creating its file after the engine has closed and deleted the lock file. */
+    private static boolean isDisposable(final Path file) throws IOException
+    {
+        final FileSignature signature = FileSignature.of(file);
+        return signature.isDisposable() ||
+            signature == FileSignature.ZEROS && ClientFileDescriptor.isFileName(file.getFileName().toString());
+    }
+
+    private static boolean hasForeignHeader(final Path file) throws IOException
+    {
+        return (file.endsWith(EngineFileDescriptor.FILE_NAME) || file.endsWith(TableFile.FILE_NAME)) &&
+            FileSignature.of(file) == FileSignature.OTHER;
+    }
+
+    private static List<Path> filesWithReservedNames(final Path path) throws IOException
+    {
+        final List<Path> reserved = new ArrayList<>();
+        try (DirectoryStream<Path> files =
+            Files.newDirectoryStream(path, file -> isReserved(file.getFileName().toString())))
+        {
+            files.forEach(reserved::add);
+        }
+        catch (final NoSuchFileException ignore)
+        {
+            // An engine that was shutting down deleted the directory.
+        }
+        return reserved;
+    }
+
+    private static boolean isReserved(final String name)
+    {
+        return RENAMED_FILE_NAMES.contains(name.replaceFirst("\\.new$", "")) || name.equals(JOURNAL_PATH_FILE_NAME) ||
+            name.equals(EngineFileDescriptor.SOCKET_NAME) || ClientFileDescriptor.isFileName(name);
     }
 
     /** Records the path of the engine's journal, so that clients can find it. */

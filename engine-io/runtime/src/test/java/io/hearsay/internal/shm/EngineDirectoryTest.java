@@ -10,6 +10,8 @@ import java.util.stream.Stream;
 import io.hearsay.internal.core.testing.Posix;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -22,6 +24,48 @@ class EngineDirectoryTest
 
     @TempDir
     Path parent;
+
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "table.dat", "table.dat.new", "engine.dat", "engine.dat.new", "client-1.dat", "authorization.rules",
+        "authorization.rules.new", "journal.path", "engine.sock", "engine.lock"})
+    void shouldRejectAndKeepForeignFileWithReservedName(final String name) throws IOException
+    {
+        final Path file = Files.writeString(parent.resolve(name), "user data");
+        for (int attempt = 0; attempt < 2; attempt++)
+        {
+            final IOException error = assertThrows(IOException.class, () -> EngineDirectory.claim(parent).close());
+            assertTrue(error.getMessage().contains(name + ": is not a Hearsay file"), error.getMessage());
+        }
+        assertEquals("user data", Files.readString(file));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"table.dat.bak", "engine.data", "client-list.dat", "authorization.rules.old", "table.dat"})
+    void shouldKeepForeignFileOnClose(final String name) throws IOException
+    {
+        try (EngineDirectory directory = EngineDirectory.claim(parent))
+        {
+            Files.writeString(directory.path().resolve(name), "user data");
+        }
+        assertEquals("user data", Files.readString(parent.resolve(name)));
+    }
+
+    @Test
+    void shouldDeleteIncompleteFilesOfCrashedEngine() throws IOException
+    {
+        final Path path = Files.createDirectory(parent.resolve("engine"), MappedFiles.ownerOnly(parent, "rwx------"));
+        for (final String name : List.of("engine.lock", "table.dat", "engine.dat.new", "client-1.dat"))
+        {
+            Files.write(path.resolve(name), new byte[100]);
+        }
+        Files.writeString(path.resolve("authorization.rules.new"), "iden");
+        Files.writeString(path.resolve("client-2.dat"), "corrupt");
+
+        EngineDirectory.claim(path).close();
+
+        assertFalse(Files.exists(path));
+    }
 
     @Test
     void shouldCreateOwnerOnlyFilesAndDeleteThemOnClose() throws IOException
@@ -87,6 +131,16 @@ class EngineDirectoryTest
                 assertFalse(Files.exists(path.resolve("client-3.dat")));
             }
         }
+    }
+
+    @Test
+    void shouldDeleteIncompleteClientFileWithoutLockFile() throws IOException
+    {
+        final Path file = Files.write(parent.resolve("client-1.dat"), new byte[100]);
+
+        EngineDirectory.claim(parent).close();
+
+        assertFalse(Files.exists(file));
     }
 
     @Test
