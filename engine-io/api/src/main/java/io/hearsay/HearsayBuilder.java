@@ -69,19 +69,17 @@ public interface HearsayBuilder
     }
 
     /**
-     * Sets the nodes through which this node joins the cluster. One reachable seed is enough.
+     * Adds nodes through which this node joins the cluster. One reachable seed is enough. The sources of all calls
+     * together override <code>hearsay.discovery</code>.
      *
      * @param sources entries in the form <code>host:port</code>, <code>file:PATH</code>, <code>dns:NAME:PORT</code>
      *     or <code>dns:SERVICE</code>.
      * @return this builder.
      */
-    default HearsayBuilder discovery(final String... sources)
-    {
-        return option(EngineProperty.DISCOVERY.key(), String.join(",", sources));
-    }
+    HearsayBuilder discovery(String... sources);
 
     /**
-     * Sets a custom source of addresses, which is used in addition to the {@linkplain #discovery(String...) seeds}.
+     * Adds a custom source of addresses, which is used in addition to the {@linkplain #discovery(String...) seeds}.
      *
      * @param discovery the source.
      * @return this builder.

@@ -331,7 +331,8 @@ public interface GossipEngine extends AutoCloseable
         }
 
         /**
-         * Sets the sources from which the node discovers other nodes.
+         * Adds sources from which the node discovers other nodes. The sources of all calls together override
+         * <code>hearsay.discovery</code>.
          *
          * @param sources any number of entries in the form <code>host:port</code>, <code>file:PATH</code>,
          *     <code>dns:NAME:PORT</code> or <code>dns:SERVICE</code>.
@@ -339,11 +340,12 @@ public interface GossipEngine extends AutoCloseable
          */
         public Context discovery(final String... sources)
         {
-            return option(EngineProperty.DISCOVERY.key(), String.join(",", sources));
+            inputs.discovery(sources);
+            return this;
         }
 
         /**
-         * Sets a custom discovery source, which is used in addition to {@link #discovery(String...)}.
+         * Adds a custom discovery source, which is used in addition to {@link #discovery(String...)}.
          *
          * @param discovery the source of node addresses.
          * @return this context.

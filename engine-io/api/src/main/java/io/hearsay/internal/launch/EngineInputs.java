@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -70,8 +71,8 @@ public final class EngineInputs
     /** The journal options, or null if the journal is disabled. */
     JournalContext journal;
     NanoClock journalClock = host;
-    /** The discovery source that the application supplied, or null. */
-    Discovery customDiscovery;
+    /** The discovery sources that the application supplied. */
+    final List<Discovery> customDiscoveries = new ArrayList<>();
     boolean hasJdbcDiscovery;
     Supplier<DataSource> database;
     List<AddressSource> discovery;
@@ -85,6 +86,7 @@ public final class EngineInputs
     boolean isExternalAgent;
 
     private final Map<EngineProperty, String> texts = new EnumMap<>(EngineProperty.class);
+    private final Set<String> addedSeeds = new LinkedHashSet<>();
     private Stage stage = Stage.OPEN;
 
     private enum Stage
@@ -114,6 +116,10 @@ public final class EngineInputs
         settings.load(other -> other.equals(key) ? text : null);
         Arrays.stream(EngineProperty.values())
             .filter(option -> option.key().equals(key)).forEach(option -> texts.put(option, text));
+        if (EngineProperty.DISCOVERY.key().equals(key))
+        {
+            addedSeeds.clear();
+        }
     }
 
     /** Sets a numeric option. Lengths are in bytes and durations are in nanoseconds. */
@@ -127,9 +133,16 @@ public final class EngineInputs
             value);
     }
 
+    /** Adds seeds to those of earlier calls. Together, they override the value of the property. */
+    public void discovery(final String... sources)
+    {
+        addedSeeds.addAll(List.of(sources));
+        texts.put(EngineProperty.DISCOVERY, String.join(",", addedSeeds));
+    }
+
     public void discovery(final Discovery source)
     {
-        customDiscovery = Objects.requireNonNull(source, "discovery");
+        customDiscoveries.add(Objects.requireNonNull(source, "discovery"));
     }
 
     public void jdbcDiscovery(final DataSource source)
@@ -198,7 +211,7 @@ public final class EngineInputs
         new SecureRandom().nextBytes(key);
         secret.clear();
         key(key);
-        customDiscovery = null;
+        customDiscoveries.clear();
         hasJdbcDiscovery = false;
     }
 
@@ -269,10 +282,7 @@ public final class EngineInputs
                 "put the URL in spring.datasource.url. Otherwise, pass a DataSource to jdbcDiscovery().");
         }
         discovery = new ArrayList<>(parse(EngineProperty.DISCOVERY, get(EngineProperty.DISCOVERY), Discoveries::parse));
-        if (customDiscovery != null)
-        {
-            discovery.add(new CustomAddressSource(customDiscovery));
-        }
+        customDiscoveries.forEach(source -> discovery.add(new CustomAddressSource(source)));
         hasJdbcDiscovery |= list(get(EngineProperty.DISCOVERY)).contains(Discoveries.JDBC);
         if (hasJdbcDiscovery && database == null)
         {
@@ -389,7 +399,7 @@ public final class EngineInputs
         }
         if (overrides.containsKey(EngineProperty.DISCOVERY))
         {
-            customDiscovery = null;
+            customDiscoveries.clear();
             hasJdbcDiscovery = false;
         }
     }

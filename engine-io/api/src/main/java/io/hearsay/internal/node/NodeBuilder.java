@@ -67,6 +67,13 @@ public final class NodeBuilder implements HearsayBuilder
     }
 
     @Override
+    public HearsayBuilder discovery(final String... sources)
+    {
+        engineOptions().discovery(sources);
+        return this;
+    }
+
+    @Override
     public HearsayBuilder discovery(final Discovery discovery)
     {
         engineOptions().discovery(discovery);
