@@ -359,7 +359,6 @@
         </profile>
         <!-- mvn -q -Prun,api -Dapi.baseline=COMMIT compares the public API with that of a commit. -->
         <profile>
-            <!-- mvn -q -Prun,api -Dapi.baseline=COMMIT apis a cluster from that commit and rolls it back. -->
             <id>api</id>
             <properties>
                 <api.baseline>HEAD</api.baseline>
