@@ -291,10 +291,10 @@ class DeploymentTest extends SimulatedFixture
     {
         final Hearsay seed = startAt(List.of(simulation.newAddress(), simulation.newAddress()), 0);
         final SimulatedHost host = simulation.newHost("b", simulation.newAddress(), simulation.newAddress(), Map.of());
-        final Hearsay stranger = host.call(() -> Hearsay.builder().errorHandler(errors::add).build().start());
-        nodes.add(stranger);
+        final Hearsay outsider = host.call(() -> Hearsay.builder().errorHandler(errors::add).build().start());
+        nodes.add(outsider);
 
-        assertFalse(stranger.awaitInitialSync(Duration.ofMinutes(1)));
+        assertFalse(outsider.awaitInitialSync(Duration.ofMinutes(1)));
 
         assertEquals(Hearsay.State.RUNNING, seed.state());
     }
