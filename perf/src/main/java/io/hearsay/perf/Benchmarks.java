@@ -51,7 +51,6 @@ public final class Benchmarks
     private static final Map<String, String[]> SHORT_PARAMETERS = Map.of(
         "algorithm", new String[]{"AES_256_OCB"},
         "bodyLength", new String[]{"64", "8100"},
-        "origins", new String[]{"1000"},
         "peers", new String[]{"64"});
 
     private Benchmarks()

@@ -1,6 +1,5 @@
 package io.hearsay.perf.baselines;
 
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,8 +32,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * and an initial window equal to the socket buffer. The <code>min</code> flow control strategy prevents loss.
  * {@link Placement} determines the number of media drivers, which all run in invoker mode.
  * <p>
- * The variant specifies the MTU, as in <code>MTU 8192</code>. Append <code>multicast</code> to use IP multicast, and
- * then <code>each</code> to run one media driver per node regardless of the placement.
+ * The variant specifies the MTU, as in <code>MTU 8192</code>. Append <code>each</code> to run one media driver per node
+ * regardless of the placement.
  * <p>
  * A single node has a media driver with one thread. Its threads sleep when idle, because all nodes share the machine's
  * processors.
@@ -66,8 +65,6 @@ final class AeronProduct implements Product
     private final ExclusivePublication[] publications;
     private final List<List<Subscription>> subscriptions = new ArrayList<>();
     private final FragmentHandler[] handlers;
-    private final InetSocketAddress group;
-    private final boolean isMulticast;
     /** The configuration of a single node, or null under a {@link LoadSpec}. */
     private final NodeSpec single;
     /** The profile of a single node, or null under a {@link LoadSpec}. */
@@ -87,8 +84,6 @@ final class AeronProduct implements Product
     AeronProduct(final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
     {
         final int mtu = Integer.parseInt(spec.variant().split(" ")[1]);
-        isMulticast = spec.variant().contains(Loopback.MULTICAST);
-        group = Loopback.group(layout);
         single = null;
         profile = null;
         engines = new Agent[spec.nodes()];
@@ -126,8 +121,6 @@ final class AeronProduct implements Product
     {
         single = spec;
         this.profile = profile;
-        isMulticast = false;
-        group = null;
         engines = new Agent[1];
         publications = new ExclusivePublication[1];
         handlers = new FragmentHandler[]{handler(spec.index(), true, deliveryHandler)};
@@ -202,15 +195,13 @@ final class AeronProduct implements Product
         {
             publications[publisher] = driverOf[publisher].aeron.addExclusivePublication(
                 channel(control)
-                    .flowControl("min,g:/" +
-                        (isMulticast ? receivingDrivers(publisher, driverOf) : driverOf.length - 1))
+                    .flowControl("min,g:/" + (driverOf.length - 1))
                     .mtu(mtu)
                     .termLength(TERM_LENGTH)
                     .build(),
                 STREAM_ID + publisher);
         }
-        final ChannelUriStringBuilder builder = channel(control);
-        final String channel = (isMulticast ? builder : builder.endpoint(Loopback.HOST + ":0")).build();
+        final String channel = channel(control).endpoint(Loopback.HOST + ":0").build();
         for (int node = 0; node < driverOf.length; node++)
         {
             if (node != publisher && driverOf[node] != null)
@@ -220,19 +211,10 @@ final class AeronProduct implements Product
         }
     }
 
-    /** Counts the receiving media drivers. Multicast subscriptions on the same driver act as one receiver. */
-    private static long receivingDrivers(final int publisher, final Driver[] driverOf)
+    private static ChannelUriStringBuilder channel(final String control)
     {
-        return IntStream.range(0, driverOf.length).filter((node) -> node != publisher)
-            .mapToObj((node) -> driverOf[node]).distinct().count();
-    }
-
-    private ChannelUriStringBuilder channel(final String control)
-    {
-        final ChannelUriStringBuilder builder = new ChannelUriStringBuilder().media(CommonContext.UDP_MEDIA);
-        return isMulticast ?
-            builder.endpoint(group.getHostString() + ':' + group.getPort()).networkInterface(Loopback.HOST) :
-            builder.controlEndpoint(control).controlMode(CommonContext.MDC_CONTROL_MODE_DYNAMIC);
+        return new ChannelUriStringBuilder().media(CommonContext.UDP_MEDIA)
+            .controlEndpoint(control).controlMode(CommonContext.MDC_CONTROL_MODE_DYNAMIC);
     }
 
     private boolean areConnected()

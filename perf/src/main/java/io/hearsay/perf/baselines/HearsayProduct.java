@@ -32,9 +32,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * <code>NONE</code>) and the maximum datagram length, optionally followed by one of these words:
  * <ul>
  * <li><code>journal</code> enables a journal in the temporary directory;</li>
- * <li><code>multicast</code> sends to a multicast group;</li>
- * <li><code>thread</code> runs each engine on a dedicated thread with the default idle strategy;</li>
- * <li><code>certificates</code> authenticates nodes by a certificate instead of a shared key.</li>
+ * <li><code>certificates</code> authenticates nodes by a certificate instead of a shared key;</li>
+ * <li><code>signed</code> uses certificates and allows a second identity, so that broadcasts are signed.</li>
  * </ul>
  * All other options have their defaults unless <code>hearsay.*</code> system properties override them.
  */
@@ -62,12 +61,11 @@ final class HearsayProduct implements Product
         singleEngine = null;
         final String[] words = spec.variant().split(" ");
         final String extra = words.length > 2 ? words[2] : "";
-        final boolean hasThreads = extra.equals("thread");
+        final boolean isSigned = extra.equals("signed");
         journals = extra.equals("journal") ? newJournals() : null;
         final TestCa ca = new TestCa("benchmark");
-        final Path certificates =
-            extra.equals("certificates") ? ca.issue("node").writeTo(directory.path().resolve("tls"), ca) : null;
-        final String group = extra.equals(Loopback.MULTICAST) ? NodeSpec.text(Loopback.group(layout)) : "";
+        final Path certificates = isSigned || extra.equals("certificates") ?
+            ca.issue("node").writeTo(directory.path().resolve("tls"), ca) : null;
         try
         {
             for (int i = 0; i < spec.nodes(); i++)
@@ -77,9 +75,12 @@ final class HearsayProduct implements Product
                     final boolean isReceiver = i >= spec.publishers() || spec.publishers() > 1;
                     final GossipEngine.Context context = context(i, layout, !"NONE".equals(words[0]), certificates)
                         .option("hearsay.maxDatagramLength", Integer.parseInt(words[1]))
-                        .externalAgent(!hasThreads)
-                        .option(EngineProperty.MULTICAST.key(), group);
-                    nodes[i] = new Node(i, context, hasThreads, isReceiver, deliveryHandler);
+                        .externalAgent(true);
+                    if (isSigned)
+                    {
+                        context.option(EngineProperty.ALLOWED_IDENTITIES.key(), "node,other");
+                    }
+                    nodes[i] = new Node(i, context, isReceiver, deliveryHandler);
                     localNodes.add(nodes[i]);
                 }
             }
@@ -185,7 +186,6 @@ final class HearsayProduct implements Product
     private final class Node implements Agent, AutoCloseable
     {
         private final GossipEngine engine;
-        /** Drives the engine's duty cycle. Null if the engine runs on a dedicated thread. */
         private final AgentInvoker invoker;
         private final GossipClient client;
         private final MessageHandler handler;
@@ -194,18 +194,14 @@ final class HearsayProduct implements Product
         Node(
             final int number,
             final GossipEngine.Context options,
-            final boolean hasThreads,
             final boolean isReceiver,
             final DeliveryHandler deliveryHandler)
         {
             engine = GossipEngine.launch(options);
             final ClientContext context = new ClientContext().manualKeepAlive(true);
-            invoker = hasThreads ? null : new AgentInvoker(Throwable::printStackTrace, null, engine.agent());
-            if (!hasThreads)
-            {
-                invoker.start();
-                context.engineInvoker(invoker);
-            }
+            invoker = new AgentInvoker(Throwable::printStackTrace, null, engine.agent());
+            invoker.start();
+            context.engineInvoker(invoker);
             client = GossipClient.attach(engine.directory(), isReceiver ? context : context.publishOnly(true));
             handler = handler(number, deliveryHandler);
         }
@@ -214,8 +210,7 @@ final class HearsayProduct implements Product
         public int doWork()
         {
             // Send client heartbeats from this thread, so that no background thread disturbs the measurement.
-            return (invoker == null ? 0 : invoker.invoke()) +
-                ((cycle++ & KEEP_ALIVE_MASK) == 0 ? client.keepAlive() : 0);
+            return invoker.invoke() + ((cycle++ & KEEP_ALIVE_MASK) == 0 ? client.keepAlive() : 0);
         }
 
         @Override

@@ -3,7 +3,6 @@ package io.hearsay.perf.baselines;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
 import java.nio.channels.DatagramChannel;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,13 +18,6 @@ final class Loopback
 
     /** The socket buffer length in bytes for all compared systems. It equals Hearsay's default. */
     static final int SOCKET_BUFFER_LENGTH = 2 * 1024 * 1024;
-
-    /** The keyword that enables IP multicast in a benchmark variant. */
-    static final String MULTICAST = "multicast";
-
-    /** Aeron requires the last byte of a multicast address to be odd. */
-    private static final String GROUP = "239.255.77.7";
-    private static final int PORT_DISTANCE = 20_000;
 
     private Loopback()
     {
@@ -63,19 +55,6 @@ final class Loopback
         {
             CloseHelper.closeAll(channels);
         }
-    }
-
-    /** Returns a multicast address and port that are the same in all processes of a cluster. */
-    static InetSocketAddress group(final ProcessLayout layout)
-    {
-        final int port = layout.isOneProcess() ? freePort() : layout.port(0);
-        return new InetSocketAddress(
-            GROUP, layout.isOneProcess() ? port : port > PORT_DISTANCE ? port - PORT_DISTANCE : port + PORT_DISTANCE);
-    }
-
-    static NetworkInterface networkInterface() throws IOException
-    {
-        return NetworkInterface.getByInetAddress(any().getAddress());
     }
 
     static InetSocketAddress any()

@@ -17,28 +17,19 @@ import org.agrona.concurrent.status.Position;
  * Messages are batched as in Hearsay under load, but there is no encryption, queueing between threads or
  * retransmission. Flow control uses shared memory instead of ACKs.
  * <p>
- * The variant specifies the maximum datagram length, such as <code>8192</code>. Append <code>multicast</code> to use IP
- * multicast, which supports only one publisher.
+ * The variant specifies the maximum datagram length, such as <code>8192</code>.
  */
 final class NioProduct implements Product
 {
     private final NioReceiver[] receivers;
     private final NioSender[] senders;
     private final NioWindow window;
-    /** The multicast address, or null for unicast. */
-    private final InetSocketAddress group;
 
     NioProduct(final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
     {
         receivers = new NioReceiver[spec.nodes()];
         senders = new NioSender[spec.publishers()];
         window = new NioWindow(spec, layout);
-        group = spec.variant().endsWith(Loopback.MULTICAST) ? Loopback.group(layout) : null;
-        if (group != null && spec.publishers() > 1)
-        {
-            throw new IllegalArgumentException(
-                "The NIO variant \"" + spec.variant() + "\" supports only one publisher. Use publishers=1.");
-        }
         try
         {
             for (int node = 0; node < spec.nodes(); node++)
@@ -64,8 +55,7 @@ final class NioProduct implements Product
     {
         final List<Position> reads =
             IntStream.range(0, spec.publishers()).mapToObj((publisher) -> window.read(node, publisher)).toList();
-        return new NioReceiver(
-            node, group == null ? Loopback.address(layout.port(node)) : group, spec.size(), reads, deliveryHandler);
+        return new NioReceiver(node, Loopback.address(layout.port(node)), spec.size(), reads, deliveryHandler);
     }
 
     private NioSender sender(final LoadSpec spec, final ProcessLayout layout, final int publisher)
@@ -75,14 +65,13 @@ final class NioProduct implements Product
         {
             if (node != publisher)
             {
-                final InetSocketAddress address = group != null ? group :
+                final InetSocketAddress address =
                     layout.isLocal(node) ? receivers[node].address() : Loopback.address(layout.port(node));
-                final boolean isReached = group != null && !targets.isEmpty();
-                targets.add(new NioSender.Target(isReached ? null : address, window.read(node, publisher)));
+                targets.add(new NioSender.Target(address, window.read(node, publisher)));
             }
         }
 
-        return new NioSender(publisher, spec.size(), Integer.parseInt(spec.variant().split(" ")[0]), targets);
+        return new NioSender(publisher, spec.size(), Integer.parseInt(spec.variant()), targets);
     }
 
     @Override

@@ -47,12 +47,7 @@ final class NioReceiver implements Agent, AutoCloseable
         {
             channel = DatagramChannel.open(StandardProtocolFamily.INET);
             channel.setOption(StandardSocketOptions.SO_RCVBUF, Loopback.SOCKET_BUFFER_LENGTH);
-            channel.setOption(StandardSocketOptions.SO_REUSEADDR, local.getAddress().isMulticastAddress());
             channel.bind(local);
-            if (local.getAddress().isMulticastAddress())
-            {
-                channel.join(local.getAddress(), Loopback.networkInterface());
-            }
             channel.configureBlocking(false);
         }
         catch (final IOException ex)

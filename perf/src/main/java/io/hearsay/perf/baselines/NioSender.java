@@ -57,10 +57,7 @@ final class NioSender implements AutoCloseable
     private long stalledSinceNs;
     private boolean isStalled;
 
-    /**
-     * A receiver and the number of datagrams that it has read from this sender. The address is null if the multicast
-     * datagram for the first target also reaches this receiver.
-     */
+    /** A receiver and the number of datagrams that it has read from this sender. */
     record Target(InetSocketAddress address, Position read)
     {
     }
@@ -76,14 +73,9 @@ final class NioSender implements AutoCloseable
         {
             for (final Target target : targets)
             {
-                if (target.address() == null)
-                {
-                    continue;
-                }
                 final DatagramChannel channel = DatagramChannel.open(StandardProtocolFamily.INET);
                 channels.add(channel);
                 channel.setOption(StandardSocketOptions.SO_SNDBUF, Loopback.SOCKET_BUFFER_LENGTH);
-                channel.setOption(StandardSocketOptions.IP_MULTICAST_IF, Loopback.networkInterface());
                 channel.bind(Loopback.any());
                 channel.connect(target.address());
                 channel.configureBlocking(false);

@@ -4,18 +4,13 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
-import io.hearsay.perf.baselines.MemoryDirectory;
 import io.hearsay.perf.rig.ChildJvm;
 import io.hearsay.perf.rig.Results;
 import io.hearsay.perf.rig.Rig;
 import io.hearsay.perf.rig.RigOptions;
 import io.hearsay.perf.rig.Row;
-import io.hearsay.system.support.Build;
-import org.agrona.CloseHelper;
 
 /**
  * Reports the thread CPU time of <code>doWork()</code> during events, with all engines and clients on one thread.
@@ -26,8 +21,7 @@ import org.agrona.CloseHelper;
  * <li><code>events</code> (all): names from {@link CycleEvents#GROUPS};</li>
  * <li><code>entries</code> (1000000): the size of the tables, whose values have 100 bytes;</li>
  * <li><code>millis</code> (1500): the duration of each kind of traffic, and of its warm-up;</li>
- * <li><code>rounds</code> (1): the number of repetitions;</li>
- * <li><code>baseline</code> (none): a build that alternates with this one; see {@link Build#withBaseline}.</li>
+ * <li><code>rounds</code> (1): the number of repetitions.</li>
  * </ul>
  */
 public final class CycleTimesRig implements Rig
@@ -44,15 +38,10 @@ public final class CycleTimesRig implements Rig
             throw new IllegalArgumentException("Invalid option events=" + events + ". Use some of " + known + ".");
         }
 
-        final Map<String, ChildJvm> processes = new LinkedHashMap<>();
-        try (MemoryDirectory directory = MemoryDirectory.create())
+        try (ChildJvm process = ChildJvm.start(
+            List.of(), List.of(), CycleEvents.class, String.join(",", events),
+            "" + options.number("entries", 1_000_000), "" + options.number("millis", 1_500)))
         {
-            for (final Build build : Build.withBaseline(options.text("baseline", ""), directory.path()))
-            {
-                processes.put(build.label(), ChildJvm.start(
-                    List.of(), build.flags(), CycleEvents.class, String.join(",", events),
-                    "" + options.number("entries", 1_000_000), "" + options.number("millis", 1_500)));
-            }
             for (int i = 0; i < options.number("rounds", 1) * CycleEvents.GROUPS.size(); i++)
             {
                 final List<String> group = CycleEvents.GROUPS.get(i % CycleEvents.GROUPS.size());
@@ -60,27 +49,20 @@ public final class CycleTimesRig implements Rig
                 {
                     continue;
                 }
-                for (final String label : processes.keySet())
+                final long startNs = System.nanoTime();
+                for (final String report : process.call(group.get(0)).split(";"))
                 {
-                    final long startNs = System.nanoTime();
-                    for (final String report : processes.get(label).call(group.get(0)).split(";"))
-                    {
-                        results.add(row(label, report.split(" ")));
-                    }
-                    out.printf("%s: %s took %.1f s.%n", label, group, (System.nanoTime() - startNs) / 1e9);
+                    results.add(row(report.split(" ")));
                 }
+                out.printf("%s took %.1f s.%n", group, (System.nanoTime() - startNs) / 1e9);
             }
-        }
-        finally
-        {
-            CloseHelper.closeAll(processes.values());
         }
     }
 
-    private static Row row(final String label, final String[] words)
+    private static Row row(final String[] words)
     {
         final double[] values = Arrays.stream(words).skip(1).mapToDouble(Double::parseDouble).toArray();
-        final Row row = new Row().of("event", words[0]).of("build", label)
+        final Row row = new Row().of("event", words[0])
             .metric("cycles", values[0]).metric("total ms", values[1] / 1e6).metric("unit µs", values[2] / 1e3);
         for (int i = 0; i < STATISTICS.size(); i++)
         {

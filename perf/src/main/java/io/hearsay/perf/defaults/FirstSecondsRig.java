@@ -2,8 +2,6 @@ package io.hearsay.perf.defaults;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
@@ -11,8 +9,6 @@ import io.hearsay.perf.rig.Results;
 import io.hearsay.perf.rig.Rig;
 import io.hearsay.perf.rig.RigOptions;
 import io.hearsay.perf.rig.Row;
-import io.hearsay.system.support.Build;
-import org.agrona.IoUtil;
 
 import static io.hearsay.perf.defaults.ProcessCluster.MEDIUM_RATE;
 import static io.hearsay.perf.defaults.ProcessCluster.pauseMs;
@@ -21,8 +17,7 @@ import static io.hearsay.perf.defaults.ProcessCluster.percentile;
 /**
  * Measures new JVMs with the typed API. In each of <code>rounds</code> (3), every one of <code>systems</code> (hearsay,
  * hearsay-no-warm-up and hazelcast) starts three processes. After two idle seconds, the first process broadcasts 10,000
- * messages per second for <code>seconds</code> (5), and then floods for a second. The option <code>baseline</code> adds
- * Hearsay at another commit.
+ * messages per second for <code>seconds</code> (5), and then floods for a second.
  */
 public final class FirstSecondsRig implements Rig
 {
@@ -32,35 +27,20 @@ public final class FirstSecondsRig implements Rig
     public void run(final RigOptions options, final Results results, final PrintStream out) throws IOException
     {
         final List<String> systems = options.texts("systems", "hearsay,hearsay-no-warm-up,hazelcast");
-        final String commit = options.text("baseline", "");
         final int seconds = options.number("seconds", 5);
-        final Path directory = Files.createTempDirectory("hearsay-baseline-");
-        try
+        for (int round = 0; round < options.number("rounds", 3); round++)
         {
-            final Build baseline = commit.isEmpty() ? null : Build.withBaseline(commit, directory).get(1);
-            for (int round = 0; round < options.number("rounds", 3); round++)
+            for (final String system : systems)
             {
-                for (final String system : systems)
-                {
-                    results.add(measure(system, List.of(), seconds, new Row().of("system", system)));
-                }
-                if (baseline != null)
-                {
-                    results.add(
-                        measure("hearsay", baseline.flags(), seconds, new Row().of("system", baseline.label())));
-                }
+                results.add(measure(system, seconds));
             }
-        }
-        finally
-        {
-            IoUtil.delete(directory.toFile(), true);
         }
     }
 
-    private static Row measure(final String system, final List<String> flags, final int seconds, final Row row)
-        throws IOException
+    private static Row measure(final String system, final int seconds) throws IOException
     {
-        try (ProcessCluster cluster = new ProcessCluster(system, flags))
+        final Row row = new Row().of("system", system);
+        try (ProcessCluster cluster = new ProcessCluster(system, List.of()))
         {
             pauseMs(2_000);
             for (int second = 1; second <= seconds; second++)

@@ -14,7 +14,7 @@ import org.openjdk.jmh.annotations.Warmup;
 
 /**
  * Measures sealing and opening one packet with {@link PacketProtection}, including the key lookup and the replay check.
- * The algorithm NONE shows the cost without a cipher, and {@link ProtectionFloorBenchmark} shows the cost of raw AES.
+ * The algorithm NONE shows the cost without a cipher.
  * <p>
  * Replay protection accepts each packet only once, so each invocation processes fresh packets that were prepared
  * outside the measured time. Reading the clock adds about 1 ns per packet. The allocation reported for

@@ -1,5 +1,14 @@
 package io.hearsay.perf.rig;
 
+import java.io.PrintStream;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
@@ -12,15 +21,6 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
 
-import java.io.PrintStream;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
-import java.util.function.Function;
-import java.util.function.LongSupplier;
-
 /**
  * Compares the latency of three exchanges between two nodes: a broadcast in each direction, a request with its
  * response, and a broadcast with its delivery receipt. Both engines use encryption and share one thread with their
@@ -30,7 +30,8 @@ import java.util.function.LongSupplier;
  * <li><code>rounds</code> (5) and <code>warmup</code> (5): the numbers of measured rounds and warm-up rounds;</li>
  * <li><code>count</code> (20000): the number of exchanges of each type per round;</li>
  * <li><code>size</code> (64): the message length in bytes;</li>
- * <li><code>keys</code> (shared): <code>shared,certificates</code> compares both kinds of key in each round.</li>
+ * <li><code>keys</code> (shared): <code>shared,certificates</code> compares both kinds of key in each round. With
+ * certificates, two identities are allowed, so broadcasts are signed.</li>
  * </ul>
  */
 public final class ExchangeRig implements Rig
@@ -142,7 +143,8 @@ public final class ExchangeRig implements Rig
                         .discovery(i == 0 ? new String[0] : new String[]{engines[0].localAddress()})
                         .externalAgent(true);
                     engines[i] = GossipEngine.launch(hasCertificates ?
-                        context.certificates(ca.issue("node").writeTo(directory.path().resolve("tls-" + i), ca)) :
+                        context.certificates(ca.issue("node").writeTo(directory.path().resolve("tls-" + i), ca))
+                            .option("hearsay.allowedIdentities", "node,other") :
                         context.passphrase("shared passphrase for loopback benchmarks"));
                     invokers[i] = new AgentInvoker(Throwable::printStackTrace, null, engines[i].agent());
                     invokers[i].start();

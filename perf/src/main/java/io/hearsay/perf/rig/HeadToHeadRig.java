@@ -23,7 +23,6 @@ import io.hearsay.perf.baselines.Placement;
  * <li><code>seconds</code> (2): the measurement time per rate;</li>
  * <li><code>warmup</code> (5): seconds of load before measuring, mostly in bursts at maximum throughput;</li>
  * <li><code>processes</code> (one): <code>each</code> runs one process per node;</li>
- * <li><code>placement</code> (app|engines): the threading within one process; also all, publisher|others or each;</li>
  * <li><code>idle</code> (spinning, or yielding with one process per node): the idle strategy; also backoff;</li>
  * <li><code>capacity</code> (2^26): the maximum number of messages per publisher and measurement;</li>
  * <li><code>patience</code> (3000): the drain timeout. Missing messages count as lost after this many milliseconds
@@ -101,7 +100,7 @@ public final class HeadToHeadRig implements Rig
             nodes,
             options.number("publishers", 1),
             size,
-            isSingleProcess ? Placement.named(options.text("placement", "app|engines")) : Placement.PROCESS_EACH,
+            isSingleProcess ? Placement.APP_ENGINES : Placement.PROCESS_EACH,
             IdleMode.named(options.text("idle", isSingleProcess ? "spinning" : "yielding")),
             options.number("capacity", 1 << 26));
     }

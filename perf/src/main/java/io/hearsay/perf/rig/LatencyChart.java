@@ -10,7 +10,7 @@ final class LatencyChart
 {
     static final List<String> PERCENTILES = List.of("p50", "p90", "p99", "p99.9");
 
-    private static final List<String> COLORS = List.of("#0072b2", "#d55e00", "#777777");
+    private static final List<String> COLORS = List.of("#0072b2", "#d55e00");
     private static final int HEADER_HEIGHT = 60;
     private static final int PANEL_WIDTH = 450;
     private static final int PANEL_HEIGHT = 250;

@@ -108,8 +108,7 @@ record LoadPlan(List<Integer> rates, int measureMs, int warmUpMs, int drainTimeo
         return TIMEOUT_MS + warmUpMs + (long)rates.size() * (measureMs + SETTLE_MS + 2L * drainTimeoutMs);
     }
 
-    /** {@link Comparison} parses this line from the output of other commits, so its format must stay compatible. */
-    static String progress(final LoadSpec spec, final int round, final int rate, final Row row)
+    private static String progress(final LoadSpec spec, final int round, final int rate, final Row row)
     {
         return String.format(
             Locale.ROOT,

@@ -14,9 +14,7 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.hearsay.perf.baselines.IdleMode;
 import io.hearsay.perf.baselines.LoadSpec;
-import io.hearsay.perf.baselines.MemoryDirectory;
 import io.hearsay.perf.baselines.Placement;
-import io.hearsay.system.support.Build;
 import org.agrona.CloseHelper;
 
 /**
@@ -26,7 +24,6 @@ import org.agrona.CloseHelper;
  * <li><code>layouts</code> (invoked,runner,attached,per-thread): see {@link #layout};</li>
  * <li><code>rate</code> (10000): messages per second, where 0 measures maximum throughput;</li>
  * <li><code>slices</code> (35) and <code>warmup</code> (45): the measured and the discarded slices per system;</li>
- * <li><code>baseline</code> (none): a build that is measured too; see {@link Build#withBaseline};</li>
  * <li><code>chart</code> (none): the SVG file to which the percentiles are plotted.</li>
  * </ul>
  */
@@ -53,13 +50,12 @@ public final class OneWayRig implements Rig
         final List<Layout> layouts =
             options.texts("layouts", "invoked,runner,attached,per-thread").stream().map(OneWayRig::layout).toList();
         final List<Row> all = new ArrayList<>();
-        try (MemoryDirectory directory = MemoryDirectory.create())
+        try
         {
-            final List<Build> builds = Build.withBaseline(options.text("baseline", ""), directory.path());
             for (final Layout layout : layouts)
             {
                 final long startNs = System.nanoTime();
-                for (final Map<String, Row> slice : measure(layout, builds, options))
+                for (final Map<String, Row> slice : measure(layout, options))
                 {
                     slice.forEach((system, row) -> all.add(summarize(layout, system, row, slice.get(HEARSAY))));
                 }
@@ -99,18 +95,13 @@ public final class OneWayRig implements Rig
             .metric("Hearsay's p50 / this", hearsay.metric(LoadResult.MEDIAN) / measured.metric(LoadResult.MEDIAN));
     }
 
-    private static List<Map<String, Row>> measure(
-        final Layout layout, final List<Build> builds, final RigOptions options) throws IOException
+    private static List<Map<String, Row>> measure(final Layout layout, final RigOptions options) throws IOException
     {
         final Map<String, Cluster> clusters = new LinkedHashMap<>();
         try
         {
-            for (final Build build : builds)
-            {
-                final String system = clusters.isEmpty() ? HEARSAY : build.label();
-                start(clusters, system, layout.spec("hearsay", "OCB 8192"), build.flags());
-            }
-            start(clusters, "Aeron", layout.spec("aeron-mdc", "MTU 8192 each"), List.of());
+            start(clusters, HEARSAY, layout.spec("hearsay", "OCB 8192"));
+            start(clusters, "Aeron", layout.spec("aeron-mdc", "MTU 8192 each"));
 
             final int rate = options.number("rate", 10_000);
             final int warmUpCount = options.number("warmup", 45);
@@ -136,11 +127,10 @@ public final class OneWayRig implements Rig
         }
     }
 
-    private static void start(
-        final Map<String, Cluster> clusters, final String system, final LoadSpec spec, final List<String> flags)
+    private static void start(final Map<String, Cluster> clusters, final String system, final LoadSpec spec)
         throws IOException
     {
-        final Cluster cluster = new Cluster(spec, DRAIN_TIMEOUT_MS, flags);
+        final Cluster cluster = new Cluster(spec, DRAIN_TIMEOUT_MS, List.of());
         clusters.put(system, cluster);
         cluster.start();
         cluster.rest(true);

@@ -27,6 +27,7 @@ class LoadDriverTest
     @ParameterizedTest
     @CsvSource({
         "hearsay, OCB 8192, app|engines, 1, 64",
+        "hearsay, OCB 8192 signed, app|engines, 1, 64",
         "hearsay, NONE 1408, publisher|others, 1, 1024",
         "hearsay, OCB 1408 journal, all, 3, 16",
         "aeron-mdc, MTU 1408, each, 2, 3000",

@@ -42,24 +42,6 @@ public record Build(String label, List<String> flags)
     }
 
     /**
-     * Returns the working tree's build, followed by that of a baseline unless it is empty. The baseline is a commit, or
-     * the absolute path of a jar or class directory that contains only the library.
-     */
-    public static List<Build> withBaseline(final String baseline, final Path directory) throws IOException
-    {
-        if (baseline.isEmpty())
-        {
-            return List.of(ofWorkingTree());
-        }
-        if (!new File(baseline).isAbsolute())
-        {
-            return List.of(ofWorkingTree(), ofCommit(baseline, directory));
-        }
-        final String classPath = replaceLibrary(System.getProperty("java.class.path"), Path.of(baseline));
-        return List.of(ofWorkingTree(), new Build("baseline", List.of("-cp", classPath)));
-    }
-
-    /**
      * Builds a commit's {@link #JAR} in an empty directory, and returns the abbreviated ID of the commit. Does not
      * modify the git repository or install any artifact.
      */
