@@ -247,6 +247,7 @@
                 <bench>short</bench>
                 <bench.options/>
                 <bench.jvm/>
+                <bench.java>${java.home}/bin/java</bench.java>
                 <bench.flags>${hearsay.jvm.flags}</bench.flags>
                 <bench.main>-classpath %classpath io.hearsay.perf.Benchmarks</bench.main>
             </properties>
@@ -263,7 +264,7 @@
                                     <goal>exec</goal>
                                 </goals>
                                 <configuration>
-                                    <executable>${java.home}/bin/java</executable>
+                                    <executable>${bench.java}</executable>
                                     <workingDirectory>${hearsay.root}</workingDirectory>
                                     <classpathScope>runtime</classpathScope>
                                     <!-- JMH starts its forks with the flags that this JVM has. -->
