@@ -18,9 +18,11 @@ import org.agrona.CloseHelper;
  */
 public final class SwitchedNetwork implements AutoCloseable
 {
+    /** The length of the queue between a router and each of its hosts. */
+    public static final int DOWNLINK_QUEUE_KB = 256;
+
     /** The default transmit queue of a Linux interface holds 1,000 packets. */
     private static final int UPLINK_QUEUE_KB = 1_500;
-    private static final int DOWNLINK_QUEUE_KB = 256;
     private static final Pattern SENT_BYTES = Pattern.compile("Sent (\\d+) bytes");
 
     private final List<Namespace> routers = new ArrayList<>();

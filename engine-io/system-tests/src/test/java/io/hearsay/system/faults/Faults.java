@@ -15,6 +15,7 @@ import io.hearsay.system.check.History;
 import io.hearsay.system.check.Interval;
 import io.hearsay.system.check.NodeHistory;
 import io.hearsay.system.support.Namespace;
+import io.hearsay.system.support.SwitchedNetwork;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -141,7 +142,7 @@ final class Faults
             deployment.network().limitRate(host, Deployment.LINK_MBPS);
             record(
                 Fault.Kind.SLOW_LINK, Set.copyOf(List.of(first, deployment.node(host).history())), startNs,
-                Fault.linkDelayNs(mbps * 1_000_000L, 0));
+                Fault.linkDelayNs(mbps * 1_000_000L, SwitchedNetwork.DOWNLINK_QUEUE_KB * 1_000L));
         };
     }
 
