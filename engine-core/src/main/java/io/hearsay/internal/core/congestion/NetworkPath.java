@@ -28,7 +28,7 @@ public final class NetworkPath
     /** A suspended path forgets older packets, because its peer may remain a member without ever acknowledging. */
     private static final long MAX_QUEUEING_NS = 5_000_000_000L;
 
-    /** Limits the effect of queueing and pauses on the time for which a broadcast waits for a silent path. */
+    /** Limits the effect of earlier pauses on the time for which a broadcast waits for a silent path. */
     private static final long MAX_PERSISTENT_NS = 450_000_000L;
 
     /** A queue counts as congestion if it is this long for this long. */
@@ -427,7 +427,7 @@ public final class NetworkPath
 
     private long persistentNs(final long minNs)
     {
-        final long limitNs = MAX_PERSISTENT_NS + PERSISTENT_CONGESTION_TIMEOUTS * rtt.minNs();
+        final long limitNs = MAX_PERSISTENT_NS + PERSISTENT_CONGESTION_TIMEOUTS * rtt.recentNs();
         return Math.max(minNs, Math.min(limitNs, PERSISTENT_CONGESTION_TIMEOUTS * rtt.timeoutNs()));
     }
 

@@ -106,6 +106,12 @@ public final class RttEstimator
         return smoothedNs;
     }
 
+    /** Returns the RTT that both the average and the latest sample show, which a single late ACK hardly affects. */
+    public long recentNs()
+    {
+        return minNs() + queueingNs();
+    }
+
     /** Returns the queueing delay that both the average and the latest sample show. */
     long queueingNs()
     {

@@ -38,6 +38,7 @@ public final class PeerProgress
     /** The position after which the member has started, if that is no later than the assigned one. */
     private long actualStart;
     private long lastOmitted;
+    private long announced;
     private boolean wasKeepingUp;
     private long received;
     private long receivedNs;
@@ -59,6 +60,7 @@ public final class PeerProgress
         needsStart = true;
         actualStart = 0;
         lastOmitted = 0;
+        announced = 0;
         sync = Sync.IN_SYNC;
     }
 
@@ -209,6 +211,18 @@ public final class PeerProgress
     public void onOmitted(final long sequence)
     {
         lastOmitted = sequence;
+    }
+
+    /** Records that a push or a status has shown the member that the omitted messages exist. */
+    public void onAnnounced()
+    {
+        announced = lastOmitted;
+    }
+
+    /** Returns true if the member has no reason to pull the last omitted push, because nothing has followed it. */
+    public boolean isTailOmitted()
+    {
+        return announced < lastOmitted && isBehind();
     }
 
     /** Returns true until the member has pulled the pushes that omitted it. */

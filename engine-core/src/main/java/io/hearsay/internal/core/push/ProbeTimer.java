@@ -81,7 +81,7 @@ public final class ProbeTimer
             {
                 member.path().onOutage(clock.nowNs());
             }
-            sent += check(member, broadcastWaitingSinceNs(member)) + sendLagNotice(member);
+            sent += check(member, broadcastWaitingSinceNs(member)) + announceTail(member) + sendLagNotice(member);
         }
         for (int i = 1; i < streams.size(); i++)
         {
@@ -102,6 +102,7 @@ public final class ProbeTimer
         {
             final Peer member = members.get(i);
             deadlineNs = Math.min(deadlineNs, member.path().timeoutNs(ACK_TIMEOUT_NS));
+            deadlineNs = needsTailStatus(member) ? 0 : deadlineNs;
             deadlineNs = Math.min(deadlineNs, overdueNs(member, broadcastWaitingSinceNs(member)));
         }
         for (int i = 1; i < streams.size(); i++)
@@ -170,6 +171,28 @@ public final class ProbeTimer
         }
         member.onAckTimeout(clock.nowNs());
         peers.detector().suspect(member, clock.nowNs());
+        writer.begin();
+        writer.addLocalStreams(member);
+        writer.sendWithAckRequest(member);
+        return 1;
+    }
+
+    /** An omitted push is known to be missing, so an idle member need not wait for a timeout to learn of it. */
+    private boolean needsTailStatus(final Peer member)
+    {
+        return member.broadcastProgress().isTailOmitted() && member.path().oldestSentNs() == NOT_WAITING &&
+            member.path().pushWindow() > 0 && member.responseSlot() == Peer.NONE &&
+            !relayControl.isRelaying() && MemberState.of(member, clock.nowNs()).isAwaited();
+    }
+
+    private int announceTail(final Peer member)
+    {
+        if (!needsTailStatus(member) || !sender.isReady(clock.nowNs()))
+        {
+            return 0;
+        }
+
+        member.broadcastProgress().onAnnounced();
         writer.begin();
         writer.addLocalStreams(member);
         writer.sendWithAckRequest(member);

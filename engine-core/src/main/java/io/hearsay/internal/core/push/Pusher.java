@@ -152,6 +152,7 @@ public final class Pusher
             {
                 writer.addTarget(member);
                 member.path().onPushed();
+                member.broadcastProgress().onAnnounced();
             }
             else
             {

@@ -90,7 +90,7 @@ final class BacklogLimit
         }
         else
         {
-            final double measured = rateOf(slowest.path(), pace, nowNs);
+            final double measured = rateOf(slowest, pace, nowNs);
             final double rate = Math.max(MIN_RATE, measured);
             final double draining =
                 limit - released + drainRate(slowest, pace, measured, retained) * (nowNs - updatedNs);
@@ -103,7 +103,7 @@ final class BacklogLimit
     private Pace paceOf(final Peer member, final long nowNs)
     {
         if (member == null || nowNs - slowNs >= LINGER_NS || member.isBelowMinimumMtu() ||
-            nowNs - member.broadcastProgress().stalledSinceNs() >= MAX_STALL_NS)
+            nowNs - member.broadcastProgress().stalledSinceNs() >= MAX_STALL_NS + 2 * member.path().rtt().recentNs())
         {
             return Pace.UNLIMITED;
         }
@@ -130,7 +130,7 @@ final class BacklogLimit
         return progress.isTrailing() || rtt.hasSample() && rtt.timeoutNs() - 2 * rtt.minNs() > SLOW_TIMEOUT_NS;
     }
 
-    private double rateOf(final NetworkPath path, final Pace pace, final long nowNs)
+    private double rateOf(final Peer member, final Pace pace, final long nowNs)
     {
         final long previousNs = Math.min(previousIntervalNs, 2 * BACKLOG_NS);
         if (pace == Pace.STARVED)
@@ -140,9 +140,11 @@ final class BacklogLimit
                 (previousNs + Math.max(BACKLOG_NS, nowNs - intervalStartNs));
         }
 
-        // A link that has just become slow shows its new rate in its window and its RTT first.
-        final double windowRate =
-            path.isCongested() ? (double)path.congestionWindow() / path.rtt().smoothedNs() : Double.MAX_VALUE;
+        // A link that has just become slow shows its new rate in its window and its RTT first. A member that is
+        // behind seems faster than that whenever it fills a hole.
+        final NetworkPath path = member.path();
+        final double windowRate = path.isCongested() || member.broadcastProgress().isBehind() ?
+            (double)path.congestionWindow() / path.rtt().recentNs() : Double.MAX_VALUE;
         final double currentRate = (double)intervalLength / previousNs;
         return Math.min(windowRate, Math.max(previousRate, currentRate));
     }

@@ -261,13 +261,15 @@ class NetworkPathTest
     }
 
     @Test
-    void shouldNotLetQueueingPostponeTheTimeoutOfASilentPath()
+    void shouldPostponeTheTimeoutOnlyWhileThePathHasAQueue()
     {
         roundTrip(1);
         IntStream.range(0, 5).forEach(i -> roundTrip(1, SECOND_NS / 2));
-
         send(1);
+        assertFalse(path.isTimedOut(0, nowNs + SECOND_NS));
 
+        roundTrip(1);
+        send(1);
         assertTrue(path.isTimedOut(0, nowNs + SECOND_NS));
     }
 

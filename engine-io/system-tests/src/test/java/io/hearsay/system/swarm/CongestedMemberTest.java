@@ -1,10 +1,15 @@
 package io.hearsay.system.swarm;
 
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+
 import io.hearsay.internal.simnet.LinkRate;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.system.check.History;
 import io.hearsay.system.check.Operation;
 import io.hearsay.system.check.Responder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,6 +53,46 @@ class CongestedMemberTest
                 cluster.run(ofMillis(500));
             }
         }).assertNoViolations();
+    }
+
+    /** The queue raises the RTT to 2 s, which must look like neither an outage nor a member without progress. */
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 4})
+    void shouldKeepBacklogsShortWhileAllNodesOverloadALinkWithADeepQueue(final long seed)
+    {
+        Outcome.of("deep queue", seed, cluster ->
+        {
+            final Random random = new Random(seed);
+            cluster.useCertificates();
+            cluster.useSmallProbes().start(5);
+            IntStream.range(0, 5).forEach(slot -> cluster.node(slot).publish(4, 90_000));
+            runMixedLoad(cluster, random, 2);
+            cluster.network().limitBandwidth(3, new LinkRate(1_000_000, 256_000), ofSeconds(20));
+            cluster.node(1).publish(1, 80_000);
+            cluster.node(2).publish(1, 30_000);
+            runMixedLoad(cluster, random, 5);
+            final List<Operation> writes = cluster.history().operations.stream()
+                .filter(operation -> operation.type() == Operation.Type.PUT).toList();
+            runMixedLoad(cluster, random, 10);
+            assertEquals(0, writes.stream().filter(write -> !write.isConfirmed()).count());
+        }).assertNoViolations();
+    }
+
+    private static void runMixedLoad(final Cluster cluster, final Random random, final int seconds)
+    {
+        for (int i = 0; i < 500 * seconds; i++)
+        {
+            final Application node = cluster.node(i % 5);
+            final int length = 20 + random.nextInt(500);
+            switch (random.nextInt(10))
+            {
+                case 0 -> node.request(cluster.node(random.nextInt(5)), Responder.ECHO, length);
+                case 1, 2 -> node.put("key-" + random.nextInt(50), length);
+                default -> node.publish(1, random.nextInt(200) == 0 ? 50_000 : length);
+            }
+            cluster.run(ofMillis(2));
+        }
     }
 
     /** With these seeds, the member briefly catches up, and its next silence looks like the pause of a fast member. */

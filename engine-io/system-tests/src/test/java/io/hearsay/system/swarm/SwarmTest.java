@@ -94,6 +94,7 @@ class SwarmTest
         "895858, the checker expected a restarted node to fetch messages from a partitioned publisher",
         "950236, the checker attributed the holes of a crashed publisher to maxLag",
         "951447, the checker attributed the gaps of a former node ID to maxLag",
+        "951767, a member learned of an omitted push only from a probe timeout",
         "604823, advertisements flooded a starved member",
         "500474, a restart repeated messages for the faster of two listeners",
         "500607, a loss failed the receipts of later evicted messages",
