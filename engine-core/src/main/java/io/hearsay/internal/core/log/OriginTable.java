@@ -40,6 +40,8 @@ public final class OriginTable
     private long tombstoneEvictedNs = Long.MIN_VALUE;
     /** The reread positions that belong to tombstones. There is at most one per stream that the journal restored. */
     private final Long2LongHashMap rereadPositions = new Long2LongHashMap(0);
+    /** The highest missed sequence numbers that belong to tombstones, unless the journal restored the tombstone. */
+    private final Long2LongHashMap missedPositions = new Long2LongHashMap(MISSING);
     /** The highest sequence number of any outbound point-to-point stream that has been evicted. */
     private long highestEvictedOutbound = Origin.MAX_SEQUENCE;
     private Origin[] origins;
@@ -115,6 +117,13 @@ public final class OriginTable
         return Math.max(0, tombstones.get(SecretHash.mix(id)));
     }
 
+    /** Returns the highest sequence number of an evicted stream that its publisher must not consider delivered. */
+    public long highestMissed(final long id)
+    {
+        final long missed = missedPositions.get(SecretHash.mix(id));
+        return missed == MISSING ? tombstone(id) : missed;
+    }
+
     /** Returns the time up to which this node may have received a stream without having any record of it now. */
     public long tombstoneEvictedNs()
     {
@@ -137,8 +146,9 @@ public final class OriginTable
         if (tombstoneSequence > 0)
         {
             // The stale entry in tombstoneOrder is eventually overwritten by a newer entry.
+            origin.window.resume(tombstoneSequence, highestMissed(id));
             tombstones.remove(SecretHash.mix(id));
-            origin.window.start(tombstoneSequence);
+            missedPositions.remove(SecretHash.mix(id));
             origin.rereadFrom(rereadFrom);
         }
         return origin;
@@ -191,6 +201,9 @@ public final class OriginTable
         if (highest > 0)
         {
             addTombstone(origin.id(), highest, nowNs);
+            // The publisher may still be waiting for the ACK of the last messages.
+            final long missed = Math.max(origin.window.highestMissed(), origin.window.highestRefused());
+            missedPositions.put(SecretHash.mix(origin.id()), highest > known ? Math.max(highest, missed) : missed);
             keepRereadPosition(origin.id(), origin.rereadFrom());
         }
     }
@@ -228,11 +241,13 @@ public final class OriginTable
         if (tombstoneCount > tombstoneOrder.length && tombstones.get(oldest) == tombstoneHighest[at])
         {
             tombstones.remove(oldest);
+            missedPositions.remove(oldest);
             tombstoneEvictedNs = tombstoneNs[at];
         }
         tombstoneHighest[at] = highest;
         tombstoneNs[at] = nowNs;
         tombstones.put(SecretHash.mix(id), highest);
+        missedPositions.remove(SecretHash.mix(id));
         tombstoneOrder[at] = id;
     }
 }

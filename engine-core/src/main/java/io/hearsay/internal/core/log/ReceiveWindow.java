@@ -25,7 +25,7 @@ public final class ReceiveWindow
     private long contiguous;
     private long highest;
     private long highestSkipped;
-    private long highestNotStored;
+    private long highestMissed;
     private long highestRefused;
     private long acceptedCount;
     private long lostCount;
@@ -50,6 +50,13 @@ public final class ReceiveWindow
         clear(newBase);
     }
 
+    /** Continues an evicted stream, of which this node had received the messages after {@code missed}. */
+    void resume(final long newBase, final long missed)
+    {
+        start(newBase);
+        highestMissed = missed;
+    }
+
     private void clear(final long newBase)
     {
         base = newBase;
@@ -57,7 +64,7 @@ public final class ReceiveWindow
         contiguous = newBase;
         highest = newBase;
         highestSkipped = newBase;
-        highestNotStored = 0;
+        highestMissed = newBase;
         highestRefused = 0;
         acceptedCount = 0;
         lostCount = 0;
@@ -101,13 +108,13 @@ public final class ReceiveWindow
     /** Records that a table write in the messages up to a sequence number was received but could not be stored. */
     public void onNotStored(final long sequence)
     {
-        highestNotStored = Math.max(highestNotStored, sequence);
+        highestMissed = Math.max(highestMissed, sequence);
     }
 
     /** Returns the highest sequence number whose receipt must fail, because it was skipped or is incomplete. */
     public long highestMissed()
     {
-        return Math.max(highestSkipped, highestNotStored);
+        return highestMissed;
     }
 
     /** Records a message whose table entry could not be stored. */
@@ -195,6 +202,7 @@ public final class ReceiveWindow
         assert last > contiguous && endOfHole(contiguous + 1, last) == last : "A gap covers a received message";
         lostCount += last - contiguous;
         highestSkipped = last;
+        highestMissed = Math.max(highestMissed, last);
         final long first = contiguous + 1;
         advanceTo(last);
         release(first, last);
@@ -215,6 +223,7 @@ public final class ReceiveWindow
         contiguous = last;
         highest = last;
         highestSkipped = skipped;
+        highestMissed = skipped;
     }
 
     private void advanceTo(final long last)

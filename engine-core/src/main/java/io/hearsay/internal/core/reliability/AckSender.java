@@ -248,7 +248,8 @@ public final class AckSender
         else
         {
             final long tombstone = origins.tombstone(id);
-            AckFlyweight.putStream(sender.packet(), offset, tombstone > 0 ? tombstone : AckFlyweight.NONE, tombstone);
+            AckFlyweight.putStream(
+                sender.packet(), offset, tombstone > 0 ? tombstone : AckFlyweight.NONE, origins.highestMissed(id));
         }
     }
 

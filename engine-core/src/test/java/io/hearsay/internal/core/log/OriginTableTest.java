@@ -36,6 +36,21 @@ class OriginTableTest
     }
 
     @Test
+    void shouldRememberWhichMessagesOfAnEvictedOriginWereMissed()
+    {
+        final Origin origin = table.add(1, 0);
+        origin.window.start(0);
+        origin.window.restore(10, 4);
+        table.evict(origin, 0);
+        assertEquals(4, table.highestMissed(1));
+        assertEquals(4, table.add(1, 0).window.highestMissed());
+
+        table.addTombstone(2, 10, 0);
+        assertEquals(10, table.highestMissed(2));
+        assertEquals(10, table.add(2, 0).window.highestMissed());
+    }
+
+    @Test
     void shouldReuseIndexesOfEvictedOrigins()
     {
         for (long id = 0; id < 4; id++)
