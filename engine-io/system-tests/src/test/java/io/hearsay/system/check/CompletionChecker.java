@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.hearsay.GapCause;
 import io.hearsay.internal.core.spi.Warning;
@@ -127,6 +128,8 @@ record CompletionChecker(History history, Consumer<Violation> report)
             .add(Excuse.REQUEST_SERVER_CLOSE_TIMED_OUT, hasStopped && server.hasExceededCloseTimeout())
             .add(Excuse.REQUEST_SERVER_UNREACHABLE, history.isUnreachable(node, server, period, Timeouts.SECOND_NS))
             .add(Excuse.REQUEST_SERVER_CHANGED_ID, history.faults.has(server, Fault.Kind.CLOCK_STEP, period))
+            .add(Excuse.REQUEST_SENT_TO_FORMER_ID, request.isForAnyServer() && request.executionCount() == 0 &&
+                history.mayAwaitFormerId(node, server, period))
             .add(Excuse.REQUEST_HANDLER_SLOW, hasTimedOut && !handlerFaults.isEmpty())
             .add(Excuse.REQUEST_NOT_DECLINED_BY_PAUSED_CLIENT, hasTimedOut && awaitsPausedClient(request, server))
             .add(Excuse.REQUEST_HANDLER_THREW,
@@ -142,15 +145,19 @@ record CompletionChecker(History history, Consumer<Violation> report)
             .accept();
     }
 
-    /** Returns true if one polling client can have kept a node's log full throughout a period, without stalling yet. */
+    /** Returns true if one client can have kept a node's log full throughout a period, without stalling yet. */
     private boolean awaitsStall(final NodeHistory node, final Interval period)
     {
         final long fromNs = period.startNs() + Timeouts.TOLERANCE_NS;
         final long toNs = period.endNs() - Timeouts.TOLERANCE_NS;
-        return history.faults.at(node, EnumSet.of(Fault.Kind.BLOCKED_READER), period)
+        final Stream<Interval> clientPauses = history.clients.stream()
+            .flatMap(client -> client.pauses().stream().filter(pause -> client.engineAt(pause.startNs()) == node))
+            .filter(pause -> toNs <= pause.startNs() + Timeouts.CLIENT_LIVENESS_NS);
+        final Stream<Interval> blockedReads = history.faults.at(node, EnumSet.of(Fault.Kind.BLOCKED_READER), period)
             .filter(fault -> node.subscribers.stream()
                 .anyMatch(reader -> reader.isPolling() && !reader.skipsWhenSlow() && reader.isReader(fault.target())))
-            .map(Fault::period)
+            .map(Fault::period);
+        return Stream.concat(clientPauses, blockedReads)
             .anyMatch(blocked -> blocked.covers(fromNs, toNs) &&
                 history.load().mayEvict(node, new Interval(blocked.startNs(), fromNs)) &&
                 node.errors.stream().noneMatch(error -> error.is(Warning.Code.CLIENT_STALLED) &&
@@ -160,9 +167,8 @@ record CompletionChecker(History history, Consumer<Violation> report)
     /** A request that nobody serves fails in any case, but early only if every attached node declines it. */
     private boolean awaitsPausedClient(final Operation request, final NodeHistory server)
     {
-        return request.key().equals(Responder.UNREGISTERED.name()) && history.clients.stream()
-            .filter(client -> client.mode() == ClientHistory.Mode.TYPED && client.engines().contains(server))
-            .flatMap(client -> client.pauses().stream()).anyMatch(request.period()::overlaps);
+        return request.key().equals(Responder.UNREGISTERED.name()) &&
+            history.hasPausedAttachedNode(server, request.period());
     }
 
     private boolean mayReceiptFail(final Operation operation, final Excuses excuses)
@@ -201,6 +207,8 @@ record CompletionChecker(History history, Consumer<Violation> report)
             older.endNs() > operation.startNs() && operation.failure().equals(older.failure()) &&
             endsWith(older, operation) && (older.failure().contains("too few members") ?
             history.hasTooFewMembers(older.node(), older.period()) :
+            older.failure().contains("has lost this message") ?
+            older.isWrite() == operation.isWrite() && wasPendingWithLoss(older) :
             older.flow().equals(operation.flow()) && hasTimedOutDuringOutage(older)));
     }
 

@@ -320,6 +320,14 @@ public final class History
             faults.has(member, Fault.Kind.CLOCK_STEP, withDetectionTime(node, period));
     }
 
+    /** A request counts as declined only when every node that is attached to the server's engine has declined it. */
+    boolean hasPausedAttachedNode(final NodeHistory server, final Interval period)
+    {
+        return clients.stream()
+            .filter(client -> client.mode() == ClientHistory.Mode.TYPED && client.engines().contains(server))
+            .flatMap(client -> client.pauses().stream()).anyMatch(period::overlaps);
+    }
+
     private Interval withDetectionTime(final NodeHistory node, final Interval period)
     {
         // Each of up to three pauses of the node adds one suspicion period, as in Lifeguard.

@@ -69,7 +69,8 @@ record IsolationChecker(History history, Consumer<Violation> report)
     {
         return request.isForAnyServer() && history.nodes.stream().anyMatch(node ->
             request.period().overlaps(node.stopNs(), node.endNs()) &&
-            !areHealthy(request.node(), node, request.period()));
+            (!areHealthy(request.node(), node, request.period()) ||
+            history.hasPausedAttachedNode(node, Interval.at(request.endNs() - LIMIT_NS))));
     }
 
     private void checkReceipt(final Operation operation)
