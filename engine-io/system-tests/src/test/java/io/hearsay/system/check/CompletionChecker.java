@@ -127,6 +127,9 @@ record CompletionChecker(History history, Consumer<Violation> report)
                 hasStopped && !request.isForAnyServer() && request.executionCount() == 0)
             .add(Excuse.REQUEST_SERVER_CLOSE_TIMED_OUT, hasStopped && server.hasExceededCloseTimeout())
             .add(Excuse.REQUEST_SERVER_UNREACHABLE, history.isUnreachable(node, server, period, Timeouts.SECOND_NS))
+            // A node that cannot send probes keeps listing a member that has crashed.
+            .add(Excuse.REQUEST_CRASH_UNDETECTABLE, server.killedNs() <= period.endNs() &&
+                history.faults.has(node, Fault.Kind.FULL_SEND_BUFFER, period.extend(Timeouts.PEER_NS, 0)))
             .add(Excuse.REQUEST_SERVER_CHANGED_ID, history.faults.has(server, Fault.Kind.CLOCK_STEP, period))
             .add(Excuse.REQUEST_SENT_TO_FORMER_ID, request.isForAnyServer() && request.executionCount() == 0 &&
                 history.mayAwaitFormerId(node, server, period))
@@ -196,6 +199,7 @@ record CompletionChecker(History history, Consumer<Violation> report)
                 .anyMatch(member -> history.isUnreachable(node, member, period, Timeouts.SECOND_NS)))
             .addFallback(Excuse.RECEIPT_PENDING_WITH_LOSS, () -> wasPendingWithLoss(operation))
             .addFallback(Excuse.RECEIPT_FAILED_WITH_OLDER, () -> failedWithOlder(operation))
+            .addFallback(Excuse.RECEIPT_FAILED_WITH_EXPIRED, () -> failedWithExpired(operation))
             .accept();
     }
 
@@ -210,6 +214,16 @@ record CompletionChecker(History history, Consumer<Violation> report)
             older.failure().contains("has lost this message") ?
             older.isWrite() == operation.isWrite() && wasPendingWithLoss(older) :
             older.flow().equals(operation.flow()) && hasTimedOutDuringOutage(older)));
+    }
+
+    /** A message whose future has expired during a pause is still pending in the engine, and can fail its group. */
+    private boolean failedWithExpired(final Operation operation)
+    {
+        return operation.failure().contains("did not acknowledge the message in time") &&
+            history.operations.stream().anyMatch(older ->
+            older.node() == operation.node() && older.flow().equals(operation.flow()) &&
+            older.isDone() && !older.isConfirmed() && operation.startNs() - older.startNs() >= Timeouts.RECEIPT_NS &&
+            history.faults.has(older.node(), Fault.Kind.PAUSE, older.period()) && endsWith(older, operation));
     }
 
     private boolean hasTimedOutDuringOutage(final Operation operation)

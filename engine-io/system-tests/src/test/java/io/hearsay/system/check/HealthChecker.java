@@ -90,12 +90,16 @@ record HealthChecker(History history, Consumer<Violation> report)
         final Interval due = new Interval(node.afterRunning(blocked.startNs(), DETECTION_NS), blocked.endNs());
         final List<NodeHistory.HealthSample> samples =
             node.health.stream().filter(sample -> due.covers(sample.timeNs(), sample.timeNs())).toList();
+        // A listener that blocks again immediately has not recovered, so the earlier warning still applies.
+        final long sinceNs = Interval
+            .merge(blockedListeners(node).map(period -> period.extend(0, Timeouts.SECOND_NS / 1_000))).stream()
+            .filter(blocked::overlaps).mapToLong(Interval::startNs).min().orElse(blocked.startNs());
         if (samples.stream().anyMatch(sample -> sample.problems().isEmpty()))
         {
             report(Rule.FAILURE_NOT_REPORTED, node, "was healthy while a listener was blocked " + blocked);
         }
         else if (!samples.isEmpty() && node.isRunning() &&
-            node.errors.stream().noneMatch(error -> error.timeNs() >= blocked.startNs()))
+            node.errors.stream().noneMatch(error -> error.timeNs() >= sinceNs))
         {
             report(Rule.FAILURE_NOT_REPORTED, node, "logged nothing about a listener that was blocked " + blocked);
         }
