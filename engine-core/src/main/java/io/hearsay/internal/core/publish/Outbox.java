@@ -161,7 +161,8 @@ public final class Outbox
 
     private boolean shouldYield(final Origin stream)
     {
-        return isPointToPoint && clock.nowNs() - appendedNs < MAX_YIELD_NS && publisher.isQueueHalfFull(stream);
+        return isPointToPoint && (publisher.isSuspended(stream) ||
+            clock.nowNs() - appendedNs < MAX_YIELD_NS && publisher.isQueueHalfFull(stream));
     }
 
     private boolean appendNext(final Origin stream, final Admission admission)

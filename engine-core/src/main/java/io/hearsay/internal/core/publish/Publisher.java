@@ -12,6 +12,7 @@ import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.OriginLifecycle;
+import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.reliability.BroadcastStream;
 import io.hearsay.internal.core.reliability.OutboundStream;
@@ -205,6 +206,21 @@ public final class Publisher
     boolean isQueueHalfFull(final Origin stream)
     {
         return stream.sendWindow() != null && isQueueFull(streams.of(stream), 2);
+    }
+
+    /**
+     * Returns true if a point-to-point stream has a backlog for a member that is not responding. Its queue drains
+     * without being sent, so a bulk transfer would fill the log's share, and later requests would wait behind it.
+     */
+    boolean isSuspended(final Origin stream)
+    {
+        if (stream.sendWindow() == null ||
+            stream.sendWindow().retainedFootprint() < (long)MIN_QUEUED_DATAGRAMS * sender.batchCapacity())
+        {
+            return false;
+        }
+        final ArrayList<Peer> members = streams.of(stream).members();
+        return !members.isEmpty() && !MemberState.of(members.get(0), clock.nowNs()).isAwaited();
     }
 
     private boolean isQueueFull(final OutboundStream stream, final int factor)

@@ -123,6 +123,29 @@ class CongestedMemberTest
         }).assertNoViolations();
     }
 
+    /** The pause suspends the path. If the table sync continued meanwhile, the requests would wait behind all of it. */
+    @Test
+    void shouldServeRequestsAfterTheDestinationHasPausedDuringItsTableSync()
+    {
+        Outcome.of("requests during a table sync", 1, cluster ->
+        {
+            cluster.useSmallProbes().start(2).stop(1);
+            IntStream.range(0, 150).forEach(i -> cluster.node(0).put("key-" + i, 10_000));
+            cluster.run(ofSeconds(1));
+            cluster.restart(1);
+            cluster.network().limitBandwidth(1, new LinkRate(2_000_000, 20_000), ofSeconds(10));
+            cluster.run(ofSeconds(1));
+            cluster.pause(1, ofMillis(800));
+            cluster.run(ofSeconds(1));
+
+            cluster.node(0).request(cluster.node(1), Responder.ECHO, 100);
+            cluster.run(ofSeconds(1));
+
+            assertEquals(History.NEVER, cluster.node(1).node().readyNs());
+            assertTrue(cluster.history().operations.stream().allMatch(Operation::isConfirmed));
+        }).assertNoViolations();
+    }
+
     /** The broadcasts that node 1 holds behind its backlog close its push window, but requests are not behind it. */
     @Test
     void shouldServeRequestsWhileTheDestinationCatchesUp()
