@@ -340,6 +340,12 @@ public final class MemberList implements MemberSource
     private MemberEntry bestEntryOf(final KnownMember member)
     {
         final MemberEntry entry = recordOf(member.id());
+        if (member.state() == State.PRESUMED && member.id() != localNode.id() && peers.find(member.id()) == null &&
+            Boolean.parseBoolean(entry.get(MemberEntry.READY)))
+        {
+            // The record may have been recovered long after a crash, so requesters must prefer other servers.
+            return entry.with(MemberEntry.READY, "false");
+        }
         return entry != MemberEntry.UNKNOWN ? entry :
             member.isListed() ? member.lastEvent().entry() : placeholderOf(member.id());
     }
