@@ -354,11 +354,16 @@ public final class History
             .allMatch(outage -> outage.endNs() <= presence.startNs()));
     }
 
-    /** Returns true if a member with the tables crashed during a node's initial sync, and no other one stayed. */
+    /**
+     * Returns true if a member with the tables crashed during a node's initial sync, and no other one stayed. A member
+     * that has the tables is not ready while "it is catching up after a restart" (LIFECYCLE.md).
+     */
     boolean hasLastSourceCrashed(final NodeHistory node)
     {
         return nodes.stream()
-            .filter(source -> Math.max(source.readyNs(), node.startNs()) < source.killedNs())
+            .filter(source -> source != node && node.startNs() < source.killedNs())
+            .filter(source -> source.readyNs() < source.killedNs() ||
+            source.lineage().skip(1).anyMatch(earlier -> earlier.readyNs() != NEVER))
             .mapToLong(NodeHistory::killedNs).anyMatch(crashNs -> crashNs < node.readyNs() &&
             nodes.stream().noneMatch(other -> other.readyNs() <= crashNs && crashNs < other.stopNs()));
     }

@@ -103,6 +103,7 @@ class SwarmTest
         "961322, the checker expected a node that could not send to detect a crash",
         "961525, the checker rejected a receipt that failed in a group that had expired during a pause",
         "961585, the checker expected a second warning about a listener that had not recovered",
+        "980065, the checker overlooked a source of the tables that crashed while it was catching up",
         "604823, advertisements flooded a starved member",
         "500474, a restart repeated messages for the faster of two listeners",
         "500607, a loss failed the receipts of later evicted messages",
