@@ -117,7 +117,7 @@ public final class SyncWriter
     }
 
     /** Adds a {@linkplain RangeFlyweight#LAG lag notice}. Like a digest, it must be added before any stream. */
-    public void addLagNotice(final long memberId, final boolean isOutOfSync)
+    private void addLagNotice(final long memberId, final boolean isOutOfSync)
     {
         RangeFlyweight.put(buffer, at, memberId << 1 | (isOutOfSync ? 1 : 0), RangeFlyweight.LAG, RangeFlyweight.LAG);
         at += RangeFlyweight.LENGTH;
@@ -154,10 +154,17 @@ public final class SyncWriter
      * Adds the status of the streams that this node publishes to a member. The start position is the member's last ACK
      * if there is one, so that a member that has evicted the stream resumes where it stopped. It is omitted
      * unless the member needs it, because the packet may reach the member's successor at the same address.
+     * <p>
+     * If messages may settle without the member, a lag notice comes first, from which a successor learns that the
+     * position is not its own. These streams must therefore be added before any others.
      */
     public void addLocalStreams(final Peer member)
     {
         final PeerProgress progress = member.broadcastProgress();
+        if (progress.noticeDueNs() != CycleClock.NEVER)
+        {
+            addLagNotice(member.id(), progress.isLagging());
+        }
         put(localNode.origin(), 1, progress.needsStart() ? progress.position() : StatusFlyweight.NO_START);
         final Origin pointToPoint = store.origins().findPointToPoint(localNode.id(), member.id());
         if (pointToPoint != null)

@@ -209,7 +209,6 @@ public final class ProbeTimer
 
         progress.noticeDueNs(clock.nowNs() + LAG_NOTICE_INTERVAL_NS);
         writer.begin();
-        writer.addLagNotice(member.id(), progress.isLagging());
         writer.addLocalStreams(member);
         writer.sendWithAckRequest(member);
         return 1;

@@ -40,8 +40,12 @@ public final class StatusReceiver
         this.replier = replier;
     }
 
-    /** Returns false if the status is ignored. */
-    boolean onStatus(final Peer peer, final DirectBuffer buffer, final int at)
+    /**
+     * Returns false if the status is ignored.
+     *
+     * @param isMisdirected true if the packet is for another node, whose start position does not apply to this node.
+     */
+    boolean onStatus(final Peer peer, final DirectBuffer buffer, final int at, final boolean isMisdirected)
     {
         final long id = StatusFlyweight.origin(buffer, at);
         final long first = StatusFlyweight.first(buffer, at);
@@ -61,7 +65,8 @@ public final class StatusReceiver
         if (origin != localNode.origin())
         {
             final long latestNs = clock.nowNs() - StatusFlyweight.messageAgeNs(buffer, at);
-            final long start = StatusFlyweight.start(buffer, at);
+            final long start =
+                isMisdirected && peer.id() == id ? StatusFlyweight.NO_START : StatusFlyweight.start(buffer, at);
             final long ageNs = StatusFlyweight.streamAgeNs(buffer, at);
             final long createdNs = ageNs == StatusFlyweight.MAX_AGE_NS ? Origin.UNKNOWN_TIME : clock.nowNs() - ageNs;
             origin.onStatus(highest, createdNs, latestNs);

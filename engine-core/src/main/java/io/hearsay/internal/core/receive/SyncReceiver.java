@@ -60,6 +60,7 @@ public final class SyncReceiver
     {
         replier.begin();
         boolean isQueried = false;
+        boolean isMisdirected = false;
         final int statuses = StatusFlyweight.firstStatus(buffer, offset);
         for (int at = offset + StatusFlyweight.DIGEST_COUNT_LENGTH; at < statuses; at += RangeFlyweight.LENGTH)
         {
@@ -81,7 +82,7 @@ public final class SyncReceiver
             }
             else if (RangeFlyweight.first(buffer, at) == RangeFlyweight.LAG)
             {
-                onLagNotice(peer, RangeFlyweight.origin(buffer, at));
+                isMisdirected = !onLagNotice(peer, RangeFlyweight.origin(buffer, at));
             }
             else
             {
@@ -90,7 +91,7 @@ public final class SyncReceiver
         }
         for (int at = statuses; at < offset + length; at += StatusFlyweight.LENGTH)
         {
-            if (!statusReceiver.onStatus(peer, buffer, at))
+            if (!statusReceiver.onStatus(peer, buffer, at, isMisdirected))
             {
                 counters.increment(CounterDescriptor.SYNC_RECORDS_IGNORED);
             }
@@ -103,12 +104,14 @@ public final class SyncReceiver
         }
     }
 
-    /** A notice can be meant for a crashed process that had this node's address. */
-    private void onLagNotice(final Peer publisher, final long notice)
+    /** Returns false if the notice is for another node, such as a crashed process that had this node's address. */
+    private boolean onLagNotice(final Peer publisher, final long notice)
     {
-        if ((notice & ~1L) == localNode.id() << 1)
+        if ((notice & ~1L) != localNode.id() << 1)
         {
-            readiness.onLagging(publisher, (notice & 1) != 0);
+            return false;
         }
+        readiness.onLagging(publisher, (notice & 1) != 0);
+        return true;
     }
 }

@@ -104,6 +104,7 @@ class SwarmTest
         "961525, the checker rejected a receipt that failed in a group that had expired during a pause",
         "961585, the checker expected a second warning about a listener that had not recovered",
         "980065, the checker overlooked a source of the tables that crashed while it was catching up",
+        "980363, a node took the start position of a lagging member that had crashed at its address",
         "604823, advertisements flooded a starved member",
         "500474, a restart repeated messages for the faster of two listeners",
         "500607, a loss failed the receipts of later evicted messages",
