@@ -150,6 +150,8 @@ record SilenceChecker(History history, Consumer<Violation> report)
             case TABLE_FULL -> excuses.add(Excuse.WARNING_TABLE_FULL, history.load().mayFillTable(period.endNs()));
             case DISK_WRITE_FAILED, DISK_NEARLY_FULL -> excuses
                 .add(Excuse.WARNING_DISK_FULL, faults.has(node, Fault.Kind.FULL_DISK, period));
+            case CERTIFICATE_PROBLEM -> excuses.add(Excuse.WARNING_DISK_FULL,
+                warning.getMessage().contains("No space left") && faults.has(node, Fault.Kind.FULL_DISK, period));
             case DISK_HUNG -> excuses.add(Excuse.WARNING_DISK_HUNG, faults.has(node, Fault.Kind.HUNG_DISK, period));
             default -> excuses;
         };
