@@ -6,8 +6,9 @@ import io.hearsay.GapCause;
 
 /**
  * Checks what the listeners of a node with a journal have processed across its restarts. Each message has at least one
- * successful call, or a gap. Only a crash, or a disk fault during the shutdown, may repeat a successful call, which is
- * then marked. {@link TableChecker} checks the writes that journals have to keep.
+ * successful call, or a gap. A successful call may be repeated only after a crash or a disk fault during the shutdown,
+ * or if it has outlasted the close timeout. The repeat is then marked. {@link TableChecker} checks the writes that
+ * journals have to keep.
  */
 record DurabilityChecker(History history, Consumer<Violation> report)
 {
@@ -45,7 +46,7 @@ record DurabilityChecker(History history, Consumer<Violation> report)
         final NodeHistory node = subscriber.node();
         final boolean isMarked = subscriber.isMarkedAsRedelivered(message);
         // A later crash cannot undo the position that the earlier process has stored for this name.
-        if (!isMarked || !mayHaveLostPosition(earlier))
+        if (!isMarked || !mayHaveLostPosition(earlier, subscriber.in(earlier).receivedNs(message)))
         {
             report.accept(new Violation(
                 Rule.JOURNAL_REDELIVERY, node, earlier, message, new Interval(earlier.stopNs(), node.startNs()),
@@ -75,11 +76,12 @@ record DurabilityChecker(History history, Consumer<Violation> report)
         }
     }
 
-    private boolean mayHaveLostPosition(final NodeHistory node)
+    private boolean mayHaveLostPosition(final NodeHistory node, final long processedNs)
     {
         final Interval closing = new Interval(node.stopNs(), node.endNs());
         return history.excuses()
             .add(Excuse.REPEAT_AFTER_CRASH, node.closedNs() == History.NEVER)
+            .add(Excuse.REPEAT_CALL_EXCEEDED_CLOSE_TIMEOUT, processedNs - node.stopNs() > Timeouts.CLOSE_NS)
             .add(Excuse.REPEAT_DISK_FAULT,
                 history.faults.has(node, Fault.DISK_FAULTS, closing.extend(Timeouts.EVENT_DELAY_NS, 0)))
             .accept();

@@ -54,6 +54,7 @@ public enum Excuse
 
     // A durable subscription repeated a message.
     REPEAT_AFTER_CRASH,
+    REPEAT_CALL_EXCEEDED_CLOSE_TIMEOUT,
     REPEAT_DISK_FAULT,
 
     // A one-way message was rejected, or did not arrive.

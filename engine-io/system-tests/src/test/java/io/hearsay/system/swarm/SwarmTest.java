@@ -56,6 +56,7 @@ class SwarmTest
         "732928, a journal closed with messages but without their sender",
         "737858, a request went to a member that only the journal remembered",
         "970129, a request went to a crashed member that was known only from its recovered messages",
+        "990004, the checker rejected the repeat of a durable call that had outlasted the close timeout",
         "739540, a closing durable subscription dropped the gap of a point-to-point stream",
         "214, overlapping replacements released their closing seeds before they had met",
         "173, a stream that had ended during the initial sync cleared the caches",
