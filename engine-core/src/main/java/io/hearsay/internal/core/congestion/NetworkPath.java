@@ -234,7 +234,8 @@ public final class NetworkPath
     {
         onRouted(number, length, requestsAck, nowNs);
         final long window = congestion.window();
-        pacer.onSent(length, congestion.isInSlowStart() ? 2 * window : window + window / 4, rtt.smoothedNs(), nowNs);
+        // An idle path has few samples, so its average can still show a delay that ended long ago.
+        pacer.onSent(length, congestion.isInSlowStart() ? 2 * window : window + window / 4, rtt.recentNs(), nowNs);
     }
 
     /**

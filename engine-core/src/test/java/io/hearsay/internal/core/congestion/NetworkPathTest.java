@@ -151,6 +151,16 @@ class NetworkPathTest
     }
 
     @Test
+    void shouldNotPaceByDelayThatHasEnded()
+    {
+        roundTrip(1, 200 * MS_NS);
+        nowNs += HOUR_NS;
+        roundTrip(1, MS_NS);
+
+        assertTrue(fill() >= path.congestionWindow());
+    }
+
+    @Test
     void shouldChargeDatagramOverheadToAdvertisedWindows()
     {
         final int charged = LENGTH + NetworkPath.DATAGRAM_OVERHEAD;
