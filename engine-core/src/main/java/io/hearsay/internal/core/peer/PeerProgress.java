@@ -44,6 +44,7 @@ public final class PeerProgress
     private long receivedNs;
     private Sync sync = Sync.IN_SYNC;
     private boolean isLate;
+    private long lateSinceNs;
     private long lateNs;
     private int retransmitted;
     private long setbackNs;
@@ -104,8 +105,15 @@ public final class PeerProgress
 
     public void isLate(final boolean value, final long nowNs)
     {
+        lateSinceNs = isLate ? lateSinceNs : nowNs;
         isLate = value;
         lateNs = value ? nowNs : lateNs;
+    }
+
+    /** Returns the time since which the member has been late without interruption, if {@link #isLate()}. */
+    public long lateSinceNs()
+    {
+        return lateSinceNs;
     }
 
     /** Returns the last time at which the member was late. */

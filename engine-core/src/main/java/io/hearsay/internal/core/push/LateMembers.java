@@ -17,6 +17,9 @@ import io.hearsay.internal.core.wire.RouteFlyweight;
  */
 final class LateMembers
 {
+    /** A queue at a relay or a repair makes any member late for a moment, and omitting it would keep it late. */
+    private static final long MIN_LATE_NS = 100 * CycleClock.MS_NS;
+
     /** Each direct push takes a share of the publisher's uplink, so the relays are tried again after this time. */
     private static final long EXPIRY_NS = 250 * CycleClock.MS_NS;
 
@@ -35,7 +38,7 @@ final class LateMembers
         unrelayed.update(all, stream.origin().sendWindow().sent(), nowNs);
         for (int i = members.size() - 1; i >= 0; i--)
         {
-            if (!peers.isLive(members.get(i)) || !isOmitted(members.get(i), isBusy, nowNs))
+            if (!peers.isLive(members.get(i)) || !staysOmitted(members.get(i), isBusy, nowNs))
             {
                 members.remove(i);
             }
@@ -43,14 +46,21 @@ final class LateMembers
         for (int i = 0; i < all.size() && members.size() < RouteFlyweight.MAX_OMITTED; i++)
         {
             final Peer member = all.get(i);
-            if (isOmitted(member, isBusy, nowNs) && !members.contains(member) && hasUniqueTag(member, all))
+            if (shouldOmit(member, nowNs) && !members.contains(member) && hasUniqueTag(member, all))
             {
                 members.add(member);
             }
         }
     }
 
-    private boolean isOmitted(final Peer member, final boolean isBusy, final long nowNs)
+    private boolean shouldOmit(final Peer member, final long nowNs)
+    {
+        final PeerProgress progress = member.broadcastProgress();
+        return progress.isLate() && nowNs - progress.lateSinceNs() >= MIN_LATE_NS ||
+            unrelayed.members().contains(member);
+    }
+
+    private boolean staysOmitted(final Peer member, final boolean isBusy, final long nowNs)
     {
         final PeerProgress progress = member.broadcastProgress();
         return progress.isLate() || unrelayed.members().contains(member) ||

@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.push;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.peer.Peer;
@@ -21,6 +22,8 @@ final class UnrelayedMembers
     /** The members in order of expiry. */
     private final ArrayList<Peer> members = new ArrayList<>(MAX_COUNT);
     private final LongArrayList expiriesNs = new LongArrayList();
+    /** The indexes of the members that pulled in the previous period. One overflow at a relay can explain that. */
+    private final BitSet suspects = new BitSet();
     private long periodEndNs;
     private long periodStartSequence;
 
@@ -50,8 +53,10 @@ final class UnrelayedMembers
         for (int i = 0; i < all.size(); i++)
         {
             final Peer member = all.get(i);
-            if (member.broadcastProgress().pollRetransmitted() > count / 2 &&
-                members.size() < MAX_COUNT && !members.contains(member))
+            final boolean hasPulled = member.broadcastProgress().pollRetransmitted() > count / 2;
+            final boolean wasSuspected = suspects.get(i);
+            suspects.set(i, hasPulled);
+            if (hasPulled && wasSuspected && members.size() < MAX_COUNT && !members.contains(member))
             {
                 members.add(member);
                 expiriesNs.addLong(nowNs + EXPIRY_NS);

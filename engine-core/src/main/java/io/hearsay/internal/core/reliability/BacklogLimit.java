@@ -65,9 +65,10 @@ final class BacklogLimit
      *
      * @param slowest the member for which the log retains the most, or null if no member limits the backlog.
      * @param retained the bytes that the log retains.
+     * @param held the part of those bytes that the member has received out of order.
      * @param released the bytes that the log has released since the previous call, minus those retained again.
      */
-    long update(final Peer slowest, final long retained, final long released, final long nowNs)
+    long update(final Peer slowest, final long retained, final long held, final long released, final long nowNs)
     {
         if (released > 0 && nowNs - intervalStartNs >= BACKLOG_NS)
         {
@@ -94,7 +95,7 @@ final class BacklogLimit
             final double rate = Math.max(MIN_RATE, measured);
             final double draining =
                 limit - released + drainRate(slowest, pace, measured, retained) * (nowNs - updatedNs);
-            limit = Math.max(target(slowest, pace, rate, nowNs), Math.min(draining, retained + rate * BURST_NS));
+            limit = Math.max(held + target(slowest, pace, rate, nowNs), Math.min(draining, retained + rate * BURST_NS));
         }
         updatedNs = nowNs;
         return (long)limit;

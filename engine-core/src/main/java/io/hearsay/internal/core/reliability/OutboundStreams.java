@@ -276,10 +276,19 @@ public final class OutboundStreams implements PeerHandler
         final Peer slowest = broadcast.slowest();
         final boolean isLimited = slowest != null && !broadcast.isSilent(slowest) && !broadcast.retainsAll() &&
             !lagLimit.mayDropMember() && !isClosing();
+        final long held = isLimited ? heldLength(slowest.broadcastProgress(), retained) : 0;
         store.budget().limitBacklog(
-            backlogLimit.update(isLimited ? slowest : null, retained, before - retained, clock.nowNs()));
+            backlogLimit.update(isLimited ? slowest : null, retained, held, before - retained, clock.nowNs()));
         broadcast.onUpdated();
         return work;
+    }
+
+    /** Estimates the retained bytes that a member has received after a lost push, and so does not have to fetch. */
+    private long heldLength(final PeerProgress progress, final long retained)
+    {
+        final double count = Math.max(1, broadcast.origin().window.highest() - progress.position());
+        final double share = Math.min(1, (progress.received() - progress.position()) / count);
+        return progress.isBehind() ? 0 : (long)(retained * share);
     }
 
     /** A closing node has to pass its last messages to the majority, from which a slow member can pull them later. */
