@@ -18,6 +18,22 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Tag("long")
 class ScaleRigTest
 {
+    /** The rates are in virtual time. Mistaking a busy relay or a repair for a slow member halves them under loss. */
+    @Test
+    void shouldKeepRelayedThroughputWithSeveralPublishersAndRandomLoss()
+    {
+        final Results results = new Results();
+
+        new ScaleRig().run(
+            new RigOptions(Map.of("nodes", "32", "megabytes", "16", "cycleUs", "50")::get),
+            results,
+            new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
+
+        final double meanRate = results.rows().stream()
+            .mapToDouble((row) -> row.metric("MB/s")).filter((rate) -> rate > 0).average().orElseThrow();
+        assertTrue(meanRate > 65, results.rows()::toString);
+    }
+
     @Test
     void shouldMeasureThroughputAndMembership()
     {
