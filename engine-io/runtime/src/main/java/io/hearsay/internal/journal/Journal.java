@@ -96,6 +96,10 @@ public final class Journal implements MessageJournal, AutoCloseable
         {
             positions = null;
         }
+        else if (positionFile.exists() && positionFile.isStale())
+        {
+            positions.replaceAll((key, position) -> position.withoutCrashes());
+        }
         signal = new Signal(context.host());
         isSyncedPerBatch = context.timing().syncPolicy() == SyncPolicy.EACH_BATCH;
         writer = new SegmentWriter(context, recovery, queue, catalog, history, damage);

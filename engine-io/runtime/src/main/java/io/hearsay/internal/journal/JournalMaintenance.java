@@ -7,6 +7,7 @@ import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.shm.DirectoryLock;
 import io.hearsay.internal.shm.FileFailure;
+import org.agrona.CloseHelper;
 import org.agrona.concurrent.Agent;
 
 /**
@@ -301,6 +302,7 @@ final class JournalMaintenance implements Agent
         }
         catch (final IOException ex)
         {
+            CloseHelper.quietClose(positions::markStaleIfUnflushed);
             if (!isWriteFailing())
             {
                 context.errorHandler().onError(new Warning(Warning.Code.DISK_WRITE_FAILED,

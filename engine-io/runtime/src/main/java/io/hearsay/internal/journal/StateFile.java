@@ -35,9 +35,11 @@ final class StateFile
     private static final int HEADER_LENGTH = Long.BYTES + Integer.BYTES;
     private static final int BLOCK_LENGTH = 64 * 1024;
     private static final String DAMAGED_SUFFIX = ".damaged";
+    private static final String STALE_SUFFIX = ".stale";
 
     final Path path;
     private final Path temporary;
+    private final Path staleMarker;
     private final JournalContext context;
     private final DamageReport damage;
     private final CRC32C crc = new CRC32C();
@@ -45,6 +47,7 @@ final class StateFile
 
     /** The temporary file, or null if no replacement is in progress. */
     private RandomAccessFile file;
+    private boolean isStale;
 
     /** Decodes the contents of a file whose checksum is correct. They are not trusted, and can end with extensions. */
     interface Decoder
@@ -58,6 +61,8 @@ final class StateFile
         this.damage = damage;
         path = context.directory().resolve(name);
         temporary = JournalDirectory.temporaryOf(path);
+        staleMarker = path.resolveSibling(name + STALE_SUFFIX);
+        isStale = Files.isRegularFile(staleMarker, LinkOption.NOFOLLOW_LINKS);
     }
 
     boolean exists()
@@ -144,6 +149,26 @@ final class StateFile
         return contents != null;
     }
 
+    /** Returns true if an earlier process has closed without being able to replace the current contents. */
+    boolean isStale()
+    {
+        return isStale;
+    }
+
+    /** Records that the offered contents will never be written. The marker is empty, so it fits on a full disk. */
+    void markStaleIfUnflushed() throws IOException
+    {
+        if (!isFlushed() && !isStale && exists())
+        {
+            context.disk().beforeWrite(path, 0, 0);
+            JournalDirectory.create(staleMarker).close();
+            if (context.isForced())
+            {
+                JournalDirectory.force(context.disk(), context.directory());
+            }
+        }
+    }
+
     void replace(final byte[] contents) throws IOException
     {
         try
@@ -179,6 +204,11 @@ final class StateFile
         file.close();
         JournalDirectory.commit(context, path);
         file = null;
+        if (isStale)
+        {
+            Files.deleteIfExists(staleMarker);
+            isStale = false;
+        }
     }
 
     /** Deletes the replacement that is in progress, if any. */

@@ -56,6 +56,11 @@ public record StoredPosition(long position, Map<Long, Long> sequences, boolean i
         return new StoredPosition(position, sequences, false, crashCount);
     }
 
+    StoredPosition withoutCrashes()
+    {
+        return new StoredPosition(position, sequences, isExact, 0);
+    }
+
     static byte[] encode(final Map<Key, StoredPosition> positions)
     {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
