@@ -24,6 +24,8 @@ public record Fault(Kind kind, Set<NodeHistory> nodes, Interval period, long amo
         BROKEN_LINK,
         PAUSE,
         LOW_MTU,
+        /** The path MTU is below the minimum that the protocol requires. */
+        UNSUPPORTED_MTU,
         FULL_SEND_BUFFER,
         NEW_ADDRESS,
         /** Replay protection rejects the node's packets, because its clock differs too much. */

@@ -143,7 +143,8 @@ record SilenceChecker(History history, Consumer<Violation> report)
                 .add(Excuse.WARNING_UNAUTHORIZED_PUBLISHER, warning.topic() == RESTRICTED_TOPIC &&
                     faults.any(Fault.Kind.UNAUTHORIZED_PUBLISHER, new Interval(0, period.endNs())));
             case UNVERIFIED_GAP -> excuses.add(Excuse.WARNING_GAP, hasGap(node.listener(), period));
-            case LOW_PATH_MTU -> excuses.add(Excuse.WARNING_LOW_MTU, faults.any(Fault.Kind.LOW_MTU, period));
+            case LOW_PATH_MTU -> excuses.add(Excuse.WARNING_LOW_MTU,
+                faults.any(Fault.Kind.LOW_MTU, period) || faults.any(Fault.Kind.UNSUPPORTED_MTU, period));
             case OPTIONS_DIFFER -> excuses
                 .add(Excuse.WARNING_OPTIONS_DIFFER,
                     history.nodes.stream().anyMatch(member -> !member.sizes().equals(node.sizes())));

@@ -24,6 +24,8 @@ import io.hearsay.system.check.NodeHistory;
 /** The network of a {@link Cluster}. Faults can overlap, and each one ends by itself. */
 final class NetworkFaults
 {
+    private static final int MIN_MTU = 1_152;
+
     private static final LinkRate HOST_RATE = new LinkRate(1_000_000_000, 2 << 20);
     private static final int ROUND_TRIPS = 10;
     /** The time until anti-entropy has repaired a lost push. */
@@ -180,7 +182,8 @@ final class NetworkFaults
     void limitMtu(final int slot, final int maxLength, final Duration duration)
     {
         final NodeHistory target = cluster.node(slot).node();
-        cluster.inject(Fault.Kind.LOW_MTU, slot, "has a path MTU of " + maxLength, duration);
+        final Fault.Kind kind = maxLength < MIN_MTU ? Fault.Kind.UNSUPPORTED_MTU : Fault.Kind.LOW_MTU;
+        cluster.inject(kind, slot, "has a path MTU of " + maxLength, duration);
         drop(duration, (from, to, length) -> to == target && length > maxLength);
     }
 
