@@ -1,10 +1,10 @@
 package io.hearsay.internal.node.callback;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -130,8 +130,17 @@ public final class Mailboxes
     /** Describes the first few listeners that are blocked or far behind. */
     public List<String> problems()
     {
-        return active.isEmpty() ? List.of() : active.stream().filter(Mailbox::affectsHealth)
-            .map(Mailbox::problem).filter(Objects::nonNull).limit(MAX_PROBLEMS).toList();
+        // Every timer calls this, so it avoids the garbage of a stream.
+        final List<String> problems = new ArrayList<>();
+        for (final Mailbox mailbox : active)
+        {
+            final String problem = problems.size() < MAX_PROBLEMS && mailbox.affectsHealth() ? mailbox.problem() : null;
+            if (problem != null)
+            {
+                problems.add(problem);
+            }
+        }
+        return problems;
     }
 
     /** Returns true if no call is queued, not even for a blocked listener. */
