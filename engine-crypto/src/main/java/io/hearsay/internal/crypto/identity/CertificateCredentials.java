@@ -109,7 +109,8 @@ public final class CertificateCredentials implements Credentials
     }
 
     /**
-     * Reports certificates and CRLs that need to be renewed. Only the handshake thread may call this method.
+     * Reports certificates and CRLs that need to be renewed, and retries failed writes to the archive. Only the
+     * handshake thread may call this method.
      *
      * @return false if this node's certificate or one of its CAs has expired or is revoked.
      */
@@ -117,6 +118,7 @@ public final class CertificateCredentials implements Credentials
     {
         final boolean isValid = trust.checkExpiry();
         publish(false);
+        trust.archive().flush();
         return isValid;
     }
 

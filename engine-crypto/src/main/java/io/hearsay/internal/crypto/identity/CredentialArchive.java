@@ -1,7 +1,5 @@
 package io.hearsay.internal.crypto.identity;
 
-import io.hearsay.internal.core.wire.ControlFlyweight;
-
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,8 +9,12 @@ import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+
+import io.hearsay.internal.core.wire.ControlFlyweight;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.DSYNC;
@@ -29,10 +31,16 @@ final class CredentialArchive
     /** When there are more credentials, the oldest quarter is deleted. */
     static final int MAX_FILES = 16_384;
 
+    /** When more files cannot be written, the oldest is abandoned. The failure has been reported by then. */
+    private static final int MAX_UNWRITTEN = 1_024;
+
     private static final String SUFFIX = ".credential";
     private static final String CRLS = "crls";
 
     private final CertificateContext context;
+
+    /** The contents of the files that could not be written yet, by name, from oldest to newest. */
+    private final Map<String, byte[]> unwritten = new LinkedHashMap<>();
     private int savedCount;
     private boolean hasFailed;
 
@@ -68,6 +76,24 @@ final class CredentialArchive
         return read(CRLS, ControlFlyweight.MAX_CRLS_LENGTH);
     }
 
+    /** Writes the files that an I/O error, such as a full disk, has held back. */
+    void flush()
+    {
+        try
+        {
+            for (final String name : List.copyOf(unwritten.keySet()))
+            {
+                writeFile(name, unwritten.get(name));
+                unwritten.remove(name);
+                hasFailed = false;
+            }
+        }
+        catch (final IOException ex)
+        {
+            onFailure(ex);
+        }
+    }
+
     private static String nameOf(final long nodeId)
     {
         return HexFormat.of().toHexDigits(nodeId) + SUFFIX;
@@ -93,27 +119,27 @@ final class CredentialArchive
 
     private void write(final String name, final byte[] bytes)
     {
-        if (!isEnabled())
+        if (isEnabled())
         {
-            return;
-        }
-
-        try
-        {
-            Files.createDirectories(context.archive());
-            if (savedCount++ % (MAX_FILES / 16) == 0)
+            unwritten.put(name, bytes);
+            flush();
+            if (unwritten.size() > MAX_UNWRITTEN)
             {
-                prune();
+                unwritten.remove(unwritten.keySet().iterator().next());
             }
-            final Path temporary = context.archive().resolve("next.tmp");
-            Files.write(temporary, bytes, CREATE, TRUNCATE_EXISTING, WRITE, DSYNC);
-            Files.move(temporary, context.archive().resolve(name), StandardCopyOption.ATOMIC_MOVE);
-            hasFailed = false;
         }
-        catch (final IOException ex)
+    }
+
+    private void writeFile(final String name, final byte[] bytes) throws IOException
+    {
+        Files.createDirectories(context.archive());
+        if (savedCount++ % (MAX_FILES / 16) == 0)
         {
-            onFailure(ex);
+            prune();
         }
+        final Path temporary = context.archive().resolve("next.tmp");
+        Files.write(temporary, bytes, CREATE, TRUNCATE_EXISTING, WRITE, DSYNC);
+        Files.move(temporary, context.archive().resolve(name), StandardCopyOption.ATOMIC_MOVE);
     }
 
     private void prune() throws IOException

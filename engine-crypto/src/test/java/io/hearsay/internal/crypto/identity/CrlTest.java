@@ -174,6 +174,29 @@ class CrlTest
     }
 
     @Test
+    void shouldArchiveCredentialsOnceTheDiskHasRecovered() throws IOException
+    {
+        final Path archive = Files.createFile(directory.resolve("archive"));
+        final Supplier<TestNode> start = () -> new TestNode(
+            b.directory, TestNode.ANY, "", archive, () -> TestNode.NOW_MS, random, new Settings());
+        final TestNode before = start.get();
+        a.connectTo(before);
+        before.credentials.checkExpiry();
+        assertEquals(1, before.errors.size());
+
+        Files.delete(archive);
+        before.credentials.checkExpiry();
+
+        final TestNode after = start.get();
+        for (final TestNode gone : List.of(a, before))
+        {
+            assertArrayEquals(
+                gone.trust.local().credential().encoded(),
+                after.<byte[]>await(callback -> after.credentials.findCredential(gone.id(), callback)));
+        }
+    }
+
+    @Test
     void shouldRestoreCredentialsAndCrlsFromArchive()
     {
         final Supplier<TestNode> start = () -> new TestNode(
