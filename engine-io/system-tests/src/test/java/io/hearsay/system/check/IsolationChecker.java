@@ -157,7 +157,7 @@ record IsolationChecker(History history, Consumer<Violation> report)
             members.stream().allMatch(member -> history.isUnreachable(node, member, period, 0));
     }
 
-    /** A member below the minimum MTU responds but misses long messages, so the publisher's log can fill up. */
+    /** A member below the minimum MTU responds but misses large messages, so the publisher's log can fill up. */
     private boolean fillsLogBelowMinimumMtu(final NodeHistory sender, final Interval period)
     {
         final Interval waiting = Interval.at(period.endNs() - LIMIT_NS);

@@ -430,6 +430,23 @@ class DurableSubscriptionTest extends SimulatedFixture
     }
 
     @Test
+    void shouldReportAndRepeatACallThatOutlastsTheCloseTimeout()
+    {
+        final Hearsay publisher = startPublisher();
+        startReady(created -> created.topic(TOPIC).subscribeAsync(message -> new CompletableFuture<>(), DURABLE));
+        publish(publisher, 0, 1);
+        simulation.run(ofSeconds(1));
+
+        node.close();
+
+        assertEquals(1, errors.stream().filter(error -> error.getMessage().contains("that message again")).count());
+        errors.clear();
+        startListening();
+        await(() -> numbers().contains(0), "the repeated message");
+        assertTrue(processed.get(0).isRedelivered());
+    }
+
+    @Test
     void shouldWaitForTheLastCallOfAClosedListener()
     {
         final Hearsay publisher = startPublisher();

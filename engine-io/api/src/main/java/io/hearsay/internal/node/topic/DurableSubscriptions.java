@@ -333,6 +333,15 @@ public final class DurableSubscriptions
         return state == State.STOPPED && used.values().stream().noneMatch(durable -> durable.isCalling(excluded));
     }
 
+    /** Reports the calls that are still in progress at the final store, except on the given thread. */
+    synchronized void reportUnfinished(final Thread excluded)
+    {
+        used.values().stream().filter(durable -> durable.isCalling(excluded)).forEach(durable ->
+            source.errors.onError(new Warning(Warning.Code.CALLBACK_STALLED,
+                "The node is closing before the listener of the " + durable.key + " has finished, so the next " +
+                "process receives that message again. Shorten the call, or increase hearsay.closeTimeout.")));
+    }
+
     /** Passes changed positions to the journal, which writes them soon, and at the latest when it closes. */
     synchronized boolean store()
     {

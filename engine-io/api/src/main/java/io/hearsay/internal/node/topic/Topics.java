@@ -59,6 +59,7 @@ public final class Topics implements Component
         {
             durables.stop();
             durables.store();
+            durables.reportUnfinished(lifecycle.closer());
         }
         else if (phase == Phase.COMPLETING && isAttached && !context.oneWayCalls().notifySenders())
         {
