@@ -17,6 +17,7 @@ import io.hearsay.internal.core.log.StallDetector;
 import io.hearsay.internal.core.membership.MemberSource;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.node.Topology;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.publish.Publisher;
 import io.hearsay.internal.core.reliability.BroadcastStream;
 import io.hearsay.internal.core.rings.RingReader;
@@ -64,6 +65,7 @@ final class ClientSession
     /** The publication rings, of which the one that has waited longest for its turn is the first. */
     private final ArrayList<ClientPublication> publications = new ArrayList<>();
     private final StallDetector stall;
+    private final long maxLagNs;
     private final ArrayList<ClientSession> predecessors = new ArrayList<>();
 
     /** True if the client reads the broadcasts from the journal's files. */
@@ -107,6 +109,7 @@ final class ClientSession
         errorHandler = env.errorHandler();
         this.port = port;
         stall = new StallDetector(log.capacity());
+        maxLagNs = env.settings().get(EngineOption.MAX_LAG);
         broadcast = publisher.streams().broadcast();
         port.publications().forEach((publication) -> publications.add(
             new ClientPublication(env, localNode, topology, publisher, members.endpoints(), port.id(), publication)));
@@ -435,15 +438,19 @@ final class ClientSession
         final boolean isBlocking = store.isBlockedBy(delivery.cursor()) ||
             store.isShort() && readAheadLength() > log.capacity() / 4;
         final boolean isCaughtUp = delivery.cursor().position() >= log.head() && readAhead == 0;
-        if (stall.onCycle(isBlocking, readLength - readAhead, isCaughtUp, clock.nowNs()))
+        // Publishers retain nothing for a node that is out of sync, so waiting would cause gaps for its other clients.
+        final boolean isOutrun = isBlocking && maxLagNs > 0 && counters.get(CounterDescriptor.LAGGING) != 0 &&
+            stall.stallIfStopped(readLength - readAhead, maxLagNs, clock.nowNs());
+        if (isOutrun || stall.onCycle(isBlocking, readLength - readAhead, isCaughtUp, clock.nowNs()))
         {
             counters.increment(CounterDescriptor.CLIENT_STALLS);
-            errorHandler.onError(new Warning(Warning.Code.CLIENT_STALLED, "A client has kept the log full for 5 s" +
+            errorHandler.onError(new Warning(Warning.Code.CLIENT_STALLED, "A client has kept the log full for " +
+                (isOutrun ? "hearsay.maxLag without reading" : "5 s") +
                 (port.label().isEmpty() ? "" : " (" + port.label() + ")") + ", so it now skips messages instead of " +
                 "slowing the publishers down. To avoid this, it must read a quarter of hearsay.logLength (" +
                 log.capacity() / 4 + " bytes) every 5 s. Check whether its process is paused, poll more often, move " +
                 "slow work out of the handler, or use the Hearsay API to publish and subscribe. If the client never " +
-                "polls, connect it with publishOnly(true)."));
+                "polls, create it with publishOnly(true)."));
         }
         delivery.cursor().preventsEviction(!stall.isStalled() && !port.skipsWhenSlow());
     }

@@ -61,6 +61,14 @@ public final class StallDetector
         return true;
     }
 
+    /** Stalls a reader that has read nothing at all in the given time of blocking, and then returns true. */
+    public boolean stallIfStopped(final long readLength, final long timeoutNs, final long nowNs)
+    {
+        final boolean isStopped = readLength == startLength && durationNs(nowNs) > timeoutNs;
+        isStalled |= isStopped;
+        return isStopped;
+    }
+
     public boolean isStalled()
     {
         return isStalled;

@@ -81,7 +81,8 @@ record SilenceChecker(History history, Consumer<Violation> report)
             case CRASH_LOOP -> excuses
                 .add(Excuse.WARNING_REPEATED_CRASHES, node.lineage().skip(1)
                     .filter(earlier -> earlier.closedNs() == History.NEVER).count() >= 2);
-            case CLIENT_STALLED -> excuses.add(Excuse.WARNING_CLIENT_STALLED, faults.hasStalledReader(node, period));
+            case CLIENT_STALLED -> excuses.add(Excuse.WARNING_CLIENT_STALLED, faults.hasStalledReader(node, period) ||
+                warning.getMessage().contains("maxLag") && history.lag().overrunReaders(node, period).count() > 0);
             case CALLBACK_STALLED, SLOW_LISTENER, ERRORS_DISCARDED -> excuses
                 .add(Excuse.WARNING_CONSUMER_BEHIND, warning.code() == Warning.Code.CALLBACK_STALLED &&
                     warning.getMessage().contains("\"consumer\"") &&

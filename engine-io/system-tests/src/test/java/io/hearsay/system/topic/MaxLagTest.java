@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
@@ -43,6 +44,7 @@ class MaxLagTest extends SimulatedFixture
     private Hearsay a;
     private Hearsay b;
     private Hearsay c;
+    private GossipClient slowClient;
     private int receivedCount;
 
     private void start(final int minMembers)
@@ -64,7 +66,7 @@ class MaxLagTest extends SimulatedFixture
         start(1);
         final NearCache<String, String> writer = cacheOf(a);
         final NearCache<String, String> reader = cacheOf(c);
-        final GossipClient stalled = "reader".equals(cause) ? GossipEngine.of(c).newClient() : null;
+        slowClient = "reader".equals(cause) ? GossipEngine.of(c).newClient() : null;
         if ("link".equals(cause))
         {
             simulation.network().limitHost(host("c").address(), THIN);
@@ -85,7 +87,8 @@ class MaxLagTest extends SimulatedFixture
         nodes.forEach(node -> assertEquals(Hearsay.State.RUNNING, node.state()));
         assertFullSpeed(6);
 
-        CloseHelper.close(stalled);
+        CloseHelper.close(slowClient);
+        slowClient = null;
         simulation.network().limitHost(host("c").address(), new LinkRate(1_000_000_000, 1_000_000));
         await(() -> "value".equals(c.table("t").get("key")), "the table to converge");
         await(() -> a.health().notices().isEmpty() && c.health().notices().isEmpty(), "the member to return");
@@ -94,6 +97,23 @@ class MaxLagTest extends SimulatedFixture
         assertTrue(gaps.size() <= 12, () -> gaps.size() + " gaps");
         assertEquals(1, countErrors("Member c at " + host("c").address() + " is out of sync"), errors::toString);
         assertEquals(1, countErrors("This node is out of sync"), errors::toString);
+    }
+
+    @Test
+    void shouldLoseNothingForOtherReadersOfANodeWhoseClientHasStopped()
+    {
+        start(1);
+        final AtomicInteger count = new AtomicInteger();
+        c.topic("bulk").subscribe(message -> count.incrementAndGet());
+        final GossipClient stopped = GossipEngine.of(c).newClient();
+
+        publish(14);
+        simulation.run(ofSeconds(1));
+        stopped.close();
+
+        assertEquals(List.of(), gaps);
+        assertEquals(receivedCount, count.get());
+        assertEquals(1, countErrors("has kept the log full"), errors::toString);
     }
 
     @Test
@@ -282,6 +302,10 @@ class MaxLagTest extends SimulatedFixture
         for (int i = 0; i < RATE * seconds; i++)
         {
             a.topic("bulk").tryPublish(MESSAGE);
+            if (slowClient != null && i % 8 == 0)
+            {
+                slowClient.poll((buffer, offset, length, header) -> {}, 4);
+            }
             simulation.run(ofSeconds(1).dividedBy(RATE));
         }
         return receivedCount - before;
