@@ -13,12 +13,13 @@ public record PeerClocks(CycleClock clock, PeerTable peers)
 
     /**
      * Returns the current time of a batch's publisher in microseconds since the epoch. A publisher that is not a peer
-     * is assumed to agree with this node. The time cannot precede the batch's publication.
+     * and was not one recently is assumed to agree with this node. The time cannot precede the batch's publication.
      */
     long nowUs(final long publisherId, final DirectBuffer buffer, final int batch)
     {
         final Peer peer = peers.find(publisherId);
-        final long nowUs = peer != null && peer.hasTimestamp() ? peer.clockUs(clock.nowNs()) : clock.nowUs();
+        final long nowUs = peer != null && peer.hasTimestamp() ? peer.clockUs(clock.nowNs()) :
+            peers.formerClocks().clockUs(publisherId, clock.nowNs(), clock.nowUs());
         return Math.max(nowUs, BatchFlyweight.publishedMs(buffer, batch) * 1_000);
     }
 
