@@ -56,7 +56,10 @@ record TableChecker(History history, Consumer<Violation> report)
             history.before(node, sighting.timeNs(), 0).startNs() : sighting.timeNs();
         final long delayNs = EXPIRY_TOLERANCE_NS + history.faults.delayNs(fault -> true, period);
         if (sighting.kind() != NodeHistory.Sighting.Kind.WATCHED_AS_EXPIRED &&
-            seenNs > put.deadlineNs() + delayNs)
+            seenNs > put.deadlineNs() + delayNs && !history.excuses()
+            .add(Excuse.TABLE_DOWNTIME_MEASURED_BY_WRONG_CLOCK,
+                seenNs <= put.deadlineNs() + delayNs + missedDowntimeNs(node, put))
+            .accept())
         {
             report.accept(new Violation(Rule.VISIBLE_AFTER_EXPIRY, node, put, "expired at " +
                 History.format(put.deadlineNs()) + ", but was " + sighting.kind() + " at " + History.format(seenNs)));
@@ -81,6 +84,14 @@ record TableChecker(History history, Consumer<Violation> report)
         return node.lineage().skip(1)
             .flatMap(process -> history.faults.at(process, EnumSet.of(Fault.Kind.WRONG_CLOCK), period))
             .mapToLong(fault -> Math.max(0, -fault.amountNs())).sum();
+    }
+
+    /** A node that restores a write underestimates its downtime if its clock is behind before it is ready. */
+    private long missedDowntimeNs(final NodeHistory node, final Operation put)
+    {
+        return node.lineage().count() == 1 || put.startNs() >= node.startNs() ? 0 :
+            history.faults.at(node, EnumSet.of(Fault.Kind.WRONG_CLOCK), new Interval(node.startNs(), node.readyNs()))
+                .mapToLong(fault -> Math.max(0, -fault.amountNs())).sum();
     }
 
     private void compare(
