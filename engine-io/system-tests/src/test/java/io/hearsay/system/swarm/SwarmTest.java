@@ -110,6 +110,7 @@ class SwarmTest
         "980065, the checker overlooked a source of the tables that crashed while it was catching up",
         "980363, a node took the start position of a lagging member that had crashed at its address",
         "1010016, closing with a full disk counted as a crash",
+        "1060512, clients retried too rarely to show that the table was still full",
         "604823, advertisements flooded a starved member",
         "500474, a restart repeated messages for the faster of two listeners",
         "500607, a loss failed the receipts of later evicted messages",
