@@ -69,6 +69,7 @@ public interface Topic<T>
      * @throws IllegalArgumentException if the encoded value is too long.
      * @throws IllegalStateException if the node has not been started.
      * @throws NodeClosedException if the node is closed.
+     * @throws NotConfirmedException if an attached node loses its engine during the call.
      */
     boolean tryPublish(T value);
 

@@ -202,6 +202,8 @@ record ClientChecker(History history, ClientHistory client, Consumer<Violation> 
                     .filter(downtime -> downtime.lengthNs() >= Timeouts.MAX_BLOCK_NS - Timeouts.TOLERANCE_NS)
                     .filter(downtime -> event.timeNs() - downtime.startNs() >= Timeouts.MAX_BLOCK_NS)
                     .anyMatch(isRecent));
+            case "io.hearsay.NotConfirmedException" -> excuses.add(Excuse.CLIENT_ENGINE_ENDED,
+                event.text().contains("lost the connection") && downtimes().anyMatch(isRecent));
             case "EPHEMERAL_ENTRIES_LOST" -> excuses
                 .add(Excuse.CLIENT_TABLE_FULL, history.mayRefuseWrite(Interval.at(event.timeNs())));
             case "UNCONFIRMED" -> receiptExcuses(event.timeNs(), isRecent);
