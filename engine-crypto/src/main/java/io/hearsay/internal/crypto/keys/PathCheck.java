@@ -7,6 +7,7 @@ import java.nio.file.FileSystemLoopException;
 import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayDeque;
@@ -114,7 +115,9 @@ public final class PathCheck
 
     private void requireDirectory(final Path directory, final boolean createsMissing) throws IOException
     {
-        if (!Files.isDirectory(walk(directory, WRITE_BY_OTHERS, createsMissing), NOFOLLOW_LINKS))
+        // Unlike Files.isDirectory, this reports a directory that has just been deleted as missing.
+        final Path resolved = walk(directory, WRITE_BY_OTHERS, createsMissing);
+        if (!Files.readAttributes(resolved, BasicFileAttributes.class, NOFOLLOW_LINKS).isDirectory())
         {
             throw new NotDirectoryException(directory.toString());
         }

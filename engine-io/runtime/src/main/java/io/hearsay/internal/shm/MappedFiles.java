@@ -7,6 +7,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.util.Set;
 
@@ -134,15 +135,19 @@ public final class MappedFiles
         }
     }
 
+    /** Queries the file only once, because a starting or closing engine can delete it at any moment. */
     private static void requireRegular(final Path file) throws IOException
     {
-        if (Files.notExists(file, NOFOLLOW_LINKS))
+        try
+        {
+            if (!Files.readAttributes(file, BasicFileAttributes.class, NOFOLLOW_LINKS).isRegularFile())
+            {
+                throw new InvalidFileException(file + " is not a regular file.");
+            }
+        }
+        catch (final NoSuchFileException ex)
         {
             throw new NoSuchFileException(file.toString(), null, "No such file");
-        }
-        if (Files.exists(file, NOFOLLOW_LINKS) && !Files.isRegularFile(file, NOFOLLOW_LINKS))
-        {
-            throw new InvalidFileException(file + " is not a regular file.");
         }
     }
 

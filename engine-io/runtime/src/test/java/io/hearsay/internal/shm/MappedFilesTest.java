@@ -3,7 +3,11 @@ package io.hearsay.internal.shm;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
 
 import io.hearsay.internal.core.testing.Posix;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,6 +41,41 @@ class MappedFilesTest
         EngineFile.create(directory, ENGINE).close();
         clientPath = directory.resolve("client-7.dat");
         enginePath = directory.resolve("engine.dat");
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "A directory with a mapped file cannot be renamed.")
+    void shouldReportAnEngineAsMissingWhileItsFilesDisappear() throws Exception
+    {
+        final Path present = Files.createDirectory(
+            directory.resolve("present"), MappedFiles.ownerOnly(directory, "rwx------"));
+        EngineFile.create(present, ENGINE).close();
+        final FutureTask<Void> mover = new FutureTask<>(() ->
+        {
+            for (int i = 0; i < 5_000; i++)
+            {
+                Files.move(Files.move(present, directory.resolve("absent")), present);
+            }
+            return null;
+        });
+        new Thread(mover).start();
+
+        final Set<Class<?>> failures = new HashSet<>();
+        while (!mover.isDone())
+        {
+            try
+            {
+                EngineDirectory.openEngine(present).close();
+            }
+            catch (final IOException ex)
+            {
+                failures.add(ex.getClass());
+            }
+        }
+        mover.get();
+
+        failures.remove(NoSuchFileException.class);
+        assertEquals(Set.of(), failures);
     }
 
     @Test
