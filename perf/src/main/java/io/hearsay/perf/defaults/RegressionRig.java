@@ -36,6 +36,9 @@ public final class RegressionRig implements Rig
     private static final int POLLING_SLICES = 41;
     private static final int TYPED_WARM_UP_SECONDS = 35;
     private static final int TYPED_SLICES = 15;
+
+    /** The system calls and context switches depend on scheduling, so a single count can mislead. */
+    private static final int COUNT_ROUNDS = 3;
     private static final List<String> POLLING_TIMES = List.of("polled message ns", "polled request ns");
     private static final String POLLING_ALLOCATION = "bytes per polled message";
 
@@ -146,7 +149,15 @@ public final class RegressionRig implements Rig
                 clusters.get(build.label()).warmUp(TYPED_WARM_UP_SECONDS, ramp);
                 results.add(ramp);
             }
-            return DefaultsRig.measureSteadyState(clusters, TYPED_SLICES);
+            final List<Row> rows = DefaultsRig.measureSteadyState(clusters, TYPED_SLICES);
+            for (int round = 1; round < COUNT_ROUNDS; round++)
+            {
+                for (final Build build : builds)
+                {
+                    rows.addAll(clusters.get(build.label()).count(build.label()));
+                }
+            }
+            return rows;
         }
         finally
         {
