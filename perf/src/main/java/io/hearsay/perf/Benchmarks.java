@@ -92,7 +92,7 @@ public final class Benchmarks
         if (!JmhRun.run(new OptionsBuilder().parent(commandLine), results) && rigs.isEmpty())
         {
             throw new IllegalArgumentException(
-                "No benchmark matches " + commandLine.getIncludes() + ". See perf/RESULTS.md for the names.");
+                "No benchmark matches " + commandLine.getIncludes() + ". See perf/measure for the names.");
         }
 
         for (final Rig rig : rigs)
