@@ -48,6 +48,12 @@ public final class Relay
     private static final long MAX_AVOID_NS = 10_000 * CycleClock.MS_NS;
     private static final int AVOID_FACTOR = 16;
 
+    /**
+     * The number of usable members that compete to be a relay. Only relaying renews a member's delay, so comparing all
+     * members would concentrate the load on a few (Mitzenmacher, "How Useful Is Old Information?", 2000).
+     */
+    private static final int MAX_CHOICES = 3;
+
     /** The entries for packets in flight that other publishers' messages must leave to this node's messages. */
     private static final int RESERVED_PACKETS = 4 * Topology.MAX_DIRECT_MEMBERS;
 
@@ -265,12 +271,13 @@ public final class Relay
         final long seed = Hashing.hash(Hashing.hash(publisher + burst) + ring.localPosition() + from);
         Peer best = null;
         long bestNs = Long.MAX_VALUE;
-        for (int i = 0; i < count && bestNs > TOLERATED_DELAY_NS; i++)
+        for (int i = 0, choices = 0; i < count && choices < MAX_CHOICES && bestNs > TOLERATED_DELAY_NS; i++)
         {
             final Peer peer = zone.get(from + Math.floorMod(seed + i, count));
             if (isReachable(peer) && !peer.isBelowMinimumMtu())
             {
                 final long delayNs = expectedDelayNs(peer);
+                choices += delayNs < LOSS_PENALTY_NS ? 1 : 0;
                 if (delayNs < bestNs / 2)
                 {
                     best = peer;

@@ -160,6 +160,19 @@ class RelayScenarioTest
         assertTrue(elapsedNs < 2 * SECOND_NS, "Elapsed time: " + elapsedNs + " ns");
     }
 
+    @Test
+    void shouldSpreadRelayingIfAllLinksAreSlow()
+    {
+        final SimulatedCluster cluster = start(new SimulatedCluster(13));
+        cluster.nodes().forEach(
+            (node) -> cluster.network().limitHost(node.address(), new LinkRate(10_000_000, 2 << 20)));
+
+        final long elapsedNs = stream(cluster, SIZE - 1, 2_000_000 / LENGTH);
+
+        // A few relays that carry all messages need more than 5 s.
+        assertTrue(elapsedNs < 4 * SECOND_NS, "Elapsed time: " + elapsedNs + " ns");
+    }
+
     @Tag("long")
     @Test
     void shouldAvoidRelayWithSlowUplink()
