@@ -30,10 +30,10 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Runs Aeron with dynamic multi-destination cast (MDC). Each publisher has one publication, to which all other nodes
  * subscribe. The configuration follows Aeron's advice for throughput: exclusive publications, large preallocated terms,
  * and an initial window equal to the socket buffer. The <code>min</code> flow control strategy prevents loss.
- * {@link Placement} determines the number of media drivers, which all run in invoker mode.
+ * The media drivers run in invoker mode.
  * <p>
  * The variant specifies the MTU, as in <code>MTU 8192</code>. Append <code>each</code> to run one media driver per node
- * regardless of the placement.
+ * instead of a shared driver.
  * <p>
  * A single node has a media driver with one thread. Its threads sleep when idle, because all nodes share the machine's
  * processors.
@@ -81,7 +81,7 @@ final class AeronProduct implements Product
         MAX
     }
 
-    AeronProduct(final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
+    AeronProduct(final LoadSpec spec, final Path engineDirectory, final DeliveryHandler deliveryHandler)
     {
         final int mtu = Integer.parseInt(spec.variant().split(" ")[1]);
         single = null;
@@ -95,18 +95,18 @@ final class AeronProduct implements Product
             for (int node = 0; node < spec.nodes(); node++)
             {
                 subscriptions.add(new ArrayList<>());
-                final int first = firstWithSameDriver(spec, node);
-                if (first == node && layout.isLocal(node))
+                final int first = spec.variant().endsWith(" each") ? node : 0;
+                if (first == node)
                 {
                     engines[node] = driverOf[node] = spec.placement() == Placement.ATTACHED ?
-                        new Driver(Path.of(layout.directory(), "" + node)) : new Driver(mtu);
+                        new Driver(engineDirectory.resolve("" + node)) : new Driver(mtu);
                 }
                 driverOf[node] = driverOf[first];
                 handlers[node] = handler(node, spec.size() > mtu - HEADER_LENGTH, deliveryHandler);
             }
             for (int publisher = 0; publisher < spec.publishers(); publisher++)
             {
-                connect(publisher, mtu, layout.port(publisher), driverOf);
+                connect(publisher, mtu, driverOf);
             }
             StartupWait.await(this::areConnected, "all subscribers are connected");
         }
@@ -165,21 +165,6 @@ final class AeronProduct implements Product
             .errorHandler(Throwable::printStackTrace));
     }
 
-    private static int firstWithSameDriver(final LoadSpec spec, final int node)
-    {
-        if (spec.variant().endsWith(" each"))
-        {
-            return node;
-        }
-
-        return switch (spec.placement())
-        {
-            case APP_ENGINES, ALL -> 0;
-            case PUBLISHER_OTHERS -> node < spec.publishers() ? 0 : spec.publishers();
-            case EACH, ATTACHED, PROCESS_EACH -> node;
-        };
-    }
-
     private static FragmentHandler handler(
         final int node, final boolean isFragmented, final DeliveryHandler deliveryHandler)
     {
@@ -188,23 +173,20 @@ final class AeronProduct implements Product
         return isFragmented ? new FragmentAssembler(handler) : handler;
     }
 
-    private void connect(final int publisher, final int mtu, final int port, final Driver[] driverOf)
+    private void connect(final int publisher, final int mtu, final Driver[] driverOf)
     {
-        final String control = Loopback.HOST + ':' + (port == 0 ? Loopback.freePort() : port);
-        if (driverOf[publisher] != null)
-        {
-            publications[publisher] = driverOf[publisher].aeron.addExclusivePublication(
-                channel(control)
-                    .flowControl("min,g:/" + (driverOf.length - 1))
-                    .mtu(mtu)
-                    .termLength(TERM_LENGTH)
-                    .build(),
-                STREAM_ID + publisher);
-        }
+        final String control = Loopback.HOST + ':' + Loopback.freePort();
+        publications[publisher] = driverOf[publisher].aeron.addExclusivePublication(
+            channel(control)
+                .flowControl("min,g:/" + (driverOf.length - 1))
+                .mtu(mtu)
+                .termLength(TERM_LENGTH)
+                .build(),
+            STREAM_ID + publisher);
         final String channel = channel(control).endpoint(Loopback.HOST + ":0").build();
         for (int node = 0; node < driverOf.length; node++)
         {
-            if (node != publisher && driverOf[node] != null)
+            if (node != publisher)
             {
                 subscriptions.get(node).add(driverOf[node].aeron.addSubscription(channel, STREAM_ID + publisher));
             }
@@ -223,7 +205,7 @@ final class AeronProduct implements Product
         boolean areConnected = true;
         for (final Publication publication : publications)
         {
-            areConnected &= publication == null || publication.isConnected();
+            areConnected &= publication.isConnected();
         }
 
         return areConnected && subscriptions.stream().flatMap(List::stream).allMatch(Subscription::isConnected);

@@ -18,14 +18,14 @@ final class AttachedHearsayProduct implements Product
     private final GossipClient[] clients;
     private final MessageHandler[] handlers;
 
-    AttachedHearsayProduct(final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
+    AttachedHearsayProduct(final LoadSpec spec, final Path engineDirectory, final DeliveryHandler deliveryHandler)
     {
         clients = new GossipClient[spec.nodes()];
         handlers = new MessageHandler[spec.nodes()];
         for (int i = 0; i < clients.length; i++)
         {
             clients[i] = GossipClient.attach(
-                Path.of(layout.directory(), "" + i),
+                engineDirectory.resolve("" + i),
                 new ClientContext().manualKeepAlive(true).publishOnly(i == 0 && spec.publishers() == 1));
             handlers[i] = HearsayProduct.handler(i, deliveryHandler);
         }

@@ -17,9 +17,8 @@ public final class Baselines
     private static final String NIO = "nio";
 
     private static final Map<String, List<String>> VARIANTS = Map.of(
-        HEARSAY, List.of("OCB 8192", "NONE 8192", "OCB 1408", "NONE 1408"),
+        HEARSAY, List.of("OCB 8192", "OCB 1408"),
         "aeron-mdc", List.of("MTU 8192", "MTU 1408"),
-        "jgroups", List.of("UDP"),
         NIO, List.of("8192", "1408"));
 
     private Baselines()
@@ -38,18 +37,16 @@ public final class Baselines
         return variants;
     }
 
-    /** Starts the nodes that are assigned to this process, and waits until they are connected to all other nodes. */
-    public static Product start(
-        final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
+    /** Starts all nodes and waits until they are connected. Only {@link Placement#ATTACHED} uses the directory. */
+    public static Product start(final LoadSpec spec, final Path engineDirectory, final DeliveryHandler deliveryHandler)
     {
         return switch (spec.system())
         {
             case HEARSAY -> spec.placement() == Placement.ATTACHED ?
-                new AttachedHearsayProduct(spec, layout, deliveryHandler) :
-                new HearsayProduct(spec, layout, deliveryHandler);
-            case "aeron-mdc" -> new AeronProduct(spec, layout, deliveryHandler);
-            case "jgroups" -> new JGroupsProduct(spec, layout, deliveryHandler);
-            case NIO -> new NioProduct(spec, layout, deliveryHandler);
+                new AttachedHearsayProduct(spec, engineDirectory, deliveryHandler) :
+                new HearsayProduct(spec, deliveryHandler);
+            case "aeron-mdc" -> new AeronProduct(spec, engineDirectory, deliveryHandler);
+            case NIO -> new NioProduct(spec, deliveryHandler);
             default -> throw new IllegalArgumentException(
                 "Unknown system " + spec.system() + ". Use one of " + VARIANTS.keySet() + ".");
         };
@@ -92,11 +89,5 @@ public final class Baselines
                 "Unknown system " + system +
                 ". Use hearsay, hearsay-direct, hearsay-no-warm-up, hazelcast, jgroups, nats or nio.");
         };
-    }
-
-    /** Returns distinct UDP ports that are currently free on the loopback interface. */
-    public static int[] freePorts(final int count)
-    {
-        return Loopback.freePorts(count);
     }
 }

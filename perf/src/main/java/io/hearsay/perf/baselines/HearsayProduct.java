@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -28,8 +27,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * Runs Hearsay through its polling API. A single node is encrypted, and has the given options and one seed.
  * <p>
- * Under a {@link LoadSpec}, each node has one client. The variant specifies the cipher (<code>OCB</code> or
- * <code>NONE</code>) and the maximum datagram length, optionally followed by one of these words:
+ * Under a {@link LoadSpec}, each node has one client. The variant is <code>OCB</code> and the maximum datagram
+ * length, optionally followed by one of these words:
  * <ul>
  * <li><code>journal</code> enables a journal in the temporary directory;</li>
  * <li><code>certificates</code> authenticates nodes by a certificate instead of a shared key;</li>
@@ -55,7 +54,7 @@ final class HearsayProduct implements Product
     /** The engine of a single node, or null under a {@link LoadSpec}. */
     private final GossipEngine singleEngine;
 
-    HearsayProduct(final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
+    HearsayProduct(final LoadSpec spec, final DeliveryHandler deliveryHandler)
     {
         nodes = new Node[spec.nodes()];
         singleEngine = null;
@@ -70,19 +69,16 @@ final class HearsayProduct implements Product
         {
             for (int i = 0; i < spec.nodes(); i++)
             {
-                if (layout.isLocal(i))
+                final boolean isReceiver = i >= spec.publishers() || spec.publishers() > 1;
+                final GossipEngine.Context context = context(i, certificates)
+                    .option("hearsay.maxDatagramLength", Integer.parseInt(words[1]))
+                    .externalAgent(true);
+                if (isSigned)
                 {
-                    final boolean isReceiver = i >= spec.publishers() || spec.publishers() > 1;
-                    final GossipEngine.Context context = context(i, layout, !"NONE".equals(words[0]), certificates)
-                        .option("hearsay.maxDatagramLength", Integer.parseInt(words[1]))
-                        .externalAgent(true);
-                    if (isSigned)
-                    {
-                        context.option(EngineProperty.ALLOWED_IDENTITIES.key(), "node,other");
-                    }
-                    nodes[i] = new Node(i, context, isReceiver, deliveryHandler);
-                    localNodes.add(nodes[i]);
+                    context.option(EngineProperty.ALLOWED_IDENTITIES.key(), "node,other");
                 }
+                nodes[i] = new Node(i, context, isReceiver, deliveryHandler);
+                localNodes.add(nodes[i]);
             }
             localNodes.forEach((node) -> node.engine.discover());
             StartupWait.await(this::pollConnected, "all nodes have discovered each other");
@@ -136,24 +132,19 @@ final class HearsayProduct implements Product
         throw new IOException("The receiving client was closed: " + client.closeReason());
     }
 
-    private GossipEngine.Context context(
-        final int number, final ProcessLayout layout, final boolean isEncrypted, final Path certificates)
+    private GossipEngine.Context context(final int number, final Path certificates)
     {
         final GossipEngine.Context context = new GossipEngine.Context()
-            .bind(Loopback.HOST + ':' + layout.port(number))
+            .bind(Loopback.HOST + ":0")
             .directory(directory.path().resolve("node-" + number))
-            .discovery(() -> List.of(addresses(layout)))
+            .discovery(() -> localNodes.stream().map((node) -> node.engine.localAddress()).toList())
             .errorHandler(Throwable::printStackTrace);
         if (journals != null)
         {
             context.journal(journals.resolve("node-" + number))
                 .option(EngineOption.JOURNAL_LENGTH.key(), JOURNAL_LENGTH);
         }
-        if (certificates != null)
-        {
-            return context.certificates(certificates);
-        }
-        return isEncrypted ? context.passphrase(PASSPHRASE) : context.insecure(true);
+        return certificates == null ? context.passphrase(PASSPHRASE) : context.certificates(certificates);
     }
 
     private static Path newJournals()
@@ -166,13 +157,6 @@ final class HearsayProduct implements Product
         {
             throw new UncheckedIOException(ex);
         }
-    }
-
-    private String[] addresses(final ProcessLayout layout)
-    {
-        return layout.isOneProcess() ?
-            localNodes.stream().map((node) -> node.engine.localAddress()).toArray(String[]::new) :
-            Arrays.stream(layout.ports()).mapToObj((port) -> Loopback.HOST + ':' + port).toArray(String[]::new);
     }
 
     private boolean pollConnected()

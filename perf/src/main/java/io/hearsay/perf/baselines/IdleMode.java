@@ -8,19 +8,14 @@ import java.util.function.Supplier;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.agrona.concurrent.IdleStrategy;
-import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
- * Selects the idle strategy of the benchmark threads. It does not affect the internal threads of JGroups,
- * which block when idle.
+ * Selects the idle strategy of the benchmark threads.
  */
 public enum IdleMode
 {
     /** Busy-spins while idle. */
     SPINNING(() -> BusySpinIdleStrategy.INSTANCE),
-
-    /** Yields the CPU while idle. */
-    YIELDING(() -> YieldingIdleStrategy.INSTANCE),
 
     /** Spins, then yields, then sleeps for up to 100 µs. */
     BACKOFF(() -> new BackoffIdleStrategy(10, 5, TimeUnit.MICROSECONDS.toNanos(1), TimeUnit.MICROSECONDS.toNanos(100)));

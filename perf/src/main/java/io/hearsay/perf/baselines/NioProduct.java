@@ -1,9 +1,7 @@
 package io.hearsay.perf.baselines;
 
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -25,22 +23,21 @@ final class NioProduct implements Product
     private final NioSender[] senders;
     private final NioWindow window;
 
-    NioProduct(final LoadSpec spec, final ProcessLayout layout, final DeliveryHandler deliveryHandler)
+    NioProduct(final LoadSpec spec, final DeliveryHandler deliveryHandler)
     {
         receivers = new NioReceiver[spec.nodes()];
         senders = new NioSender[spec.publishers()];
-        window = new NioWindow(spec, layout);
+        window = new NioWindow(spec);
         try
         {
             for (int node = 0; node < spec.nodes(); node++)
             {
                 final boolean isReceiver = node >= spec.publishers() || spec.publishers() > 1;
-                receivers[node] =
-                    isReceiver && layout.isLocal(node) ? receiver(spec, layout, node, deliveryHandler) : null;
+                receivers[node] = isReceiver ? receiver(spec, node, deliveryHandler) : null;
             }
             for (int publisher = 0; publisher < spec.publishers(); publisher++)
             {
-                senders[publisher] = layout.isLocal(publisher) ? sender(spec, layout, publisher) : null;
+                senders[publisher] = sender(spec, publisher);
             }
         }
         catch (final RuntimeException ex)
@@ -50,24 +47,21 @@ final class NioProduct implements Product
         }
     }
 
-    private NioReceiver receiver(
-        final LoadSpec spec, final ProcessLayout layout, final int node, final DeliveryHandler deliveryHandler)
+    private NioReceiver receiver(final LoadSpec spec, final int node, final DeliveryHandler deliveryHandler)
     {
         final List<Position> reads =
             IntStream.range(0, spec.publishers()).mapToObj((publisher) -> window.read(node, publisher)).toList();
-        return new NioReceiver(node, Loopback.address(layout.port(node)), spec.size(), reads, deliveryHandler);
+        return new NioReceiver(node, Loopback.any(), spec.size(), reads, deliveryHandler);
     }
 
-    private NioSender sender(final LoadSpec spec, final ProcessLayout layout, final int publisher)
+    private NioSender sender(final LoadSpec spec, final int publisher)
     {
         final List<NioSender.Target> targets = new ArrayList<>();
         for (int node = 0; node < spec.nodes(); node++)
         {
             if (node != publisher)
             {
-                final InetSocketAddress address =
-                    layout.isLocal(node) ? receivers[node].address() : Loopback.address(layout.port(node));
-                targets.add(new NioSender.Target(address, window.read(node, publisher)));
+                targets.add(new NioSender.Target(receivers[node].address(), window.read(node, publisher)));
             }
         }
 
@@ -95,18 +89,13 @@ final class NioProduct implements Product
     @Override
     public double datagrams()
     {
-        return senders().mapToLong(NioSender::datagrams).sum();
+        return Stream.of(senders).mapToLong(NioSender::datagrams).sum();
     }
 
     @Override
     public double bytes()
     {
-        return senders().mapToLong(NioSender::bytes).sum();
-    }
-
-    private Stream<NioSender> senders()
-    {
-        return Stream.of(senders).filter(Objects::nonNull);
+        return Stream.of(senders).mapToLong(NioSender::bytes).sum();
     }
 
     @Override
@@ -114,6 +103,5 @@ final class NioProduct implements Product
     {
         CloseHelper.closeAll(senders);
         CloseHelper.closeAll(receivers);
-        window.close();
     }
 }

@@ -1,12 +1,13 @@
 package io.hearsay.perf.baselines;
 
 import java.io.IOException;
+
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
 
 /**
- * Adapts a messaging product to the benchmarks. An instance manages the nodes in this process, and its methods accept
- * only the indexes of those nodes. Publishers broadcast to all other nodes. One thread creates and closes the instance.
+ * Adapts a messaging product to the benchmarks. An instance manages the nodes in this process. Publishers broadcast to
+ * all other nodes. One thread creates and closes the instance.
  * <p>
  * A product that is started from a {@link LoadSpec} is driven by the benchmark's threads through {@link #engine},
  * {@link #offer} and {@link #poll}. A product that is started from a {@link NodeSpec} is a single node with its own
@@ -23,7 +24,7 @@ public interface Product extends AutoCloseable
 
     /**
      * Returns the started agent that performs a node's protocol work. {@link #close()} closes the agent. Returns null
-     * if the system uses internal threads or the node shares another node's agent.
+     * if the node has no agent in this process or shares another node's agent.
      */
     default Agent engine(final int node)
     {

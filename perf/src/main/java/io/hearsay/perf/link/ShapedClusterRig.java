@@ -13,17 +13,14 @@ import io.hearsay.perf.rig.Results;
 import io.hearsay.perf.rig.Rig;
 import io.hearsay.perf.rig.RigOptions;
 import io.hearsay.perf.rig.Row;
-import io.hearsay.system.support.Link;
 import io.hearsay.system.support.SwitchedNetwork;
 
 /**
- * Compares the broadcast throughput of Hearsay, Aeron and JGroups in a {@link SwitchedNetwork}, which requires root.
+ * Compares the broadcast throughput of Hearsay and Aeron in a {@link SwitchedNetwork}, which requires root.
  * The options and their defaults are:
  * <ul>
- * <li><code>systems</code> (hearsay,aeron,jgroups): the systems, whose order rotates between rounds;</li>
+ * <li><code>systems</code> (hearsay,aeron): the systems, whose order rotates between rounds;</li>
  * <li><code>nodes</code> (16) and <code>mbps</code> (10): the number of hosts and their rate in Mbit/s;</li>
- * <li><code>zoneLinks</code> (none,2/20/200): <code>none</code> for one zone, or the rate in Mbit/s, RTT in ms and
- * queue in kB of the link between two zones;</li>
  * <li><code>rounds</code> (3), <code>warmup</code> (8) and <code>seconds</code> (10): the repetitions, and the seconds
  * before and of each measurement.</li>
  * </ul>
@@ -42,24 +39,19 @@ public final class ShapedClusterRig implements Rig
             throw new IOException(unavailableReason.get());
         }
 
-        final List<String> systems = new ArrayList<>(options.texts("systems", "hearsay,aeron,jgroups"));
+        final List<String> systems = new ArrayList<>(options.texts("systems", "hearsay,aeron"));
         final int nodes = options.number("nodes", 16);
         final int mbps = options.number("mbps", 10);
         for (int round = 1; round <= options.number("rounds", 3); round++)
         {
-            for (final String text : options.texts("zoneLinks", "none,2/20/200"))
+            for (final String system : systems)
             {
-                for (final String system : systems)
+                final Row row = new Row().of("nodes", nodes).of("host Mbit/s", mbps).of("system", system);
+                try (SwitchedNetwork network = new SwitchedNetwork(nodes, mbps);
+                    Broadcast broadcast = new Broadcast(network, Protocol.named(system)))
                 {
-                    final Link link = text.equals("none") ? null : Link.parse(text);
-                    final Row row = new Row().of("nodes", nodes).of("host Mbit/s", mbps)
-                        .of("zone link", link == null ? text : link).of("system", system);
-                    try (SwitchedNetwork network = new SwitchedNetwork(nodes, mbps, link);
-                        Broadcast broadcast = new Broadcast(network, Protocol.named(system)))
-                    {
-                        results.add(measure(network, broadcast, options, row));
-                        out.println("round " + round + ": " + row);
-                    }
+                    results.add(measure(network, broadcast, options, row));
+                    out.println("round " + round + ": " + row);
                 }
             }
             Collections.rotate(systems, 1);

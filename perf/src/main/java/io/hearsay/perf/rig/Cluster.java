@@ -4,29 +4,28 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.hearsay.perf.baselines.Baselines;
 import io.hearsay.perf.baselines.LoadSpec;
 import io.hearsay.perf.baselines.MemoryDirectory;
 import io.hearsay.perf.baselines.Placement;
-import io.hearsay.perf.baselines.ProcessLayout;
+import org.agrona.CloseHelper;
 
 /**
- * Controls a benchmark cluster that runs in one child process, or in one child process per node. Another thread may
- * call {@link #close()} to abort a measurement; the other methods are not thread-safe.
+ * Controls a benchmark cluster that runs in a child process, with a second process for attached engines. Another
+ * thread may call {@link #close()} to abort a measurement; the other methods are not thread-safe.
  */
 final class Cluster implements AutoCloseable
 {
     /** The delay before publishing starts, which lets the start command reach every publisher. */
     private static final long HEAD_START_NS = TimeUnit.MILLISECONDS.toNanos(3);
 
-    private final List<ChildJvm> children = new ArrayList<>();
-    private final List<ChildJvm> engineHosts = new ArrayList<>();
     private final MemoryDirectory directory = MemoryDirectory.create();
     private final LoadSpec spec;
     private final long drainTimeoutNs;
+    private ChildJvm child;
+    /** Null unless the placement is {@link Placement#ATTACHED}. */
+    private ChildJvm engineHost;
     private int measurement;
 
     /** Starts the child processes. Their nodes are not started until {@link #start()}. */
@@ -36,18 +35,14 @@ final class Cluster implements AutoCloseable
         drainTimeoutNs = TimeUnit.MILLISECONDS.toNanos(drainTimeoutMs);
         final List<String> allFlags = new ArrayList<>(flags);
         allFlags.addAll(directory.flags());
+        final String[] args = {TextCodec.encode(spec), directory.path().toString()};
         try
         {
             if (spec.placement() == Placement.ATTACHED)
             {
-                engineHosts.add(
-                    ChildJvm.start(allFlags, EngineChild.class, TextCodec.encode(spec), directory.path().toString()));
+                engineHost = ChildJvm.start(allFlags, EngineChild.class, args);
             }
-            for (final ProcessLayout layout : layouts())
-            {
-                children.add(
-                    ChildJvm.start(allFlags, LoadChild.class, TextCodec.encode(spec), TextCodec.encode(layout)));
-            }
+            child = ChildJvm.start(allFlags, LoadChild.class, args);
         }
         catch (final IOException ex)
         {
@@ -56,34 +51,20 @@ final class Cluster implements AutoCloseable
         }
     }
 
-    private List<ProcessLayout> layouts()
-    {
-        if (spec.placement() == Placement.ATTACHED)
-        {
-            return List.of(new ProcessLayout(ProcessLayout.ALL_NODES, new int[0], directory.path().toString()));
-        }
-        if (spec.placement() != Placement.PROCESS_EACH)
-        {
-            return List.of(ProcessLayout.ONE_PROCESS);
-        }
-
-        final int[] ports = Baselines.freePorts(spec.nodes());
-        return IntStream.range(0, spec.nodes())
-            .mapToObj((node) -> new ProcessLayout(node, ports, directory.path().toString()))
-            .toList();
-    }
-
     /** See {@link DutyThreads#rest}. */
     void rest(final boolean shouldRest) throws IOException
     {
         final String request = shouldRest ? "rest 1" : "rest 0";
-        sendToAll(engineHosts, request);
-        sendToAll(children, request);
+        if (engineHost != null)
+        {
+            engineHost.call(request);
+        }
+        child.call(request);
     }
 
     void start() throws IOException
     {
-        sendToAll(children, "start");
+        child.call("start");
     }
 
     /**
@@ -93,48 +74,17 @@ final class Cluster implements AutoCloseable
     void measure(final int rate, final int durationMs, final Row row) throws IOException
     {
         measurement = (measurement + 1) % MessageHeader.MEASUREMENTS;
-        sendToAll(children, "prepare " + measurement + ' ' + rate);
+        child.call("prepare " + measurement + ' ' + rate);
         final long startNs = System.nanoTime() + HEAD_START_NS;
-        final List<ChildJvm> publishing = children.subList(0, Math.min(children.size(), spec.publishers()));
-        final String counts = String.join(
-            " ", sendToAll(publishing, "publish " + startNs + ' ' + TimeUnit.MILLISECONDS.toNanos(durationMs)));
-        sendToAll(children, "drain " + drainTimeoutNs + ' ' + counts);
+        final String counts = child.call("publish " + startNs + ' ' + TimeUnit.MILLISECONDS.toNanos(durationMs));
+        child.call("drain " + drainTimeoutNs + ' ' + counts);
         final long[] offered = Stream.of(counts.split(" ")).mapToLong(Long::parseLong).toArray();
-        sendToAll(children, "report " + counts).stream()
-            .map((response) -> TextCodec.decode(LoadResult.class, response))
-            .reduce(LoadResult::plus).orElseThrow()
-            .addTo(row, spec.nodes(), offered, startNs);
-    }
-
-    /** Sends a request to all given child processes before waiting for any response, so that they work concurrently. */
-    private static List<String> sendToAll(final List<ChildJvm> children, final String request) throws IOException
-    {
-        final List<String> responses = new ArrayList<>();
-        int node = 0;
-        try
-        {
-            for (node = 0; node < children.size(); node++)
-            {
-                children.get(node).send(request);
-            }
-            for (node = 0; node < children.size(); node++)
-            {
-                responses.add(children.get(node).response());
-            }
-        }
-        catch (final IOException ex)
-        {
-            throw new IOException("Process " + node + ": " + ex.getMessage(), ex);
-        }
-
-        return responses;
+        TextCodec.decode(LoadResult.class, child.call("report " + counts)).addTo(row, spec.nodes(), offered, startNs);
     }
 
     @Override
     public void close()
     {
-        children.forEach(ChildJvm::close);
-        engineHosts.forEach(ChildJvm::close);
-        directory.close();
+        CloseHelper.closeAll(child, engineHost, directory);
     }
 }

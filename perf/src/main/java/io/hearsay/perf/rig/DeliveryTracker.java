@@ -5,12 +5,11 @@ import java.util.stream.Stream;
 
 import io.hearsay.perf.baselines.DeliveryHandler;
 import io.hearsay.perf.baselines.LoadSpec;
-import io.hearsay.perf.baselines.ProcessLayout;
 import org.HdrHistogram.Histogram;
 import org.agrona.DirectBuffer;
 
 /**
- * Counts the deliveries on the local nodes by publisher, ignoring deliveries to the publisher itself. The threading
+ * Counts the deliveries on all nodes by publisher, ignoring deliveries to the publisher itself. The threading
  * rules of {@link DeliveryCounter} apply.
  */
 final class DeliveryTracker implements DeliveryHandler
@@ -18,13 +17,12 @@ final class DeliveryTracker implements DeliveryHandler
     private final DeliveryCounter[][] counters;
     private final int publishers;
 
-    DeliveryTracker(final LoadSpec spec, final ProcessLayout layout)
+    DeliveryTracker(final LoadSpec spec)
     {
         publishers = spec.publishers();
-        counters = new DeliveryCounter[spec.nodes()][];
+        counters = new DeliveryCounter[spec.nodes()][publishers];
         for (int node = 0; node < counters.length; node++)
         {
-            counters[node] = new DeliveryCounter[layout.isLocal(node) ? publishers : 0];
             Arrays.setAll(counters[node], (publisher) -> new DeliveryCounter(spec.capacity()));
         }
     }
@@ -45,13 +43,13 @@ final class DeliveryTracker implements DeliveryHandler
         }
     }
 
-    /** Returns the total number of deliveries on the local nodes. Thread-safe. */
+    /** Returns the total number of deliveries on all nodes. Thread-safe. */
     long received()
     {
         return counters().mapToLong(DeliveryCounter::received).sum();
     }
 
-    /** Returns the expected number of local deliveries, given the number of messages that each publisher offered. */
+    /** Returns the expected number of deliveries, given the number of messages that each publisher offered. */
     long expected(final long[] offered)
     {
         long sum = 0;
@@ -78,7 +76,7 @@ final class DeliveryTracker implements DeliveryHandler
         return sum;
     }
 
-    /** Returns, for each publisher, a bitmap of the messages that all local receivers delivered. */
+    /** Returns, for each publisher, a bitmap of the messages that all receivers delivered. */
     long[][] delivered(final long[] offered)
     {
         final long[][] delivered = new long[publishers][];
@@ -87,7 +85,7 @@ final class DeliveryTracker implements DeliveryHandler
             delivered[publisher] = ones(offered[publisher]);
             for (int node = 0; node < counters.length; node++)
             {
-                if (node != publisher && counters[node].length > 0)
+                if (node != publisher)
                 {
                     counters[node][publisher].retain(delivered[publisher]);
                 }

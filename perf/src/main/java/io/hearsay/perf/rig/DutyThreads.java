@@ -1,7 +1,6 @@
 package io.hearsay.perf.rig;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +42,7 @@ final class DutyThreads implements AutoCloseable
         threads.forEach(Thread::start);
     }
 
-    /** Groups the local applications and engines by thread. Both lists must start with the publishing nodes. */
+    /** Groups the applications and engines by thread. Both lists must start with the publishing nodes. */
     static List<List<Agent>> groups(
         final Placement placement, final List<Agent> applications, final List<Agent> engines, final int publishers)
     {
@@ -51,16 +50,10 @@ final class DutyThreads implements AutoCloseable
         return switch (placement)
         {
             case APP_ENGINES -> List.of(applications, engines);
-            case ALL, ATTACHED, PROCESS_EACH -> List.of(concat(applications, engines));
+            case ALL, ATTACHED -> List.of(concat(applications, engines));
             case PUBLISHER_OTHERS -> List.of(
                 concat(applications.subList(0, publishers), engines.subList(0, publishers)),
                 concat(applications.subList(publishers, nodes), engines.subList(publishers, nodes)));
-            case EACH ->
-            {
-                final List<List<Agent>> groups = new ArrayList<>(List.of(applications));
-                engines.forEach((engine) -> groups.add(Collections.singletonList(engine)));
-                yield groups;
-            }
         };
     }
 

@@ -13,7 +13,7 @@ import io.hearsay.perf.baselines.Placement;
  * Compares Hearsay with other messaging systems under the same load, in interleaved rounds and separate JVMs. Lists are
  * comma-separated. The options and their defaults are:
  * <ul>
- * <li><code>systems</code> (hearsay,aeron-mdc,jgroups,nio): the systems to compare;</li>
+ * <li><code>systems</code> (hearsay,aeron-mdc,nio): the systems to compare;</li>
  * <li><code>variants</code> (all): the system configurations, such as <code>OCB 8192 journal</code>;</li>
  * <li><code>nodes</code> (3): the cluster sizes;</li>
  * <li><code>publishers</code> (1): the number of publishing nodes;</li>
@@ -22,8 +22,7 @@ import io.hearsay.perf.baselines.Placement;
  * <li><code>rounds</code> (1): the number of repetitions;</li>
  * <li><code>seconds</code> (2): the measurement time per rate;</li>
  * <li><code>warmup</code> (5): seconds of load before measuring, mostly in bursts at maximum throughput;</li>
- * <li><code>processes</code> (one): <code>each</code> runs one process per node;</li>
- * <li><code>idle</code> (spinning, or yielding with one process per node): the idle strategy; also backoff;</li>
+ * <li><code>idle</code> (spinning): the idle strategy; also backoff;</li>
  * <li><code>capacity</code> (2^26): the maximum number of messages per publisher and measurement;</li>
  * <li><code>patience</code> (3000): the drain timeout. Missing messages count as lost after this many milliseconds
  * without a delivery;</li>
@@ -61,7 +60,7 @@ public final class HeadToHeadRig implements Rig
         {
             for (final int size : options.numbers("sizes", "64"))
             {
-                for (final String system : options.texts("systems", "hearsay,aeron-mdc,jgroups,nio"))
+                for (final String system : options.texts("systems", "hearsay,aeron-mdc,nio"))
                 {
                     variants(options, system).forEach(
                         (variant) -> specs.add(spec(options, system, variant, nodes, size)));
@@ -85,23 +84,14 @@ public final class HeadToHeadRig implements Rig
     private static LoadSpec spec(
         final RigOptions options, final String system, final String variant, final int nodes, final int size)
     {
-        final String processes = options.text("processes", "one");
-        if (!List.of("one", "each").contains(processes))
-        {
-            throw new IllegalArgumentException("Invalid option processes=" + processes + ". Use \"one\" or \"each\".");
-        }
-
-        // With one process per node, there may be more threads than CPUs, so the default is to yield instead of
-        // spinning.
-        final boolean isSingleProcess = processes.equals("one");
         return new LoadSpec(
             system,
             variant,
             nodes,
             options.number("publishers", 1),
             size,
-            isSingleProcess ? Placement.APP_ENGINES : Placement.PROCESS_EACH,
-            IdleMode.named(options.text("idle", isSingleProcess ? "spinning" : "yielding")),
+            Placement.APP_ENGINES,
+            IdleMode.named(options.text("idle", "spinning")),
             options.number("capacity", 1 << 26));
     }
 }

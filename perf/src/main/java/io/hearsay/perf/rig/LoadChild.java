@@ -1,21 +1,21 @@
 package io.hearsay.perf.rig;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.hearsay.perf.baselines.LoadSpec;
-import io.hearsay.perf.baselines.ProcessLayout;
 
 /**
  * The main class of a child process that runs a {@link LoadDriver}. It accepts these commands:
  * <ul>
- * <li><code>start</code> starts the nodes and waits for their peers, so all processes must run it concurrently;</li>
+ * <li><code>start</code> starts the nodes and waits for their peers;</li>
  * <li><code>rest 1</code> and <code>rest 0</code> call {@link DutyThreads#rest};</li>
  * <li><code>prepare MEASUREMENT RATE</code> resets the counters;</li>
- * <li><code>publish START_NS DURATION_NS</code> returns the message count of each local publisher;</li>
+ * <li><code>publish START_NS DURATION_NS</code> returns the message count of each publisher;</li>
  * <li><code>drain TIMEOUT_NS OFFERED...</code> waits for the given message count from each publisher;</li>
  * <li><code>report OFFERED...</code> returns the {@link LoadResult}.</li>
  * </ul>
@@ -23,20 +23,19 @@ import io.hearsay.perf.baselines.ProcessLayout;
 final class LoadChild implements AutoCloseable
 {
     private final LoadSpec spec;
-    private final ProcessLayout layout;
+    private final Path engineDirectory;
     private LoadDriver driver;
 
-    private LoadChild(final LoadSpec spec, final ProcessLayout layout)
+    private LoadChild(final LoadSpec spec, final Path engineDirectory)
     {
         this.spec = spec;
-        this.layout = layout;
+        this.engineDirectory = engineDirectory;
     }
 
     /** Executes commands from the parent process until standard input closes. */
     public static void main(final String[] args) throws IOException
     {
-        try (LoadChild child =
-            new LoadChild(TextCodec.decode(LoadSpec.class, args[0]), TextCodec.decode(ProcessLayout.class, args[1])))
+        try (LoadChild child = new LoadChild(TextCodec.decode(LoadSpec.class, args[0]), Path.of(args[1])))
         {
             ChildJvm.serve(child::execute);
         }
@@ -50,7 +49,7 @@ final class LoadChild implements AutoCloseable
         final long[] numbers = Stream.of(words).skip(1).mapToLong(Long::parseLong).toArray();
         switch (words[0])
         {
-            case "start" -> driver = new LoadDriver(spec, layout);
+            case "start" -> driver = new LoadDriver(spec, engineDirectory);
             case "rest" -> driver.rest(numbers[0] == 1);
             case "prepare" -> driver.prepare((int)numbers[0], (int)numbers[1]);
             case "publish" ->

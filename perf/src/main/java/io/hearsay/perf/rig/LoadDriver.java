@@ -1,5 +1,6 @@
 package io.hearsay.perf.rig;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -7,15 +8,14 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.hearsay.perf.baselines.Baselines;
 import io.hearsay.perf.baselines.LoadSpec;
-import io.hearsay.perf.baselines.ProcessLayout;
 import io.hearsay.perf.baselines.Product;
 import org.agrona.concurrent.Agent;
 
 /**
  * Generates load on the nodes in this process and collects the results. For each measurement, a control thread calls
- * {@link #prepare}, {@link #publish} (if the process has publishers), {@link #drain} and {@link #result}.
+ * {@link #prepare}, {@link #publish}, {@link #drain} and {@link #result}.
  * <p>
- * Latency measurements between processes require {@link System#nanoTime()} to be a system-wide clock, as on Linux.
+ * The parent process sets the start time, so {@link System#nanoTime()} must be a system-wide clock, as on Linux.
  */
 final class LoadDriver implements AutoCloseable
 {
@@ -23,7 +23,6 @@ final class LoadDriver implements AutoCloseable
     private static final long PUBLISHING_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
     private final LoadSpec spec;
-    private final ProcessLayout layout;
     private final DeliveryTracker tracker;
     private final Product system;
     private final List<Publisher> publishers = new ArrayList<>();
@@ -34,26 +33,22 @@ final class LoadDriver implements AutoCloseable
     private ResourceUsage after;
     private long lastNs;
 
-    /** Starts the local nodes and waits until they are connected to all other nodes. */
-    LoadDriver(final LoadSpec spec, final ProcessLayout layout)
+    /** Starts the nodes and waits until they are connected. */
+    LoadDriver(final LoadSpec spec, final Path engineDirectory)
     {
         this.spec = spec;
-        this.layout = layout;
-        tracker = new DeliveryTracker(spec, layout);
-        system = Baselines.start(spec, layout, tracker);
+        tracker = new DeliveryTracker(spec);
+        system = Baselines.start(spec, engineDirectory, tracker);
         final List<Agent> applications = new ArrayList<>();
         final List<Agent> engines = new ArrayList<>();
         for (int node = 0; node < spec.nodes(); node++)
         {
-            if (layout.isLocal(node))
+            final Publisher application = new Publisher(system, node, spec.size());
+            applications.add(application);
+            engines.add(system.engine(node));
+            if (node < spec.publishers())
             {
-                final Publisher application = new Publisher(system, node, spec.size());
-                applications.add(application);
-                engines.add(system.engine(node));
-                if (node < spec.publishers())
-                {
-                    publishers.add(application);
-                }
+                publishers.add(application);
             }
         }
         threads = new DutyThreads(
@@ -73,7 +68,7 @@ final class LoadDriver implements AutoCloseable
         return before.wallNs();
     }
 
-    /** Publishes for a duration and returns the number of messages that each local publisher offered. */
+    /** Publishes for a duration and returns the number of messages that each publisher offered. */
     long[] publish(final long startNs, final long durationNs)
     {
         final Pacing pacing = new Pacing(rate, startNs, startNs + durationNs, spec.capacity());
@@ -103,7 +98,7 @@ final class LoadDriver implements AutoCloseable
     }
 
     /**
-     * Waits until the local nodes have delivered all offered messages, or until no message has arrived within the
+     * Waits until the nodes have delivered all offered messages, or until no message has arrived within the
      * timeout. Records the time of the last delivery with a resolution of 0.5 ms.
      */
     void drain(final long drainTimeoutNs, final long[] offered)
@@ -133,10 +128,8 @@ final class LoadDriver implements AutoCloseable
     LoadResult result(final long[] offered)
     {
         threads.rethrowFailure();
-        // A process that only publishes must not contribute to the time of the last delivery.
-        final boolean expectsDeliveries = layout.isOneProcess() || tracker.expected(offered) > 0;
         return new LoadResult(
-            expectsDeliveries ? lastNs : before.wallNs(),
+            lastNs,
             tracker.received(),
             tracker.duplicates(),
             tracker.delivered(offered),

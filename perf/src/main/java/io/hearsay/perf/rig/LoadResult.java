@@ -6,7 +6,7 @@ import java.util.Arrays;
 import org.HdrHistogram.Histogram;
 
 /**
- * The result of one measurement in a single process, or aggregated over several processes.
+ * The result of one measurement.
  *
  * @param lastNs the time of the last delivery.
  * @param received the number of deliveries, excluding duplicates.
@@ -40,33 +40,6 @@ record LoadResult(
     static final String DUPLICATES = "duplicates";
 
     private static final double MICROSECOND_NS = 1e3;
-
-    /** Combines this result with the result of another process. */
-    LoadResult plus(final LoadResult other)
-    {
-        final long[][] both = new long[delivered.length][];
-        for (int publisher = 0; publisher < both.length; publisher++)
-        {
-            both[publisher] = delivered[publisher].clone();
-            for (int i = 0; i < both[publisher].length; i++)
-            {
-                both[publisher][i] &= other.delivered[publisher][i];
-            }
-        }
-        final Histogram sum = latencies.copy();
-        sum.add(other.latencies);
-        return new LoadResult(
-            lastNs - other.lastNs > 0 ? lastNs : other.lastNs,
-            received + other.received,
-            duplicates + other.duplicates,
-            both,
-            sum,
-            Math.max(wallNs, other.wallNs),
-            cpuNs + other.cpuNs,
-            allocated + other.allocated,
-            datagrams + other.datagrams,
-            bytes + other.bytes);
-    }
 
     /**
      * Adds the results of a whole cluster to a row. CPU time, allocation, datagrams and bytes are totals over all

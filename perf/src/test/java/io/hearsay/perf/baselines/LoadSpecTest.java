@@ -1,8 +1,8 @@
 package io.hearsay.perf.baselines;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
-
 import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 class LoadSpecTest
 {
@@ -12,7 +12,6 @@ class LoadSpecTest
         assertThrows(IllegalArgumentException.class, () -> spec(1, 1, 64));
         assertThrows(IllegalArgumentException.class, () -> spec(3, 4, 64));
         assertThrows(IllegalArgumentException.class, () -> spec(3, 1, 15));
-        assertThrows(IllegalArgumentException.class, () -> Placement.named("nowhere"));
         assertThrows(IllegalArgumentException.class, () -> IdleMode.named("dreaming"));
         assertThrows(IllegalArgumentException.class, () -> Baselines.variants("carrier-pigeon"));
     }

@@ -5,7 +5,6 @@ import java.util.Arrays;
 import io.hearsay.perf.baselines.IdleMode;
 import io.hearsay.perf.baselines.LoadSpec;
 import io.hearsay.perf.baselines.Placement;
-import io.hearsay.perf.baselines.ProcessLayout;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -20,8 +19,7 @@ class DeliveryTrackerTest
     private static final int NUMBER = 255;
 
     private final DeliveryTracker tracker = new DeliveryTracker(
-        new LoadSpec("one", "two", NODES, PUBLISHERS, LoadSpec.MIN_SIZE, Placement.ALL, IdleMode.BACKOFF, 128),
-        ProcessLayout.ONE_PROCESS);
+        new LoadSpec("one", "two", NODES, PUBLISHERS, LoadSpec.MIN_SIZE, Placement.ALL, IdleMode.BACKOFF, 128));
     private final UnsafeBuffer buffer = new UnsafeBuffer(new byte[OFFSET + LoadSpec.MIN_SIZE]);
     private final UnsafeBuffer message = new UnsafeBuffer(buffer, OFFSET, LoadSpec.MIN_SIZE);
     private final long[] offered = {COUNT, COUNT};

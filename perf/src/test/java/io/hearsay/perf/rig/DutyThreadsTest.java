@@ -41,9 +41,7 @@ class DutyThreadsTest
         assertEquals(List.of(List.of("a0", "a1", "a2"), List.of("e0", "e2")), placed(Placement.APP_ENGINES));
         assertEquals(List.of(List.of("a0", "a1", "a2", "e0", "e2")), placed(Placement.ALL));
         assertEquals(List.of(List.of("a0", "e0"), List.of("a1", "a2", "e2")), placed(Placement.PUBLISHER_OTHERS));
-        assertEquals(
-            List.of(List.of("a0", "a1", "a2"), List.of("e0"), List.of(), List.of("e2")), placed(Placement.EACH));
-        assertEquals(List.of(List.of("a0", "a1", "a2", "e0", "e2")), placed(Placement.PROCESS_EACH));
+        assertEquals(List.of(List.of("a0", "a1", "a2", "e0", "e2")), placed(Placement.ATTACHED));
     }
 
     @Test

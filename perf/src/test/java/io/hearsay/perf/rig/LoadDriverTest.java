@@ -6,7 +6,6 @@ import java.util.concurrent.TimeUnit;
 import io.hearsay.perf.baselines.IdleMode;
 import io.hearsay.perf.baselines.LoadSpec;
 import io.hearsay.perf.baselines.Placement;
-import io.hearsay.perf.baselines.ProcessLayout;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,21 +25,20 @@ class LoadDriverTest
 
     @ParameterizedTest
     @CsvSource({
-        "hearsay, OCB 8192, app|engines, 1, 64",
-        "hearsay, OCB 8192 signed, app|engines, 1, 64",
-        "hearsay, NONE 1408, publisher|others, 1, 1024",
-        "hearsay, OCB 1408 journal, all, 3, 16",
-        "aeron-mdc, MTU 1408, each, 2, 3000",
-        "aeron-mdc, MTU 8192, publisher|others, 1, 64",
-        "nio, 8192, app|engines, 1, 64",
-        "nio, 1408, all, 2, 1024",
-        "jgroups, UDP, app|engines, 1, 64"})
+        "hearsay, OCB 8192, APP_ENGINES, 1, 64",
+        "hearsay, OCB 8192 signed, APP_ENGINES, 1, 64",
+        "hearsay, OCB 1408, PUBLISHER_OTHERS, 1, 1024",
+        "hearsay, OCB 1408 journal, ALL, 3, 16",
+        "aeron-mdc, MTU 1408, APP_ENGINES, 2, 3000",
+        "aeron-mdc, MTU 8192 each, PUBLISHER_OTHERS, 1, 64",
+        "nio, 8192, APP_ENGINES, 1, 64",
+        "nio, 1408, ALL, 2, 1024"})
     void shouldAccountForEveryMessage(
-        final String system, final String variant, final String placement, final int publishers, final int size)
+        final String system, final String variant, final Placement placement, final int publishers, final int size)
     {
         final LoadSpec spec = new LoadSpec(
-            system, variant, 3, publishers, size, Placement.named(placement), IdleMode.BACKOFF, UNTHROTTLED_COUNT);
-        try (LoadDriver driver = new LoadDriver(spec, ProcessLayout.ONE_PROCESS))
+            system, variant, 3, publishers, size, placement, IdleMode.BACKOFF, UNTHROTTLED_COUNT);
+        try (LoadDriver driver = new LoadDriver(spec, null))
         {
             // Publishing at maximum throughput stops when the message limit is reached.
             final long unthrottledNs = driver.prepare(1, Pacing.UNTHROTTLED);

@@ -16,7 +16,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class LoadPlanTest
@@ -27,16 +26,16 @@ class LoadPlanTest
     @Tag("long")
     @ParameterizedTest
     @CsvSource({
-        "hearsay, OCB 8192, 3, 1, each",
-        "aeron-mdc, MTU 8192, 2, 2, each",
-        "nio, 8192, 3, 2, one"})
+        "hearsay, OCB 8192, 3, 1",
+        "aeron-mdc, MTU 8192, 2, 2",
+        "nio, 8192, 3, 2"})
     void shouldMeasureInChildProcesses(
-        final String system, final String variant, final String nodes, final int publishers, final String processes)
+        final String system, final String variant, final String nodes, final int publishers)
     {
         final Map<String, String> options = new HashMap<>(Map.of(
             "systems", system, "variants", variant, "nodes", nodes, "publishers", Integer.toString(publishers),
             "rates", "0,200", "seconds", "1", "warmup", "0", "patience", "20000", "capacity", "200"));
-        options.putAll(Map.of("processes", processes, "idle", "backoff", "jvm", "-Xms32m,-Xmx256m"));
+        options.putAll(Map.of("idle", "backoff", "jvm", "-Xms32m,-Xmx256m"));
 
         new HeadToHeadRig().run(new RigOptions(options::get), results, out);
 
@@ -54,12 +53,12 @@ class LoadPlanTest
     @ParameterizedTest
     @CsvSource({
         "carrier-pigeon, grey, 1, Unknown system carrier-pigeon",
-        "nio, 8192, 1073741824, Process 0: The child JVM exited unexpectedly"})
+        "nio, 8192, 1073741824, The child JVM exited unexpectedly"})
     void shouldReportAClusterThatFails(
         final String system, final String variant, final int capacity, final String error)
     {
         final LoadSpec spec =
-            new LoadSpec(system, variant, 2, 1, 64, Placement.PROCESS_EACH, IdleMode.BACKOFF, capacity);
+            new LoadSpec(system, variant, 2, 1, 64, Placement.ALL, IdleMode.BACKOFF, capacity);
 
         new LoadPlan(List.of(0), 1, 0, 1, List.of("-Xms16m", "-Xmx32m")).run(spec, 1, results, out);
 
@@ -80,18 +79,5 @@ class LoadPlanTest
         assertEquals(1_024, specs.get(2).size());
         assertEquals(8, specs.get(4).nodes());
         assertEquals(Placement.APP_ENGINES, specs.get(0).placement());
-    }
-
-    @Test
-    void shouldYieldByDefaultWithOneProcessPerNode()
-    {
-        final LoadSpec spec =
-            HeadToHeadRig.specs(new RigOptions(Map.of("systems", "nio", "processes", "each")::get)).get(0);
-
-        assertEquals(Placement.PROCESS_EACH, spec.placement());
-        assertEquals(IdleMode.YIELDING, spec.idleMode());
-        assertThrows(
-            IllegalArgumentException.class,
-            () -> HeadToHeadRig.specs(new RigOptions(Map.of("processes", "many")::get)));
     }
 }

@@ -3,7 +3,6 @@ package io.hearsay.perf.rig;
 import io.hearsay.perf.baselines.IdleMode;
 import io.hearsay.perf.baselines.LoadSpec;
 import io.hearsay.perf.baselines.Placement;
-import io.hearsay.perf.baselines.ProcessLayout;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 
@@ -11,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
- * Tests combining the results of three processes, two of which publish.
+ * Tests the metrics of three nodes, two of which publish.
  */
 class LoadResultTest
 {
@@ -23,14 +22,10 @@ class LoadResultTest
     private final long[] offered = {COUNT, COUNT};
     private final UnsafeBuffer message = new UnsafeBuffer(new byte[LoadSpec.MIN_SIZE]);
     private final LoadSpec spec =
-        new LoadSpec("one", "two", NODES, 2, 16, Placement.PROCESS_EACH, IdleMode.YIELDING, COUNT);
+        new LoadSpec("one", "two", NODES, 2, 16, Placement.ALL, IdleMode.BACKOFF, COUNT);
 
-    /** Creates the result of one process and passes it through the text encoding that is used between processes. */
-    private LoadResult resultOf(final int node, final long lostSequence, final long lastNs, final double datagrams)
+    private void deliver(final DeliveryTracker tracker, final int node, final long lostSequence)
     {
-        final DeliveryTracker tracker =
-            new DeliveryTracker(spec, new ProcessLayout(node, new int[]{1, 2, 3}, "somewhere"));
-        tracker.prepare(MEASUREMENT, 0);
         for (int publisher = 0; publisher < offered.length; publisher++)
         {
             for (int sequence = 0; sequence < COUNT; sequence++)
@@ -42,26 +37,28 @@ class LoadResultTest
                 }
             }
         }
-        assertEquals((node < offered.length ? 1 : 2) * COUNT, tracker.expected(offered));
-        return TextCodec.decode(LoadResult.class, TextCodec.encode(new LoadResult(
-            lastNs, tracker.received(), tracker.duplicates(), tracker.delivered(offered), tracker.latencies(),
-            100 + node, 50, 3, datagrams, 2_000)));
     }
 
+    /** Passes the result through the text encoding that is used between processes. */
     private Row row(final double datagrams)
     {
+        final DeliveryTracker tracker = new DeliveryTracker(spec);
+        tracker.prepare(MEASUREMENT, 0);
+        deliver(tracker, 0, -1);
+        deliver(tracker, 1, 63);
+        deliver(tracker, 2, 64);
+        final LoadResult result = new LoadResult(
+            START_NS + 1_000, tracker.received(), tracker.duplicates(), tracker.delivered(offered), tracker.latencies(),
+            102, 150, 9, datagrams, 2_000);
         final Row row = new Row();
-        resultOf(0, -1, START_NS + 10, datagrams)
-            .plus(resultOf(1, 63, START_NS + 1_000, 20))
-            .plus(resultOf(2, 64, START_NS + 500, 20))
-            .addTo(row, NODES, offered, START_NS);
+        TextCodec.decode(LoadResult.class, TextCodec.encode(result)).addTo(row, NODES, offered, START_NS);
         return row;
     }
 
     @Test
-    void shouldCombineResultsOfAllProcesses()
+    void shouldCountOnlyMessagesThatAllReceiversDelivered()
     {
-        final Row row = row(20);
+        final Row row = row(60);
 
         // A different message is lost at each receiver of the first publisher.
         final double deliveredToAll = 2 * COUNT - 2;
@@ -76,7 +73,7 @@ class LoadResultTest
     }
 
     @Test
-    void shouldReportNanIfAnyProcessHasNoValue()
+    void shouldReportNanForUnavailableValue()
     {
         assertTrue(Double.isNaN(row(Double.NaN).metric("datagrams")));
     }
