@@ -41,7 +41,8 @@ class NodeStateTest extends HearsayFixture
         final Hearsay a = join("a");
         final Hearsay b = build("b", context -> context.bind(GossipEngine.of(a).localAddress()));
 
-        assertThrows(UncheckedIOException.class, b::start);
+        final UncheckedIOException failure = assertThrows(UncheckedIOException.class, b::start);
+        assertEquals(failure, assertThrows(IllegalStateException.class, b::start).getCause());
 
         assertEquals(Hearsay.State.FAILED, b.state());
     }

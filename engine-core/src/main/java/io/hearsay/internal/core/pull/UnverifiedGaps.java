@@ -58,9 +58,9 @@ public final class UnverifiedGaps
             errorHandler.onError(new Warning(Warning.Code.UNVERIFIED_GAP, advertiserId,
                 "Member " + describer.apply(advertiserId) + " (node " + HexFormat.of().toHexDigits(advertiserId) +
                 ") advertised messages that this node could not obtain or verify: " + first + " to " + last + " of " +
-                describer.apply(origin.publisher()) + ". They were reported as a gap. If no crash or partition " +
-                "explains this, investigate the advertising member. Check its log for this warning before revoking " +
-                "it, because it may have passed on another member's false status."));
+                describer.apply(origin.publisher()) + ". They were reported as a gap. This is expected if the " +
+                "publisher was revoked, crashed or was partitioned. Otherwise, investigate the advertising member. " +
+                "Check its log for this warning first, because it may have passed on another member's false status."));
         }
     }
 }

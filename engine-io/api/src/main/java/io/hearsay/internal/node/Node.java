@@ -201,8 +201,14 @@ public final class Node implements Hearsay
         DirectCall.forbid("start a node");
         if (!lifecycle.advanceFrom(Phase.CREATED))
         {
-            throw lifecycle.isCloseCalled() ? new NodeClosedException("Cannot start the node, because it is closed.") :
-                new IllegalStateException("The node has already been started. A node can start only once.");
+            if (lifecycle.isCloseCalled())
+            {
+                throw new NodeClosedException("Cannot start the node, because it is closed.");
+            }
+            final Throwable failure = lifecycle.failure();
+            throw new IllegalStateException(
+                failure == null ? "The node has already been started. A node can start only once." :
+                "The node has failed, and cannot start again. Build a new node.", failure);
         }
 
         try
