@@ -73,6 +73,7 @@ final class KnownMember
     private boolean wasLive;
     private boolean isCurrent;
     private boolean isRecent;
+    private boolean isOnlyRecovered;
     private int row = CounterTable.NO_ROW;
 
     /** The latest event for clients, or null if the member is not listed. */
@@ -145,6 +146,7 @@ final class KnownMember
         markedLeftNs = CycleClock.NEVER;
         wasLive = false;
         isRecent = false;
+        isOnlyRecovered = false;
     }
 
     long learnedNs()
@@ -321,6 +323,17 @@ final class KnownMember
     void isRecent(final boolean value)
     {
         isRecent = value;
+    }
+
+    /** Returns true if every record so far came from the member's old messages, which do not show its liveness. */
+    boolean isOnlyRecovered()
+    {
+        return isOnlyRecovered;
+    }
+
+    void isOnlyRecovered(final boolean value)
+    {
+        isOnlyRecovered = value;
     }
 
     int row()

@@ -347,9 +347,14 @@ public final class MemberSync
         final long absenceNs = MemberRecordFlyweight.absenceNs(buffer, offset);
         final boolean hasLeft = MemberRecordFlyweight.hasFlag(buffer, offset, MemberRecordFlyweight.LEFT);
         final boolean isHistory = MemberRecordFlyweight.hasFlag(buffer, offset, MemberRecordFlyweight.HISTORY);
+        final boolean isRecovered = !source.isPointToPoint() && !hasLeft && members.presumed().isHistorical(id);
+        final long publishedNs = source.latestNs();
         final Consumer<Boolean> apply = isAuthentic ->
         {
-            if (!isAuthentic || !members.onRecord(id, version, description, absenceNs, hasLeft))
+            final boolean isMerged = isAuthentic && (isRecovered ?
+                members.onRecoveredRecord(id, version, description, publishedNs) :
+                members.onRecord(id, version, description, absenceNs, hasLeft));
+            if (!isMerged)
             {
                 counters.increment(CounterDescriptor.RECORDS_REJECTED);
             }

@@ -107,8 +107,8 @@ public final class PresumedMembers
     {
         final long id = member.id();
         final long firstMessageNs = clock.nowNs() - (origin.retainedCount() == 0 ? 0 : origin.ageNs(clock.nowNs()));
-        final boolean hasFailed =
-            member.isRegistered() && !member.isCurrent() && origin.latestNs() + peerTimeoutNs <= clock.nowNs();
+        final boolean hasFailed = member.isRegistered() && !member.isCurrent() && !needsLookup(member) &&
+            origin.latestNs() + peerTimeoutNs <= clock.nowNs();
         if (firstMessageNs + peerTimeoutNs > clock.nowNs() && id != localNode.id() && !hasFailed &&
             peers.find(id) == null && !list.hasLeft(id))
         {
@@ -117,7 +117,8 @@ public final class PresumedMembers
 
         // A publisher's record is its first message, so it is worth waiting for only if that message was missed,
         // or if the record decides whether the publisher is still a member.
-        final boolean awaitsEntry = !list.hasEntry(member) && (!origin.isComplete() || isHistorical(id));
+        final boolean awaitsEntry =
+            needsLookup(member) || !list.hasEntry(member) && (!origin.isComplete() || isHistorical(id));
         // The wait delays all deliveries, so only a node that is not ready yet can afford a long one.
         final long waitNs = isReady.getAsBoolean() || peers.find(id) == null ? 0 : peerTimeoutNs / 2;
         member.entryDeadlineNs(awaitsEntry ? firstMessageNs + Math.max(ACK_TIMEOUT_NS, waitNs) : 0);
@@ -146,7 +147,7 @@ public final class PresumedMembers
 
     private void check(final KnownMember member, final Peer source)
     {
-        if (member.state().isPresent() && list.hasEntry(member))
+        if (member.state().isPresent() && list.hasEntry(member) && !needsLookup(member))
         {
             list.onEntryArrived(member);
         }
@@ -162,6 +163,12 @@ public final class PresumedMembers
             peers.expected().remove(member.id());
             onGone(member);
         }
+    }
+
+    /** Returns true if a member has a record, but only a peer's copy can show whether the member is still live. */
+    private boolean needsLookup(final KnownMember member)
+    {
+        return member.isOnlyRecovered() && isHistorical(member.id());
     }
 
     private boolean isGone(final KnownMember member)
@@ -188,7 +195,7 @@ public final class PresumedMembers
      * Returns true if a node is known only from messages that are older than this process. If such a node is gone, it
      * is reported as left, because this process cannot have seen it fail.
      */
-    private boolean isHistorical(final long id)
+    boolean isHistorical(final long id)
     {
         final Origin origin = origins.find(id);
         return peers.find(id) == null && origin != null && origin.latestNs() < CycleClock.START_NS;
