@@ -131,7 +131,7 @@ public interface Endpoint<Q, R>
      * Sends a request to the less busy of two random {@linkplain #servers() servers}. Servers that are not
      * running, or that have let a request time out, are chosen last. Another server is tried only if the chosen one has
      * declined the request, because a request must not be executed twice. If no server is known, the request
-     * fails as soon as this node has finished its initial sync.
+     * fails as soon as this node has finished its initial sync, or has recovered from a restart of its engine.
      *
      * @param request the request.
      * @param timeout the maximum time from this call to the response.

@@ -1,6 +1,7 @@
 package io.hearsay.system.request;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -21,8 +22,11 @@ import io.hearsay.NodeClosedException;
 import io.hearsay.RemoteFailureException;
 import io.hearsay.Subscription;
 import io.hearsay.TableFullException;
+import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.system.fixture.SimulatedFixture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -155,5 +159,46 @@ class EndpointTest extends SimulatedFixture
         get(b.endpoint("echo").serveSync(Message::value).ready());
 
         assertEquals("1", get(a.endpoint("echo").requestAny("1", NEVER)));
+    }
+
+    @Test
+    void shouldReportNoResponderWhenTheOnlyServerClosesWithoutExecuting()
+    {
+        final Endpoint<String, String> name = join("a").endpoint("name");
+        final Hearsay b = join("b");
+        serveName(b);
+
+        simulation.network().defaultLink(SimulatedLink.LAN.withDelay(20_000_000, 20_000_000));
+        host("b").newScheduler("main").execute(b::close);
+
+        assertFails(NoResponderException.class, name.requestAny("", NEVER));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 500})
+    void shouldWaitForAnAttachedServerWhileTheEngineRestarts(final int serverDelayMs)
+    {
+        final Path directory = simulation.directory().resolve("shared");
+        final Hearsay engine = join("engine", context -> context.directory(directory));
+        final Hearsay client = create("client", builder -> builder.attach(directory).errorHandler(errors::add)).start();
+        serveName(create("server", builder -> builder.attach(directory).errorHandler(errors::add)).start());
+        final Endpoint<String, String> name = client.endpoint("name");
+        assertEquals("engine", get(name.requestAny("", NEVER)));
+
+        host("engine").newScheduler("main").execute(engine::close);
+        simulation.run(Duration.ofMillis(150));
+        final CompletableFuture<String> whileClosing = name.requestAny("", NEVER);
+        engine.close();
+        simulation.run(Duration.ofSeconds(1));
+        final CompletableFuture<String> whileAbsent = name.requestAny("", NEVER);
+        final CompletableFuture<String> unserved = client.endpoint("absent").requestAny("", NEVER);
+        assertFails(NoResponderException.class, name.requestAny("", Duration.ofMillis(100)));
+
+        assertTrue(create("engine", builder -> builder.directory(directory)).start().awaitInitialSync(LONG));
+        host("server").suspend(Duration.ofMillis(serverDelayMs));
+
+        assertEquals("engine", get(whileAbsent));
+        assertEquals("engine", get(whileClosing));
+        assertFails(NoResponderException.class, unserved);
     }
 }

@@ -5,6 +5,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -32,6 +33,10 @@ import static io.hearsay.internal.shm.ClientFileDescriptor.MAIN_RING;
  */
 public final class EndpointDirectory
 {
+    /** The time after this node's recovery in which the engine's other nodes may still restore their advertisements. */
+    private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long RETRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
+
     private final Host host;
     private final NodeClient client;
     private final Operations operations;
@@ -51,8 +56,9 @@ public final class EndpointDirectory
     private volatile boolean isOutdated;
     private volatile boolean hasWaiters;
     private volatile boolean isReady;
+    private volatile long settledNs;
 
-    private record Waiter(long deadlineNs, CompletableFuture<Void> future)
+    private record Waiter(long retryNs, long deadlineNs, CompletableFuture<Void> future)
     {
     }
 
@@ -68,6 +74,7 @@ public final class EndpointDirectory
         this.operations = operations;
         this.completions = completions;
         this.members = members;
+        settledNs = host.nanoTime();
     }
 
     synchronized void requireCapacity(final TopicName name)
@@ -151,7 +158,23 @@ public final class EndpointDirectory
         return table.awaitInitialSync(0);
     }
 
-    /** Returns a future that completes once the initial sync has finished, at the deadline, or when the node closes. */
+    /** Returns false while a server may be missing because the engine is syncing or restarting. */
+    boolean isComplete()
+    {
+        return isCurrent() && !isSettling();
+    }
+
+    private boolean isCurrent()
+    {
+        return !client.requests().isEngineClosing() && client.isConnected() && isSynced();
+    }
+
+    private boolean isSettling()
+    {
+        return host.nanoTime() - settledNs < 0;
+    }
+
+    /** Returns a future that completes once more servers may be known, at the deadline, or when the node closes. */
     synchronized CompletableFuture<Void> whenSynced(final long deadlineNs)
     {
         final CompletableFuture<Void> future = host.newFuture();
@@ -161,7 +184,7 @@ public final class EndpointDirectory
         }
         else
         {
-            waiters.add(new Waiter(deadlineNs, future));
+            waiters.add(new Waiter(host.nanoTime() + (isSettling() ? RETRY_INTERVAL_NS : 0), deadlineNs, future));
             hasWaiters = true;
             client.wakePoller();
         }
@@ -171,6 +194,10 @@ public final class EndpointDirectory
     /** Replaces an outdated advertisement, and releases the waiters that are due. Never blocks. */
     public void doWork(final long nowNs)
     {
+        if (client.isRecovering())
+        {
+            settledNs = nowNs + SETTLE_NS;
+        }
         if (advertisedConnection != null && advertisedConnection != client.connection())
         {
             isOutdated = true;
@@ -183,8 +210,8 @@ public final class EndpointDirectory
                 {
                     advertise();
                 }
-                final boolean isSynced = hasWaiters && isSynced();
-                releaseIf(waiter -> isSynced || nowNs - waiter.deadlineNs >= 0);
+                final boolean isCurrent = hasWaiters && isCurrent();
+                releaseIf(waiter -> isCurrent && nowNs - waiter.retryNs >= 0 || nowNs - waiter.deadlineNs >= 0);
             }
         }
     }

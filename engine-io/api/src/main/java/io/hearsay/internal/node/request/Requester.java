@@ -352,7 +352,7 @@ public final class Requester
         try
         {
             // Read this first, so that a sync that finishes during the search cannot hide a server.
-            final boolean isSynced = directory.isSynced();
+            final boolean isComplete = directory.isComplete();
             final Member server = operations.isAccepting() ? select(request.name, declined.keySet()) : null;
             if (server != null)
             {
@@ -369,12 +369,12 @@ public final class Requester
                     }
                     else if (call.isDeclined && remainingNs(request) > 0)
                     {
-                        declined.put(server, failure);
+                        declined.put(server, asNoResponder(failure));
                         sendToAny(request, declined, result);
                     }
                     else
                     {
-                        result.completeExceptionally(failure);
+                        result.completeExceptionally(call.isDeclined ? asNoResponder(failure) : failure);
                     }
                 });
             }
@@ -382,7 +382,7 @@ public final class Requester
             {
                 result.completeExceptionally(new NodeClosedException("The node is closed."));
             }
-            else if (!isSynced && remainingNs(request) > 0)
+            else if (!isComplete && remainingNs(request) > 0)
             {
                 directory.whenSynced(request.startNs + request.timeoutNs)
                     .thenRun(() -> sendToAny(request, declined, result));
@@ -391,13 +391,19 @@ public final class Requester
             {
                 result.completeExceptionally(declined.values().stream().reduce((first, last) -> last).orElseGet(() ->
                     new NoResponderException("No responder is known for endpoint \"" + request.name + "\"" +
-                    (isSynced ? "." : ", and this node has not finished its initial sync."))));
+                    (isComplete ? "." : ", and this node is still syncing or reattaching to its engine."))));
             }
         }
         catch (final RuntimeException ex)
         {
             result.completeExceptionally(ex);
         }
+    }
+
+    /** Converts the failure of a declined call, because any other type implies that it may have been executed. */
+    private static Throwable asNoResponder(final Throwable failure)
+    {
+        return failure instanceof NoResponderException ? failure : new NoResponderException(failure.getMessage());
     }
 
     /**
