@@ -1,6 +1,5 @@
 package io.hearsay.internal.simnet.cluster;
 
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -158,7 +157,7 @@ public final class DeliveryLedger
         final List<byte[]> fragments = fragmentsOf(payload);
         if (fragments.size() > 1)
         {
-            offersOf(nodeId).fragmentedMessages.add(new Content(topic, ByteBuffer.wrap(payload)));
+            offersOf(nodeId).fragmentedMessages.add(new Content(topic, payload));
         }
         for (final byte[] fragment : fragments)
         {
@@ -200,7 +199,7 @@ public final class DeliveryLedger
     {
         final Offers known = offersOf(nodeId);
         known.count++;
-        known.unseen.merge(new Content(topic, ByteBuffer.wrap(payload)), 1, Integer::sum);
+        known.unseen.merge(new Content(topic, payload), 1, Integer::sum);
     }
 
     /** Returns true if messages from a node are permitted without having been registered with this ledger. */
@@ -233,7 +232,7 @@ public final class DeliveryLedger
     void onReassembled(final SimulatedClient client, final ReceivedMessage message)
     {
         final Offers known = offersOf(renewalOf(message.origin()).firstId);
-        final Content content = new Content(message.topic(), ByteBuffer.wrap(message.payload()));
+        final Content content = new Content(message.topic(), message.payload());
         require(
             known.hasForgeries || known.fragmentedMessages.contains(content), client,
             "reassembled a message that was never offered",
@@ -319,14 +318,14 @@ public final class DeliveryLedger
         if (content != null)
         {
             require(
-                content.topic == message.topic() && Arrays.equals(content.payload.array(), message.payload()),
+                content.topic() == message.topic() && Arrays.equals(content.payload(), message.payload()),
                 client, "received different content than other clients", origin, sequence);
             require(known.times.get(sequence) == message.publishedMs(),
                 client, "received a different publication time than other clients", origin, sequence);
             return;
         }
 
-        final Content fresh = new Content(message.topic(), ByteBuffer.wrap(message.payload()));
+        final Content fresh = new Content(message.topic(), message.payload());
         if (!known.hasForgeries)
         {
             final int unseen = known.unseen.getOrDefault(fresh, 0);
@@ -397,10 +396,6 @@ public final class DeliveryLedger
     }
 
     private record Renewal(long firstId, long published)
-    {
-    }
-
-    private record Content(int topic, ByteBuffer payload)
     {
     }
 

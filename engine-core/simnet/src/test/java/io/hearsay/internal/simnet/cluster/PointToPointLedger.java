@@ -1,6 +1,5 @@
 package io.hearsay.internal.simnet.cluster;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -31,10 +30,6 @@ public final class PointToPointLedger
     {
     }
 
-    private record Content(int topic, ByteBuffer payload)
-    {
-    }
-
     /** Returns the number of point-to-point messages offered on a node, counting each fragment separately. */
     public long offeredCount(final long from)
     {
@@ -55,7 +50,7 @@ public final class PointToPointLedger
         known.count++;
         known.fragmentCount += broadcasts.fragmentsOf(payload).size();
         known.toStoppedNodeCount += isDestinationRunning ? 0 : 1;
-        known.contents.merge(new Content(topic, ByteBuffer.wrap(payload)), 1, Integer::sum);
+        known.contents.merge(new Content(topic, payload), 1, Integer::sum);
     }
 
     /** Checks a point-to-point message or fragment that a client received. */
@@ -78,7 +73,7 @@ public final class PointToPointLedger
     void onComplete(final SimulatedClient client, final ReceivedMessage message)
     {
         final Offers known = offers.get(route(message.origin(), client.node().nodeId()));
-        final Content content = new Content(message.topic(), ByteBuffer.wrap(message.payload()));
+        final Content content = new Content(message.topic(), message.payload());
         require(
             known.contents.containsKey(content), client, "received a message that was not sent to its node", message);
         final Account account = account(client, message);

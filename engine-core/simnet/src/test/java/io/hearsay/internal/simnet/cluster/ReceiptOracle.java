@@ -1,6 +1,5 @@
 package io.hearsay.internal.simnet.cluster;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -47,7 +46,7 @@ final class ReceiptOracle
         for (final byte[] fragment : fragments)
         {
             offered.computeIfAbsent(client, (key) -> new ArrayDeque<>()).add(new Offer(
-                new Content(topic, ByteBuffer.wrap(fragment)),
+                new Content(topic, fragment),
                 client.publication().producerPosition(),
                 fragments.size() > 1));
         }
@@ -182,7 +181,7 @@ final class ReceiptOracle
                 clearVersion(new UnsafeBuffer(payload), BatchFlyweight.isFragment(state.store.log().buffer(), entry));
             }
             sequences.merge(
-                new Content(BatchFlyweight.entryTopic(log, batch, entry), ByteBuffer.wrap(payload)),
+                new Content(BatchFlyweight.entryTopic(log, batch, entry), payload),
                 sequence,
                 (a, b) -> 0L);
         }
@@ -226,10 +225,6 @@ final class ReceiptOracle
             origin.window.nextMissing(message.sequence) > message.sequence;
         return !isAccepted || other.clients().stream()
             .anyMatch((client) -> other.ledger().isReportedLost(client, message.origin, message.sequence));
-    }
-
-    private record Content(int topic, ByteBuffer payload)
-    {
     }
 
     /** An offered message or fragment. The position is the end of the complete message in the publication ring. */
