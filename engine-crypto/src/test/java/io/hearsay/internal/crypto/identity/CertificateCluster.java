@@ -40,6 +40,7 @@ final class CertificateCluster implements AutoCloseable
 
     private final Path directory;
     private final Random random;
+    private final PacketProtection outsider;
     private long forgedNumber = 1L << 30;
 
     CertificateCluster(final long seed, final Path directory)
@@ -48,6 +49,10 @@ final class CertificateCluster implements AutoCloseable
         random = new Random(seed);
         nodes = new SimulatedCluster(seed).set(EngineOption.LOG_LENGTH, 1 << 20).signedBroadcasts();
         nodes.network().open(ATTACKER);
+        try (ClusterKey key = ClusterKey.take(new byte[ClusterKey.LENGTH]))
+        {
+            outsider = new ClusterProtection().key(key).build();
+        }
     }
 
     /** Adds nodes with the identities id-0, id-1 and so on, and waits until all nodes know each other. */
@@ -141,12 +146,8 @@ final class CertificateCluster implements AutoCloseable
             final int bodyLength = ControlFlyweight.put(body, 0, kind, id, message, i);
             final UnsafeBuffer packet = newPacket(
                 PacketFlyweight.KEY_EXCHANGE, members.get(to).id(), Arrays.copyOf(body.byteArray(), bodyLength));
-            try (ClusterKey key = ClusterKey.take(new byte[ClusterKey.LENGTH]);
-                PacketProtection outsider = new ClusterProtection().key(key).build())
-            {
-                final int length = outsider.seal(packet, 0, bodyLength);
-                nodes.network().inject(from, node(to).address(), Arrays.copyOf(packet.byteArray(), length));
-            }
+            final int length = outsider.seal(packet, 0, bodyLength);
+            nodes.network().inject(from, node(to).address(), Arrays.copyOf(packet.byteArray(), length));
         }
     }
 
@@ -154,6 +155,7 @@ final class CertificateCluster implements AutoCloseable
     public void close()
     {
         nodes.nodes().forEach(node -> node.agent().onClose());
+        outsider.close();
     }
 
     private UnsafeBuffer newPacket(final byte type, final long sender, final byte[] body)
