@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 import io.hearsay.Codec;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurationImportSelector;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cache.Cache;
 import org.springframework.cache.CacheManager;
@@ -49,6 +50,8 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.annotation.AnnotationAttributes;
+import org.springframework.core.type.AnnotationMetadata;
 import org.springframework.data.domain.Limit;
 import org.springframework.data.domain.PageRequest;
 import org.springframework.data.domain.Pageable;
@@ -570,10 +573,32 @@ class CachingTest
         assertEquals(NoOpCacheManager.class, shop.getBean(CacheManager.class).getClass());
     }
 
+    /**
+     * Selects the auto-configurations that affect caches and their metrics, so that the applications do not each start
+     * a database and the actuator. It matches simple names, because Spring Boot 3 and 4 use different packages.
+     */
+    static class CacheAutoConfigurations extends AutoConfigurationImportSelector
+    {
+        private static final Pattern NAMES = Pattern.compile(
+            ".*\\.(Hearsay\\w*|Aop|Transaction|Cache|CacheMetrics|Metrics|\\w+MetricsExport|CompositeMeterRegistry)" +
+            "AutoConfiguration");
+
+        protected List<String> getCandidateConfigurations(
+            final AnnotationMetadata metadata, final AnnotationAttributes attributes)
+        {
+            return super.getCandidateConfigurations(metadata, attributes).stream()
+                .filter(NAMES.asMatchPredicate()).toList();
+        }
+
+        protected AnnotationAttributes getAttributes(final AnnotationMetadata metadata)
+        {
+            return new AnnotationAttributes(Map.of("exclude", new String[0], "excludeName", new String[0]));
+        }
+    }
+
     @Configuration
-    @EnableAutoConfiguration
     @EnableCaching
-    @Import({Prices.class, Catalog.class, Transactions.class})
+    @Import({CacheAutoConfigurations.class, Prices.class, Catalog.class, Transactions.class})
     static class Shop implements CachingConfigurer
     {
         @Bean
