@@ -244,6 +244,7 @@ public enum Excuse
     CLIENT_TIMED_OUT,
     CLIENT_STALLED,
     CLIENT_SHARES_GAP,
+    CLIENT_ENGINE_CLOSING_IN_OUTAGE,
     CLIENT_TABLE_FULL,
 
     // A node stayed unhealthy, or did not name the member that limited it.
