@@ -56,7 +56,12 @@ final class LagLimit
     /** Takes a returning member out of sync if it needs messages that have already settled. */
     void onResumed(final PeerProgress progress)
     {
-        if (!progress.isLagging() && progress.acked() >= 0 && progress.acked() < stream.settled())
+        if (progress.isLagging() && countLagging() > maxLaggingCount())
+        {
+            // The member is sent its status before the next update, and must not be told that nothing waits for it.
+            progress.sync(Sync.REQUIRED);
+        }
+        else if (!progress.isLagging() && progress.acked() >= 0 && progress.acked() < stream.settled())
         {
             progress.sync(Sync.CATCHING_UP);
         }
@@ -173,6 +178,17 @@ final class LagLimit
         final long missingCount = reference - Math.max(window.released(), progress.position());
         return missingCount > 0 &&
             missingCount / retainedCount * window.retainedFootprint() > budget.broadcastShare() / 2;
+    }
+
+    private int countLagging()
+    {
+        final ArrayList<Peer> members = stream.members();
+        int count = 0;
+        for (int i = 0; i < members.size(); i++)
+        {
+            count += members.get(i).broadcastProgress().isLagging() ? 1 : 0;
+        }
+        return count;
     }
 
     private int minority()

@@ -132,8 +132,8 @@ public final class OutboundStreams implements PeerHandler
     {
         peer.onLive(clock.nowNs());
         peer.broadcastProgress().onLive(broadcast.startPosition(), clock.nowNs());
-        lagLimit.onResumed(peer.broadcastProgress());
         broadcast.members().add(peer);
+        lagLimit.onResumed(peer.broadcastProgress());
         broadcast.origin().onBegun(clock.nowNs());
         timer.wake();
 
