@@ -159,6 +159,7 @@ record GapChecker(History history, Consumer<Violation> report)
             .add(Excuse.GAP_ORIGIN_TABLE_FULL, history.faults.any(Fault.Kind.FULL_ORIGIN_TABLE, period))
             .add(Excuse.GAP_NODE_LOST_SEED, history.hasLostSeed(node, period))
             .add(Excuse.GAP_PUBLISHER_LOST_SEED, history.hasLostSeed(publisher, period))
+            .add(Excuse.GAP_LATE_FIRST_CONTACT, isAtLateFirstContact(node, publisher, gap.timeNs()))
             .add(Excuse.GAP_LONG_OUTAGE,
                 !outages.isEmpty() && history.faults.hasOutage(node, publisher, period, Timeouts.PEER_NS))
             .add(Excuse.GAP_CLOSE_TIMED_OUT, hasLeft && publisher.hasExceededCloseTimeout())
@@ -171,6 +172,22 @@ record GapChecker(History history, Consumer<Violation> report)
             .add(Excuse.GAP_EVICTED_BEYOND_MAX_LAG, history.load().mayEvict(publisher, period) &&
                 history.lag().mayBeOutOfSync(publisher, node, period))
             .accept();
+    }
+
+    /**
+     * On a poor network, even a short outage of the seed can keep an active publisher from reaching a joining node for
+     * {@code peerTimeout}. The node then reports the messages before its start position as a gap.
+     */
+    private boolean isAtLateFirstContact(final NodeHistory node, final NodeHistory publisher, final long gapNs)
+    {
+        final long contactNs = node.presenceOf(publisher).stream().mapToLong(Interval::startNs).min().orElse(gapNs);
+        final Interval joining = new Interval(node.startNs(), contactNs);
+        final long delayNs = history.faults.delayNs(fault -> fault.kind() == Fault.Kind.POOR_NETWORK, joining);
+        return node.seed() != null && joining.lengthNs() > Timeouts.PEER_NS &&
+            history.before(node, gapNs, 0).startNs() <= contactNs &&
+            history.faults.outages(node, node.seed(), Interval.at(node.startNs()).extend(0, Timeouts.SECOND_NS))
+            .stream().anyMatch(outage -> contactNs - delayNs <= outage.endNs()) &&
+            publisher.publications.stream().map(Operation::period).anyMatch(joining::overlaps);
     }
 
     /** A closing peer does not wait for a node that has another source, which can then fail. */
