@@ -244,15 +244,53 @@ public final class MessageStore implements EvictionHandler
         long first = index.next(origin.index(), origin.window.contiguous() + 1, highest);
         while (first <= highest)
         {
-            final int record = index.get(origin.index(), first);
-            final int count = BatchFlyweight.count(log.buffer(), record + RecordDescriptor.BODY_OFFSET);
-            budget.onReordered(-budget.footprint(record));
-            index.remove(origin.index(), first, count);
-            origin.evicted(index, first, count);
-            origin.window.discard(count);
-            log.discard(record);
-            first = index.next(origin.index(), first + count, highest);
+            discardHeld(origin, index.get(origin.index(), first));
+            first = index.next(origin.index(), first, highest);
         }
+    }
+
+    /**
+     * Discards the last held batches of a stream until an earlier batch can be held. If later batches kept all of the
+     * space, a path that reorders datagrams would fill the first hole by only about one datagram per round trip.
+     */
+    public void displaceHeld(final Origin origin, final long first, final int recordLength, final int sequenceCount)
+    {
+        long last = origin.window.highest();
+        while (LogBudget.footprint(recordLength, sequenceCount) > budget.reorderSpace())
+        {
+            last = lastHeld(origin, first, last);
+            if (last <= first)
+            {
+                return;
+            }
+            discardHeld(origin, index.get(origin.index(), last));
+        }
+    }
+
+    /** Returns the highest held sequence number up to a limit, or {@code missing} if none follows that number. */
+    private long lastHeld(final Origin origin, final long missing, final long limit)
+    {
+        long low = missing;
+        long high = limit;
+        while (low < high)
+        {
+            final long middle = low + (high - low + 1) / 2;
+            final long next = index.next(origin.index(), middle, high);
+            low = next <= high ? next : low;
+            high = next <= high ? high : middle - 1;
+        }
+        return low;
+    }
+
+    private void discardHeld(final Origin origin, final int record)
+    {
+        final long first = RecordDescriptor.first(log.buffer(), record);
+        final int count = BatchFlyweight.count(log.buffer(), record + RecordDescriptor.BODY_OFFSET);
+        budget.onReordered(-budget.footprint(record));
+        index.remove(origin.index(), first, count);
+        origin.evicted(index, first, count);
+        origin.window.discard(count);
+        log.discard(record);
     }
 
     /** Claims space for a record in the log and its index. Returns the record's offset, or {@link MessageLog#FULL}. */

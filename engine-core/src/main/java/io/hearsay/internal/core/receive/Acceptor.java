@@ -234,6 +234,10 @@ public final class Acceptor
         final boolean isNext = first == origin.window.released() + 1 &&
             releaser.prepare(origin, BatchFlyweight.topic(buffer, batch), packet.address);
 
+        if (first > origin.window.contiguous() + 1 && (recordFlags & RecordDescriptor.BY_PULL) != 0)
+        {
+            store.displaceHeld(origin, first, length, count);
+        }
         // Relays do not know the push window, and keep pushing to a node that is catching up.
         final boolean isOverWindow = !isNext && packet.isRouted() && length > store.budget().pushReorderSpace();
         final int offset =

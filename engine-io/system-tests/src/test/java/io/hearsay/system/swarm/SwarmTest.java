@@ -50,6 +50,7 @@ class SwarmTest
         "1120261, the checker rejected the gap of a client whose engine was closing during a partition",
         "1130591, a returning member was told that it was left behind although too few others remained",
         "1140306, the checker rejected the gap of a joining node that a publisher reached only after peerTimeout",
+        "1140366, later messages filled the reorder space and slowed the repair of the first hole",
         "895007, all nodes with a message of a client crashed before they met another node",
         "895180, an engine that woke late did not renew the lease of the caches",
         "920118, the checker rejected a receipt that waited for the disk of the only member",
