@@ -40,6 +40,31 @@ class AcceptorTest
     }
 
     @Test
+    void shouldDisplaceOnlyTheLastHeldMessageForAnEarlierPulledOne()
+    {
+        fixture.discover(ADDRESS);
+        push(PEER, 1);
+        long sequence = 4;
+        while (fixture.count(CounterDescriptor.REJECTED_LOG_FULL) == 0)
+        {
+            assertTrue(sequence < 100, "the space for reordered messages was never exhausted");
+            push(PEER, sequence++);
+        }
+        final long lastHeld = sequence - 2;
+
+        pull(lastHeld + 1);
+        assertEquals(0, fixture.count(CounterDescriptor.MESSAGES_BY_PULL));
+        pull(3);
+        assertEquals(1, fixture.count(CounterDescriptor.MESSAGES_BY_PULL));
+
+        pull(2);
+        pull(lastHeld - 1);
+        assertEquals(1, fixture.count(CounterDescriptor.DUPLICATES_DROPPED));
+        pull(lastHeld);
+        assertEquals(3, fixture.count(CounterDescriptor.MESSAGES_BY_PULL));
+    }
+
+    @Test
     void shouldRejectMessagesUntilStreamHasStartPosition()
     {
         fixture.discover(ADDRESS);
@@ -50,6 +75,12 @@ class AcceptorTest
         push(PEER, 1);
         push(PEER, 2);
         assertEquals(2, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH));
+    }
+
+    private void pull(final long sequence)
+    {
+        fixture.receive(
+            ADDRESS, fixture.node.from(PEER, PacketFlyweight.PULL_RESPONSE).batch(PEER, sequence, 1, new byte[1_000]));
     }
 
     private void push(final long origin, final long sequence)
