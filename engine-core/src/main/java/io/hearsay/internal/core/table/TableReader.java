@@ -40,6 +40,7 @@ public final class TableReader
      *
      * @param memory the table memory.
      * @param tableLength the engine's <code>tableLength</code>.
+     * @param epochClock the wall clock, or null if the monotonic clock is known to be the engine's.
      */
     public TableReader(
         final UnsafeBuffer memory, final int tableLength, final NanoClock nanoClock, final EpochClock epochClock)
@@ -80,14 +81,15 @@ public final class TableReader
 
     /**
      * Returns true if a deadline has passed, which a paused engine may not have noticed. Both clocks must agree,
-     * because the wall clock can jump, and another process can have another monotonic clock. Any thread may call this
-     * method.
+     * because the wall clock can jump, and another process can have another monotonic clock. In the engine's process,
+     * the monotonic clock decides alone. Any thread may call this method.
      */
     public boolean hasPassed(final long deadlineUs)
     {
         return deadlineUs != NO_DEADLINE &&
             deadlineUs <= nanoClock.nanoTime() / 1_000 + memory.getLongVolatile(TableLayout.MONOTONIC_CLOCK_OFFSET) &&
-            deadlineUs <= (epochClock.time() + 1) * 1_000 + memory.getLongVolatile(TableLayout.WALL_CLOCK_OFFSET);
+            (epochClock == null ||
+            deadlineUs <= (epochClock.time() + 1) * 1_000 + memory.getLongVolatile(TableLayout.WALL_CLOCK_OFFSET));
     }
 
     /** Returns true if a valid entry has expired. */

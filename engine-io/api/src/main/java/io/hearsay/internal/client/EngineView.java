@@ -51,7 +51,7 @@ final class EngineView
     /** Creates a reader for the engine's replicated table. The caller must keep the shared memory mapped. */
     TableReader newTableReader()
     {
-        return engine.table().newReader(host, host);
+        return engine.table().newReader(host, engine.local() == null ? host : null);
     }
 
     /** Returns the reader that checks all record stamps. It never copies a value, so its buffer stays small. */
