@@ -71,6 +71,8 @@ public enum CounterDescriptor
         "Received messages dropped because they are duplicates or precede the start of their stream at this node."),
     REJECTED_LOG_FULL(35, "rejected-log-full", "messages",
         "Received messages rejected because the message log was full of undelivered or unacknowledged messages."),
+    MESSAGES_DISCARDED(255, "messages-discarded", "messages",
+        "Out-of-order messages discarded before delivery. They are pulled again or reported as a gap."),
     MESSAGES_REJECTED(36, "messages-rejected", "messages",
         "Received messages rejected because their origin, destination or sequence number was implausible, or their " +
         "stream could not be tracked or verified yet. Genuine messages are requested again."),

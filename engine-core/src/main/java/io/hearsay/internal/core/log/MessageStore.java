@@ -290,6 +290,7 @@ public final class MessageStore implements EvictionHandler
         index.remove(origin.index(), first, count);
         origin.evicted(index, first, count);
         origin.window.discard(count);
+        counters.add(CounterDescriptor.MESSAGES_DISCARDED, count);
         log.discard(record);
     }
 

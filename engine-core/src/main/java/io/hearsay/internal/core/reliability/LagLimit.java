@@ -58,7 +58,7 @@ final class LagLimit
     {
         if (progress.isLagging() && countLagging() > maxLaggingCount())
         {
-            // The member is sent its status before the next update, and must not be told that nothing waits for it.
+            // A status is sent before the next update, and must not report this member as out of sync.
             progress.sync(Sync.REQUIRED);
         }
         else if (!progress.isLagging() && progress.acked() >= 0 && progress.acked() < stream.settled())

@@ -21,15 +21,7 @@ class AcceptorTest
     @Test
     void shouldAcceptContiguousMessagesWhenReorderSpaceIsExhausted()
     {
-        fixture.discover(ADDRESS);
-        push(PEER, 1);
-        long sequence = 3;
-        while (fixture.count(CounterDescriptor.REJECTED_LOG_FULL) == 0)
-        {
-            assertTrue(sequence < 100, "the space for reordered messages was never exhausted");
-            push(PEER, sequence++);
-        }
-        final long rejected = sequence - 1;
+        final long rejected = exhaustReorderSpace(3);
 
         push(PEER, 2);
         push(PEER, rejected + 1); // Filling the hole has freed the space.
@@ -42,20 +34,13 @@ class AcceptorTest
     @Test
     void shouldDisplaceOnlyTheLastHeldMessageForAnEarlierPulledOne()
     {
-        fixture.discover(ADDRESS);
-        push(PEER, 1);
-        long sequence = 4;
-        while (fixture.count(CounterDescriptor.REJECTED_LOG_FULL) == 0)
-        {
-            assertTrue(sequence < 100, "the space for reordered messages was never exhausted");
-            push(PEER, sequence++);
-        }
-        final long lastHeld = sequence - 2;
+        final long lastHeld = exhaustReorderSpace(4) - 1;
 
         pull(lastHeld + 1);
         assertEquals(0, fixture.count(CounterDescriptor.MESSAGES_BY_PULL));
         pull(3);
         assertEquals(1, fixture.count(CounterDescriptor.MESSAGES_BY_PULL));
+        assertEquals(1, fixture.count(CounterDescriptor.MESSAGES_DISCARDED));
 
         pull(2);
         pull(lastHeld - 1);
@@ -75,6 +60,20 @@ class AcceptorTest
         push(PEER, 1);
         push(PEER, 2);
         assertEquals(2, fixture.count(CounterDescriptor.MESSAGES_BY_PUSH));
+    }
+
+    /** Starts a stream, pushes messages after a hole, and returns the first rejected sequence number. */
+    private long exhaustReorderSpace(final long firstHeld)
+    {
+        fixture.discover(ADDRESS);
+        push(PEER, 1);
+        long sequence = firstHeld;
+        while (fixture.count(CounterDescriptor.REJECTED_LOG_FULL) == 0)
+        {
+            assertTrue(sequence < 100, "the space for reordered messages was never exhausted");
+            push(PEER, sequence++);
+        }
+        return sequence - 1;
     }
 
     private void pull(final long sequence)

@@ -186,7 +186,8 @@ final class ConvergenceCheck
     private String counterMismatch(final SimulatedNode node)
     {
         final long accepted =
-            node.messages(CounterDescriptor.MESSAGES_BY_PUSH) + node.messages(CounterDescriptor.MESSAGES_BY_PULL);
+            node.messages(CounterDescriptor.MESSAGES_BY_PUSH) + node.messages(CounterDescriptor.MESSAGES_BY_PULL) -
+            node.counter(CounterDescriptor.MESSAGES_DISCARDED);
         final long declared = node.counter(CounterDescriptor.GAPS_DECLARED);
         long received = 0;
         for (final SimulatedClient client : node.clients())
