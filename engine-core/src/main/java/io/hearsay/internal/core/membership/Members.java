@@ -237,6 +237,23 @@ public final class Members
     public boolean onRecord(
         final long id, final long version, final byte[] description, final long absenceNs, final boolean hasLeft)
     {
+        return tryMerge(id, version, description, absenceNs, hasLeft, false);
+    }
+
+    /** Merges a record that a member broadcast before this process started. Returns false if it is rejected. */
+    boolean onRecoveredRecord(final long id, final long version, final byte[] description, final long publishedNs)
+    {
+        return tryMerge(id, version, description, clock.nowNs() - publishedNs, false, true);
+    }
+
+    private boolean tryMerge(
+        final long id,
+        final long version,
+        final byte[] description,
+        final long absenceNs,
+        final boolean hasLeft,
+        final boolean isRecovered)
+    {
         final KnownMember known = registry.find(id);
         if (id == localNode.id())
         {
@@ -256,28 +273,16 @@ public final class Members
             return false;
         }
 
+        final boolean isOnlyRecovered = isRecovered && (known == null || known.isOnlyRecovered());
         merge(id, version, description, absenceNs, hasLeft);
         compareVerdicts(peers.find(id), hasLeft || absenceNs >= peerTimeoutNs, absenceNs);
         final KnownMember member = registry.find(id);
-        member.isOnlyRecovered(false);
+        member.isOnlyRecovered(isOnlyRecovered);
         if (absenceNs == 0 && !list.isReportedLeft(member) && !member.wasLive() && peers.find(id) == null)
         {
             conflicts.onLiveElsewhere(member, announcer.entry().get(MemberEntry.ADDRESS));
         }
         return true;
-    }
-
-    /** Merges a record that a member broadcast before this process started. Returns false if it is rejected. */
-    boolean onRecoveredRecord(final long id, final long version, final byte[] description, final long publishedNs)
-    {
-        final KnownMember known = registry.find(id);
-        final boolean isOnlyRecovered = known == null || known.isOnlyRecovered();
-        final boolean isMerged = onRecord(id, version, description, clock.nowNs() - publishedNs, false);
-        if (isMerged && id != localNode.id())
-        {
-            registry.find(id).isOnlyRecovered(isOnlyRecovered);
-        }
-        return isMerged;
     }
 
     /** Checks a peer soon if another node's record of that peer contradicts the local verdict. */

@@ -42,6 +42,7 @@ final class LagLimit
     private long updatedNs;
     /** A clock that excludes the pauses of this node, for which no member is to blame. */
     private long runningNs;
+    /** The count at the latest update, which omits the members that have returned since. */
     private int laggingCount;
     private boolean hasLag;
 
@@ -94,13 +95,12 @@ final class LagLimit
         final ArrayList<Peer> members = stream.members();
         positions.clear();
         counts.clear();
-        laggingCount = 0;
+        laggingCount = countLagging();
         for (int i = 0; i < members.size(); i++)
         {
             final PeerProgress progress = members.get(i).broadcastProgress();
             positions.add(progress.position());
             counts.add(progress.received());
-            laggingCount += progress.isLagging() ? 1 : 0;
         }
 
         final long position = Math.max(stream.settled(), positions.lowestIgnoring(minority()));

@@ -175,7 +175,7 @@ public final class EndpointDirectory
     }
 
     /** Returns a future that completes once more servers may be known, at the deadline, or when the node closes. */
-    synchronized CompletableFuture<Void> whenSynced(final long deadlineNs)
+    synchronized CompletableFuture<Void> whenRetryIsDue(final long deadlineNs)
     {
         final CompletableFuture<Void> future = host.newFuture();
         if (isClosed)

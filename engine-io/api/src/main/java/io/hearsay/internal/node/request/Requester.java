@@ -384,7 +384,7 @@ public final class Requester
             }
             else if (!isComplete && remainingNs(request) > 0)
             {
-                directory.whenSynced(request.startNs + request.timeoutNs)
+                directory.whenRetryIsDue(request.startNs + request.timeoutNs)
                     .thenRun(() -> sendToAny(request, declined, result));
             }
             else
