@@ -125,7 +125,9 @@ public final class ExchangeRig implements Rig
         private final GossipClient[] clients = new GossipClient[2];
         private final UnsafeBuffer message;
         private final MessageHandler handler = (payload, offset, length, header) -> onMessage();
+        private final BooleanSupplier hasAwaitedMessages = () -> this.received >= this.awaited;
         private int received;
+        private int awaited;
         private int responses;
         private int cycle;
 
@@ -216,12 +218,18 @@ public final class ExchangeRig implements Rig
             {
                 while (clients[0].offer(message, 0, message.capacity(), FIRST_TOPIC + i % topicCount) < 0)
                 {
-                    final int count = received;
-                    until(() -> received > count);
+                    awaitMessages(received + 1);
                 }
             }
-            until(() -> received == before + BLOCK);
+            awaitMessages(before + BLOCK);
             return System.nanoTime() - startNs;
+        }
+
+        /** Uses no capturing lambda, whose allocation would be attributed to the engine. */
+        private void awaitMessages(final int count)
+        {
+            awaited = count;
+            until(hasAwaitedMessages);
         }
 
         private void onMessage()
