@@ -28,9 +28,8 @@ public final class TableLayout
     /** Contains 1 once the initial sync has finished. */
     static final int COMPLETE_OFFSET = SEGMENT_COUNT_OFFSET + Integer.BYTES;
 
-    /** Table time minus each of the system's clocks, in microseconds. */
+    /** Table time minus the engine's monotonic time, in microseconds. */
     static final int MONOTONIC_CLOCK_OFFSET = COMPLETE_OFFSET + Long.BYTES;
-    static final int WALL_CLOCK_OFFSET = MONOTONIC_CLOCK_OFFSET + Long.BYTES;
 
     /** The position after the newest record. */
     static final int HEAD_OFFSET = BitUtil.CACHE_LINE_LENGTH;

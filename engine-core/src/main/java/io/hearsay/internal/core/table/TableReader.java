@@ -7,7 +7,6 @@ import io.hearsay.internal.core.spi.Warning;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.MutableDirectBuffer;
-import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -30,7 +29,6 @@ public final class TableReader
     private final TableLayout layout;
     private final ExpandableArrayBuffer valueBuffer = new ExpandableArrayBuffer();
     private final NanoClock nanoClock;
-    private final EpochClock epochClock;
     private long lastDeadlineUs;
     private int lastRecord;
     private long lastEpoch;
@@ -40,14 +38,12 @@ public final class TableReader
      *
      * @param memory the table memory.
      * @param tableLength the engine's <code>tableLength</code>.
-     * @param epochClock the wall clock, or null if the monotonic clock is known to be the engine's.
+     * @param nanoClock the engine's monotonic clock.
      */
-    public TableReader(
-        final UnsafeBuffer memory, final int tableLength, final NanoClock nanoClock, final EpochClock epochClock)
+    public TableReader(final UnsafeBuffer memory, final int tableLength, final NanoClock nanoClock)
     {
         this.memory = memory;
         this.nanoClock = nanoClock;
-        this.epochClock = epochClock;
         layout = new TableLayout(tableLength);
     }
 
@@ -79,17 +75,11 @@ public final class TableReader
         return lastDeadlineUs;
     }
 
-    /**
-     * Returns true if a deadline has passed, which a paused engine may not have noticed. Both clocks must agree,
-     * because the wall clock can jump, and another process can have another monotonic clock. In the engine's process,
-     * the monotonic clock decides alone. Any thread may call this method.
-     */
+    /** Returns true if a deadline has passed, which a paused engine may not have noticed. Any thread may call this. */
     public boolean hasPassed(final long deadlineUs)
     {
         return deadlineUs != NO_DEADLINE &&
-            deadlineUs <= nanoClock.nanoTime() / 1_000 + memory.getLongVolatile(TableLayout.MONOTONIC_CLOCK_OFFSET) &&
-            (epochClock == null ||
-            deadlineUs <= (epochClock.time() + 1) * 1_000 + memory.getLongVolatile(TableLayout.WALL_CLOCK_OFFSET));
+            deadlineUs <= nanoClock.nanoTime() / 1_000 + memory.getLongVolatile(TableLayout.MONOTONIC_CLOCK_OFFSET);
     }
 
     /** Returns true if a valid entry has expired. */

@@ -19,8 +19,6 @@ import static io.hearsay.internal.core.table.StagedEntry.ENTRY;
  */
 public final class TableReplica
 {
-    private static final long CLOCK_RESOLUTION_US = 1_000;
-
     private final UnsafeBuffer memory;
     private final TableLayout layout;
     private final TableClock clock;
@@ -89,21 +87,16 @@ public final class TableReplica
     /** Creates a reader, which other threads may use only if the memory does not move. */
     public TableReader newReader()
     {
-        return new TableReader(memory, layout.tableLength, clock::monotonicNs, () -> clock.wallUs() / 1_000);
+        return new TableReader(memory, layout.tableLength, clock::monotonicNs);
     }
 
-    /** Publishes the offsets of table time, so that readers need not wait for the engine to expire an entry. */
+    /** Publishes the offset of table time, so that readers need not wait for the engine to expire an entry. */
     void publishClock()
     {
-        publishOffset(TableLayout.MONOTONIC_CLOCK_OFFSET, clock.nowUs() - clock.monotonicNs() / 1_000);
-        publishOffset(TableLayout.WALL_CLOCK_OFFSET, clock.nowUs() - clock.wallUs());
-    }
-
-    private void publishOffset(final int field, final long offsetUs)
-    {
-        if (Math.abs(memory.getLong(field) - offsetUs) > CLOCK_RESOLUTION_US)
+        final long offsetUs = clock.nowUs() - clock.monotonicNs() / 1_000;
+        if (memory.getLong(TableLayout.MONOTONIC_CLOCK_OFFSET) != offsetUs)
         {
-            memory.putLongRelease(field, offsetUs);
+            memory.putLongRelease(TableLayout.MONOTONIC_CLOCK_OFFSET, offsetUs);
         }
     }
 

@@ -114,7 +114,7 @@ class TableStoreTest
             count++;
         }
 
-        final TableReader client = new TableReader(replica.buffer(), DEFAULT, () -> 0, () -> 0);
+        final TableReader client = new TableReader(replica.buffer(), DEFAULT, () -> 0);
         final UnsafeBuffer entry = TestReplica.entry("larger", "d".repeat(10_000), 0, 0);
         assertFalse(client.hasCapacity(entry, 0, entry.capacity()));
         assertTrue(count > 5_000, count + " keys");

@@ -47,6 +47,7 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
     final Publication main;
     final Publication pointToPoint;
     private final HeartbeatMonitor engineHeartbeat;
+    private final RemoteClock remoteClock;
     private final boolean reattaches;
     final long heartbeatIntervalNs;
     final long heartbeatSlackNs;
@@ -81,7 +82,8 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
         main = publications.get(ClientFileDescriptor.MAIN_RING);
         pointToPoint = publications.size() == 1 ? main : publications.get(ClientFileDescriptor.POINT_TO_POINT_RING);
         pendingWrites = new PendingWrites(main::consumerPosition, host);
-        view = new EngineView(handle, uses, this::isConnected, host);
+        remoteClock = new RemoteClock(host);
+        view = new EngineView(handle, uses, this::isConnected, host, handle.local() == null ? remoteClock : host);
         rules = new ClientRules(handle);
         reader = new MessageReader(connector, file, view, replay);
         reattaches = connector.context.reattaches();
@@ -359,6 +361,7 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
         try
         {
             file.heartbeatMs(host.time());
+            remoteClock.synchronize(file.acceptedNs());
             link.doorbell().probe();
             if (reattaches && reader.isCorrupt() && isAttached())
             {

@@ -347,8 +347,10 @@ final class Connector
 
     private boolean hasResponse(final ClientConnection connection)
     {
+        // The heartbeat comes second, so that it has seen the engine's time in the response.
+        final boolean hasResponded = connection.state() != ClientFileDescriptor.STATE_NEW;
         connection.heartbeat(host.nanoTime());
-        return connection.state() != ClientFileDescriptor.STATE_NEW || connection.hasEngineEnded();
+        return hasResponded || connection.hasEngineEnded();
     }
 
     private IllegalStateException closing(final Throwable cause)

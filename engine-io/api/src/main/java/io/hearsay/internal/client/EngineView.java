@@ -15,6 +15,7 @@ import io.hearsay.internal.shm.EngineHandle;
 import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.HealthLine;
 import io.hearsay.internal.status.Limit;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * Gives a client read access to the counters, members and replicated table in the engine's shared memory. Thread-safe.
@@ -26,6 +27,8 @@ final class EngineView
 
     private static final long MAX_LIMIT_AGE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** The engine's monotonic clock, which remains usable after the connection has closed. */
+    final NanoClock engineClock;
     private final EngineHandle engine;
     private final UseCount uses;
     private final Host host;
@@ -40,8 +43,10 @@ final class EngineView
         final EngineHandle engine,
         final UseCount uses,
         final BooleanSupplier isConnected,
-        final Host host)
+        final Host host,
+        final NanoClock engineClock)
     {
+        this.engineClock = engineClock;
         this.host = host;
         this.engine = engine;
         this.uses = uses;
@@ -51,7 +56,7 @@ final class EngineView
     /** Creates a reader for the engine's replicated table. The caller must keep the shared memory mapped. */
     TableReader newTableReader()
     {
-        return engine.table().newReader(host, engine.local() == null ? host : null);
+        return engine.table().newReader(engineClock);
     }
 
     /** Returns the reader that checks all record stamps. It never copies a value, so its buffer stays small. */

@@ -3,6 +3,7 @@ package io.hearsay.internal.client;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.shm.TableFile;
+import org.agrona.concurrent.NanoClock;
 
 /**
  * The tables of an engine that has stopped, which stay mapped after the rest of their connection has been released.
@@ -17,12 +18,12 @@ final class LastReplica
     /** The client's writes to later engines, which this replica never applies. */
     final PendingWrites writes;
     private final TableFile table;
-    private final Host host;
+    private final NanoClock engineClock;
 
     /** Retains the table of a connection that the client has not closed yet. */
     LastReplica(final ClientConnection lost, final Host host)
     {
-        this.host = host;
+        engineClock = lost.view.engineClock;
         table = lost.handle.table().share();
         reader = newReader();
         engineGeneration = lost.engineGeneration();
@@ -32,6 +33,6 @@ final class LastReplica
 
     TableReader newReader()
     {
-        return table.newReader(host, host);
+        return table.newReader(engineClock);
     }
 }

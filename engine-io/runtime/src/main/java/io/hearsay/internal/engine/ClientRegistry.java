@@ -207,7 +207,8 @@ final class ClientRegistry implements MessageHandler
 
     private boolean tryAdd(final ClientFile file)
     {
-        final AttachedClient client = new AttachedClient(file, wakeups, livenessTimeoutNs, clock.nanoTime());
+        final long nowNs = clock.nanoTime();
+        final AttachedClient client = new AttachedClient(file, wakeups, livenessTimeoutNs, nowNs);
         if (!protocol.attach().test(client))
         {
             return false;
@@ -215,6 +216,7 @@ final class ClientRegistry implements MessageHandler
 
         clients.add(client);
         countRequestHandler(client, 1);
+        file.acceptedNs(nowNs);
         file.state(ClientFileDescriptor.STATE_ATTACHED, 0);
         client.wake(ClientEvents.ALL);
         return true;

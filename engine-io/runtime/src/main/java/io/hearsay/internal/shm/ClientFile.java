@@ -344,6 +344,17 @@ public final class ClientFile implements AutoCloseable
         header.putIntRelease(STATE_OFFSET, state);
     }
 
+    /** Returns the engine's monotonic time when it accepted the client, or 0 if it has not done so. */
+    public long acceptedNs()
+    {
+        return header.getLongVolatile(ClientFileDescriptor.ACCEPTED_OFFSET);
+    }
+
+    public void acceptedNs(final long nowNs)
+    {
+        header.putLongRelease(ClientFileDescriptor.ACCEPTED_OFFSET, nowNs);
+    }
+
     /** Returns true while a closing engine accepts no offers from the client, but may still deliver messages to it. */
     public boolean isDraining()
     {

@@ -43,6 +43,11 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  +---------------------------------------------------------------+
  *  |    1 = closed, but the engine may still deliver messages      |
  *  +---------------------------------------------------------------+
+ *  |                            reserved                           |
+ *  +---------------------------------------------------------------+
+ *  |       the engine's monotonic time in ns when it attached      |
+ *  |                        the client, or 0                       |
+ *  +---------------------------------------------------------------+
  *  |                              ...  to offset 256               |
  *  +---------------------------------------------------------------+
  *  |              client heartbeat, ms since the epoch             |
@@ -127,6 +132,7 @@ public final class ClientFileDescriptor
     public static final int REASON_OFFSET = STATE_OFFSET + Integer.BYTES;
     public static final int JOURNAL_POSITION_OFFSET = REASON_OFFSET + Integer.BYTES;
     public static final int DRAINING_OFFSET = JOURNAL_POSITION_OFFSET + Long.BYTES;
+    public static final int ACCEPTED_OFFSET = DRAINING_OFFSET + Long.BYTES;
     public static final int HEARTBEAT_OFFSET = 4 * BitUtil.CACHE_LINE_LENGTH;
     public static final int DETACHED_OFFSET = HEARTBEAT_OFFSET + Long.BYTES;
     public static final int DROPPED_OFFSET = 6 * BitUtil.CACHE_LINE_LENGTH;

@@ -24,7 +24,6 @@ import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.host.Memory;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
-import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -332,15 +331,15 @@ public final class TableFile implements TableMemory, AutoCloseable
     }
 
     /** Creates a reader, which must not be used after this file has been closed. */
-    public TableReader newReader(final NanoClock nanoClock, final EpochClock epochClock)
+    public TableReader newReader(final NanoClock engineClock)
     {
-        return new TableReader(memory, tableLength, nanoClock, epochClock);
+        return new TableReader(memory, tableLength, engineClock);
     }
 
     /** Creates a reader that returns each entry until the engine has expired it. */
     public TableReader newReader()
     {
-        return newReader(() -> Long.MIN_VALUE, () -> 0);
+        return newReader(() -> Long.MIN_VALUE);
     }
 
     public int tableLength()

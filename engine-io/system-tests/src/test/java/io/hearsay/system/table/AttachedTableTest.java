@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -149,6 +150,30 @@ class AttachedTableTest extends PollingFixture
         assertEquals("2", table.get("fixed"));
         assertEquals("up", remote.get("own"));
         assertEquals("1.09", get(peer.endpoint("quote").requestAny("EURUSD", LONG)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, -30", "false, 30", "true, -30", "true, 30"})
+    void shouldExpireEntryOnTimeWhenClockStepsWithoutEngine(final boolean isRestarted, final int stepSeconds)
+    {
+        final Table<String> table = service("service").table(TABLE);
+        get(remote.put("lease", "1", ofSeconds(3)));
+        if (isRestarted)
+        {
+            restartInIsolation(true);
+        }
+        else
+        {
+            simulation.run(ofSeconds(2));
+            host("engine-1").suspend(ofSeconds(2));
+        }
+
+        host("service").clock().jumpUs(stepSeconds * 1_000_000L);
+        assertEquals("1", table.get("lease"));
+        simulation.run(ofMillis(1_100));
+
+        assertNull(table.get("lease"));
+        assertEquals("1", table.get("fixed"));
     }
 
     @Test
