@@ -26,6 +26,9 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
  * </pre>
  * The expiry field is a deadline in microseconds. In a message, it refers to the publisher's wall clock, so that it
  * stays correct however long the message is delayed. In table memory, it refers to the {@link TableClock}.
+ * <p>
+ * The wall clock can step while a client's write waits for the engine. Until the engine assigns the dot, the counter
+ * field may therefore hold the deadline on the monotonic clock, which takes precedence.
  */
 public final class EntryFlyweight
 {
@@ -139,6 +142,17 @@ public final class EntryFlyweight
         buffer.putLong(offset + VERSION_OFFSET, version, BIG_ENDIAN);
         buffer.putLong(offset + WRITER_OFFSET, writer, BIG_ENDIAN);
         buffer.putLong(offset + COUNTER_OFFSET, counter, BIG_ENDIAN);
+    }
+
+    /** Returns the monotonic deadline in nanoseconds of an expiring write that has no dot yet, or 0 if it has none. */
+    public static long pendingDeadlineNs(final DirectBuffer buffer, final int offset)
+    {
+        return counter(buffer, offset);
+    }
+
+    public static void pendingDeadlineNs(final MutableDirectBuffer buffer, final int offset, final long deadlineNs)
+    {
+        buffer.putLong(offset + COUNTER_OFFSET, deadlineNs, BIG_ENDIAN);
     }
 
     /** Returns true if the entry has any of the given flags. */

@@ -86,6 +86,13 @@ public final class TableWriter
             return false;
         }
 
+        final long deadlineNs = EntryFlyweight.pendingDeadlineNs(buffer, entry);
+        if (deadlineNs != 0 && EntryFlyweight.hasExpiry(buffer, entry))
+        {
+            final long remainingUs = (deadlineNs - replica.clock().monotonicNs()) / 1_000 + 1;
+            EntryFlyweight.expiry(buffer, entry, Math.max(0, replica.clock().wallUs() + remainingUs));
+        }
+
         long version = Math.max(replica.clock().wallUs(), replica.version(buffer, entry) + 1);
         if (pendingVersion >= version && pendingKeyHash == EntryFlyweight.keyHash(buffer, entry, 0))
         {

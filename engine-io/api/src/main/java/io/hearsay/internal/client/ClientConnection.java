@@ -114,6 +114,12 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
         return file.id();
     }
 
+    /** Returns true if the engine is known to have the same monotonic clock as this process. */
+    boolean sharesClock()
+    {
+        return handle.local() != null || remoteClock.isShared();
+    }
+
     long nodeId()
     {
         return nodeId;

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /** Implements {@link SharedTable}. */
 public final class ClientTable implements SharedTable
 {
+    /** About 146 years, so that the difference between a deadline and any reading of the clock cannot overflow. */
+    private static final long MAX_TTL_NS = Long.MAX_VALUE / 2;
+
     private final Attachment attachment;
     private final Wait wait;
     private final LongSupplier syncState = () -> state(false);
@@ -97,9 +100,7 @@ public final class ClientTable implements SharedTable
             throw new IllegalArgumentException("The time to live must be positive, but is " + ttlNs + " ns.");
         }
 
-        // The clock is rounded down to milliseconds, and an entry must not expire early.
-        final long deadlineUs = (wait.host().time() + 1) * 1_000 + ttlNs / 1_000;
-        return write(EntryFlyweight.HAS_EXPIRY, deadlineUs, key, keyOffset, keyLength, value, valueOffset, valueLength);
+        return write(EntryFlyweight.HAS_EXPIRY, ttlNs, key, keyOffset, keyLength, value, valueOffset, valueLength);
     }
 
     @Override
@@ -116,7 +117,7 @@ public final class ClientTable implements SharedTable
 
     private long write(
         final int flags,
-        final long deadlineUs,
+        final long ttlNs,
         final DirectBuffer key,
         final int keyOffset,
         final int keyLength,
@@ -130,9 +131,11 @@ public final class ClientTable implements SharedTable
         }
 
         final int valueAt = EntryFlyweight.put(entry, 0, flags, name, key, keyOffset, keyLength);
-        if (deadlineUs > 0)
+        if (ttlNs > 0)
         {
-            EntryFlyweight.expiry(entry, 0, deadlineUs);
+            // The wall clock is rounded down to milliseconds, and an entry must not expire early.
+            EntryFlyweight.expiry(entry, 0, (wait.host().time() + 1) * 1_000 + ttlNs / 1_000);
+            EntryFlyweight.pendingDeadlineNs(entry, 0, wait.host().nanoTime() + Math.min(ttlNs, MAX_TTL_NS));
         }
         entry.putBytes(valueAt, value, valueOffset, valueLength);
         return offer(valueAt + valueLength);
@@ -241,10 +244,14 @@ public final class ClientTable implements SharedTable
             return GossipClient.TABLE_FULL;
         }
 
+        // The client's copies always need the monotonic deadline, but an engine with another clock cannot use it.
+        final long deadlineNs = EntryFlyweight.pendingDeadlineNs(entry, 0);
+        EntryFlyweight.pendingDeadlineNs(entry, 0, connection.sharesClock() ? deadlineNs : 0);
         final long position =
             connection.main.offer(entry, 0, length, BatchFlyweight.TABLE_TOPIC, PublicationDescriptor.RELIABLE);
         if (position > 0)
         {
+            EntryFlyweight.pendingDeadlineNs(entry, 0, deadlineNs);
             pendingWrites.add(entry, length, position);
             if (!isRates)
             {

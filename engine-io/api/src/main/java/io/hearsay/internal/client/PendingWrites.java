@@ -11,7 +11,7 @@ import io.hearsay.internal.core.table.TableReader;
 import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
-import org.agrona.concurrent.EpochClock;
+import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -42,7 +42,7 @@ final class PendingWrites
     private static final int ENTRY_OFFSET = LENGTH_OFFSET + Long.BYTES;
 
     private final LongSupplier appliedPosition;
-    private final EpochClock clock;
+    private final NanoClock clock;
     private final AtomicLongArray newestBySlot = new AtomicLongArray(SLOT_COUNT);
 
     /** Allocated by the first write. A copy that starts near the end extends past the capacity instead of wrapping. */
@@ -59,7 +59,7 @@ final class PendingWrites
      *
      * @param appliedPosition returns the position in the publication ring up to which the engine has applied writes.
      */
-    PendingWrites(final LongSupplier appliedPosition, final EpochClock clock)
+    PendingWrites(final LongSupplier appliedPosition, final NanoClock clock)
     {
         this.clock = clock;
         this.appliedPosition = appliedPosition;
@@ -186,8 +186,8 @@ final class PendingWrites
     /** Returns true if a pending write removes its key, or has expired while it was waiting. */
     boolean isRemoval(final DirectBuffer write, final int entry)
     {
-        return EntryFlyweight.isRemoved(write, entry) ||
-            EntryFlyweight.hasExpiry(write, entry) && EntryFlyweight.expiry(write, entry) <= clock.time() * 1_000;
+        return EntryFlyweight.isRemoved(write, entry) || EntryFlyweight.hasExpiry(write, entry) &&
+            clock.nanoTime() - EntryFlyweight.pendingDeadlineNs(write, entry) >= 0;
     }
 
     private boolean isIntact(final long position)

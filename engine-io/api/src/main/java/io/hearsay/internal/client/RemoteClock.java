@@ -34,6 +34,11 @@ final class RemoteClock implements NanoClock
         }
     }
 
+    boolean isShared()
+    {
+        return offsetNs == 0;
+    }
+
     /** Returns the engine's time, or the earliest possible time until the offset is known. */
     @Override
     public long nanoTime()

@@ -21,6 +21,7 @@ class RemoteClockTest
         clock.synchronize(acceptedNs);
 
         assertEquals(expectedNs, clock.nanoTime());
+        assertEquals(expectedNs == nowNs, clock.isShared());
     }
 
     @Test

@@ -176,6 +176,27 @@ class AttachedTableTest extends PollingFixture
         assertEquals("1", table.get("fixed"));
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {-30, 30})
+    void shouldKeepTimeToLiveOfPendingWriteWhenClockSteps(final int stepSeconds)
+    {
+        final Table<String> table = engine.table(TABLE);
+        host("engine-1").suspend(ofSeconds(1));
+        table.put("lease", "1", ofSeconds(4));
+        table.put("endless", "2", ofSeconds(Long.MAX_VALUE));
+
+        host("engine-1").clock().jumpUs(stepSeconds * 1_000_000L);
+        assertEquals("1", table.get("lease"));
+        simulation.run(ofMillis(3_900));
+        assertEquals("1", table.get("lease"));
+        assertEquals("1", remote.get("lease"));
+        simulation.run(ofMillis(200));
+
+        assertNull(table.get("lease"));
+        assertNull(remote.get("lease"));
+        assertEquals("2", remote.get("endless"));
+    }
+
     @Test
     void shouldReadOwnWritesAndLimitThemWhileReadingLastReplica()
     {
