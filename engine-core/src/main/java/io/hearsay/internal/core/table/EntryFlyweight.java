@@ -144,6 +144,12 @@ public final class EntryFlyweight
         buffer.putLong(offset + COUNTER_OFFSET, counter, BIG_ENDIAN);
     }
 
+    /** Converts the deadline of an expiring entry to another clock. */
+    static void shiftExpiry(final MutableDirectBuffer buffer, final int offset, final long deltaUs)
+    {
+        expiry(buffer, offset, Math.max(0, Math.min(expiry(buffer, offset) + deltaUs, MAX_DURATION_US)));
+    }
+
     /** Returns the monotonic deadline in nanoseconds of an expiring write that has no dot yet, or 0 if it has none. */
     public static long pendingDeadlineNs(final DirectBuffer buffer, final int offset)
     {

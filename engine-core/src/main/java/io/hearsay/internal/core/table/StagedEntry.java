@@ -92,8 +92,7 @@ final class StagedEntry
     {
         if (EntryFlyweight.hasExpiry(buffer, ENTRY))
         {
-            final long timeUs = EntryFlyweight.expiry(buffer, ENTRY) + deltaUs;
-            EntryFlyweight.expiry(buffer, ENTRY, Math.max(0, Math.min(timeUs, EntryFlyweight.MAX_DURATION_US)));
+            EntryFlyweight.shiftExpiry(buffer, ENTRY, deltaUs);
         }
     }
 

@@ -4,6 +4,7 @@ import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.spi.TableMemory;
 import io.hearsay.internal.core.table.EntryOwners.Owner;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 
 import static io.hearsay.internal.core.table.StagedEntry.ENTRY;
@@ -30,6 +31,9 @@ public final class TableReplica
     private final TableStore store;
     private final DisplacedEntries displaced;
     private final EntryOwners owners;
+
+    /** The IDs under which this process has written expiring entries while table time was provisional. */
+    private final LongHashSet provisionalWriters = new LongHashSet();
 
     /** The mark of the latest sync session. A new record has this mark, so that the session does not delete it. */
     private short mark;
@@ -171,10 +175,42 @@ public final class TableReplica
     /** Accepts the wall clock as plausible; see {@link TableClock}. */
     public void confirmClock()
     {
+        final long provisionalUs = clock.nowUs();
         if (clock.confirm())
         {
+            final long jumpUs = clock.nowUs() - provisionalUs;
+            if (!provisionalWriters.isEmpty() && Math.abs(jumpUs) >= TableMaintenance.TICK_US)
+            {
+                shiftProvisionalDeadlines(jumpUs);
+            }
+            publishClock();
             lifetimes.reviewAll();
         }
+    }
+
+    /**
+     * Exempts the entries of this process from a correction of the downtime that preceded them. The scan exceeds the
+     * budget of a cycle, but it follows only a clock step, and at most once.
+     */
+    private void shiftProvisionalDeadlines(final long jumpUs)
+    {
+        if (jumpUs < 0)
+        {
+            publishClock(); // A reader must not compare an earlier deadline with the later time.
+        }
+
+        final SegmentLog log = store.log();
+        for (long position = layout.firstPosition(log.tail()); position < log.head(); position = log.next(position))
+        {
+            final int record = log.recordAt(position);
+            final int entry = TableRecord.entry(record);
+            if (record != TableRecord.NONE && EntryFlyweight.hasExpiry(memory, entry) &&
+                provisionalWriters.contains(EntryFlyweight.writer(memory, entry)))
+            {
+                EntryFlyweight.shiftExpiry(memory, entry, jumpUs);
+            }
+        }
+        onUnjournaledChange();
     }
 
     /** Records that this replica has been compared with that of an established peer. */
@@ -196,6 +232,7 @@ public final class TableReplica
      */
     public MergeResult apply(final DirectBuffer buffer, final int offset, final int length, final long sourceUs)
     {
+        confirmClock(); // A peer's write can precede its first digest.
         final MergeResult result = merge(buffer, offset, length, sourceUs);
         if (!result.isRejected())
         {
@@ -207,6 +244,11 @@ public final class TableReplica
     /** Merges a client's write that this node has just stamped, and adds its dot to the vector. */
     MergeResult applyLocal(final long clientId, final DirectBuffer buffer, final int offset, final int length)
     {
+        if (clock.isProvisional() && EntryFlyweight.hasExpiry(buffer, offset))
+        {
+            provisionalWriters.add(EntryFlyweight.writer(buffer, offset));
+        }
+
         final Owner owner = EntryFlyweight.isEphemeral(buffer, offset) ? owners.findOrAdd(clientId) : null;
         final MergeResult result = shiftAndMerge(buffer, offset, length, clock.nowUs() - clock.wallUs(), owner);
         // No node will ever have a rejected write, so its dot must not remain a hole in the vector either.

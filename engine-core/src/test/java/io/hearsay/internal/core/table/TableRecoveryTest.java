@@ -146,6 +146,28 @@ class TableRecoveryTest
         assertEquals(Map.of("long", "2", "long in journal", "4"), replica.values());
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {-40, 40})
+    void shouldKeepTheTimeToLiveOfNewWritesWhenTheDowntimeIsCorrected(final int skewDays)
+    {
+        replica.restart(3);
+        replica.pass(100 * SECOND_US);
+        peer.pass(100 * SECOND_US);
+        replica.skewUs = skewDays * DAY_US;
+        replica.restore(4);
+        IntStream.range(0, 200).forEach(i -> replica.put("own-" + i, "v".repeat(200), 10 * SECOND_US));
+
+        replica.skewUs = 0;
+        replica.pass(0);
+        replica.receive(peer.put("pushed", "value", 10 * SECOND_US));
+        replica.table.confirmClock();
+
+        replica.run(9 * SECOND_US);
+        assertEquals(201, replica.values().size());
+        replica.run(2 * SECOND_US);
+        assertEquals(0, replica.values().size());
+    }
+
     @Test
     void shouldNotExpireEntriesAfterARestartWithAWrongClock()
     {
