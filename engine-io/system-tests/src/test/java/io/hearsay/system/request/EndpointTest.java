@@ -201,4 +201,28 @@ class EndpointTest extends SimulatedFixture
         assertEquals("engine", get(whileClosing));
         assertFails(NoResponderException.class, unserved);
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotSendRequestsToTheKilledEngine(final boolean isServedByClient)
+    {
+        join("seed");
+        final Path directory = simulation.directory().resolve("shared");
+        final Hearsay engine = join("engine", context -> context.directory(directory));
+        final Hearsay client = create("client", builder -> builder.attach(directory).errorHandler(errors::add)).start();
+        serveName(isServedByClient ? client : engine);
+        final Endpoint<String, String> name = client.endpoint("name");
+        assertEquals("engine", get(name.requestAny("", NEVER)));
+
+        host("engine").kill();
+        await(() -> name.servers().isEmpty(), "the disconnection");
+        final CompletableFuture<String> response = name.requestAny("", Duration.ofSeconds(20));
+        final Hearsay next = create("next", builder -> builder.directory(directory)).start();
+        if (!isServedByClient)
+        {
+            serveName(next);
+        }
+
+        assertEquals("next", get(response));
+    }
 }

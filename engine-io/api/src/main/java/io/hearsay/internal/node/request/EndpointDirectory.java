@@ -128,6 +128,27 @@ public final class EndpointDirectory
             MemberEndpoints.lists(entryOf(member), name.number());
     }
 
+    /** Removes the members that may be this node's previous engine, which cannot execute a request anymore. */
+    List<Member> withoutFormerEngine(final List<Member> present)
+    {
+        final boolean isConnected = client.isConnected();
+        final long nodeId = client.nodeId();
+        for (int i = 0; i < present.size(); i++)
+        {
+            if (present.get(i).nodeId() == nodeId)
+            {
+                if (!isConnected)
+                {
+                    present.remove(i);
+                }
+                return present;
+            }
+        }
+
+        present.clear(); // The list predates the current engine.
+        return present;
+    }
+
     /** Returns false if a member's latest record asks requesters to prefer other servers. */
     boolean isReady(final Member member)
     {

@@ -413,7 +413,7 @@ public final class Requester
      */
     private Member select(final TopicName name, final Set<Member> excluded)
     {
-        final List<Member> candidates = members.present();
+        final List<Member> candidates = directory.withoutFormerEngine(members.present());
         Collections.shuffle(candidates, random);
         final long nowNs = host.nanoTime();
         final Predicate<Member> isPreferred = member ->
