@@ -15,7 +15,10 @@ public interface Change<V>
         /** The entry was added or replaced, existed when the listener was added, or its owner has returned. */
         PUT,
 
-        /** The entry was removed. A listener that has fallen far behind sees this cause for every kind of removal. */
+        /**
+         * The entry was removed. A listener that has missed a removal, because it fell far behind or its engine
+         * restarted, sees {@link #EXPIRED} if the old value's time to live has ended, and otherwise this cause.
+         */
         REMOVED,
 
         /** The entry's time to live has ended. */

@@ -78,8 +78,13 @@ public final class TableReader
     /** Returns true if a deadline has passed, which a paused engine may not have noticed. Any thread may call this. */
     public boolean hasPassed(final long deadlineUs)
     {
-        return deadlineUs != NO_DEADLINE &&
-            deadlineUs <= nanoClock.nanoTime() / 1_000 + memory.getLongVolatile(TableLayout.MONOTONIC_CLOCK_OFFSET);
+        return deadlineUs != NO_DEADLINE && deadlineUs <= nowUs();
+    }
+
+    /** Returns the current table time. */
+    public long nowUs()
+    {
+        return nanoClock.nanoTime() / 1_000 + memory.getLongVolatile(TableLayout.MONOTONIC_CLOCK_OFFSET);
     }
 
     /** Returns true if a valid entry has expired. */

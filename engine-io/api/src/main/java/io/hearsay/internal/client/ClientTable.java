@@ -2,6 +2,7 @@ package io.hearsay.internal.client;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -324,6 +325,23 @@ public final class ClientTable implements SharedTable
         {
             exit(entered, replica);
         }
+    }
+
+    /**
+     * Returns the time on this process's monotonic clock at which a polled value expires, which is far in the future if
+     * it has no time to live. Only {@link ChangeHandler#onPut} may call this method.
+     */
+    public long polledDeadlineNs()
+    {
+        final long remainingNs = changes.deadlineUs() == TableReader.NO_DEADLINE ?
+            MAX_TTL_NS : TimeUnit.MICROSECONDS.toNanos(changes.deadlineUs() - source.nowUs());
+        return wait.host().nanoTime() + Math.min(remainingNs, MAX_TTL_NS);
+    }
+
+    /** Returns true if a result of {@link #polledDeadlineNs()} has passed. */
+    public boolean hasPassed(final long deadlineNs)
+    {
+        return wait.host().nanoTime() - deadlineNs >= 0;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.hearsay.internal.client;
 import io.hearsay.engine.ChangeHandler;
 import io.hearsay.engine.RemovalCause;
 import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.core.table.TableWatcher;
 import org.agrona.DirectBuffer;
 
@@ -10,11 +11,18 @@ import org.agrona.DirectBuffer;
 final class TableChanges implements TableWatcher.Handler
 {
     private ChangeHandler handler;
+    private long deadlineUs;
 
     TableChanges to(final ChangeHandler newHandler)
     {
         handler = newHandler;
         return this;
+    }
+
+    /** Returns the table time at which the latest value expires, or {@link TableReader#NO_DEADLINE}. */
+    long deadlineUs()
+    {
+        return deadlineUs;
     }
 
     private static int keyOffset(final DirectBuffer buffer, final int entry)
@@ -46,6 +54,8 @@ final class TableChanges implements TableWatcher.Handler
         }
         else
         {
+            deadlineUs = EntryFlyweight.hasExpiry(buffer, offset) ?
+                EntryFlyweight.expiry(buffer, offset) : TableReader.NO_DEADLINE;
             deliver(handler, buffer, offset, length);
         }
     }

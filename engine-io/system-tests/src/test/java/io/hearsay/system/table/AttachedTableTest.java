@@ -198,6 +198,22 @@ class AttachedTableTest extends PollingFixture
     }
 
     @Test
+    void shouldTellExpiryFromRemovalAfterEngineRestart()
+    {
+        final Hearsay service = service("service");
+        get(remote.put("short", "1", ofSeconds(1)));
+        get(remote.put("long", "2", ofSeconds(1_000)));
+        recordChanges(service.table(TABLE));
+
+        restartInIsolation(true);
+        remote.remove("long");
+        remote.remove("fixed");
+        recover(service);
+
+        assertChanges("fixed=REMOVED", "long=REMOVED", "short=EXPIRED");
+    }
+
+    @Test
     void shouldReadOwnWritesAndLimitThemWhileReadingLastReplica()
     {
         final SharedTable table = connect().table(TABLE);

@@ -15,7 +15,7 @@ import io.hearsay.Change;
 import io.hearsay.CodecException;
 import io.hearsay.engine.ChangeHandler;
 import io.hearsay.engine.RemovalCause;
-import io.hearsay.engine.SharedTable;
+import io.hearsay.internal.client.ClientTable;
 import io.hearsay.internal.node.callback.Registrations.Registration;
 import io.hearsay.internal.node.message.Encoding;
 import org.agrona.DirectBuffer;
@@ -32,25 +32,33 @@ final class TableSubscription<V> implements ChangeHandler
 
     private final AtomicInteger queuedCount = new AtomicInteger();
     private final Registration registration;
-    private final Supplier<SharedTable> tableFactory;
+    private final Supplier<ClientTable> tableFactory;
     private final Encoding<V> encoding;
     private final Consumer<? super Change<V>> listener;
 
     /** The entries that were missing from the latest snapshot, and whose removal has yet to be delivered. */
-    private final Queue<Map.Entry<String, byte[]>> missing = new ArrayDeque<>();
-    private Map<String, byte[]> delivered = new HashMap<>();
+    private final Queue<Map.Entry<String, Value>> missing = new ArrayDeque<>();
+    private Map<String, Value> delivered = new HashMap<>();
 
     /** The delivered entries that the current snapshot has not contained so far. */
-    private Map<String, byte[]> unconfirmed = new HashMap<>();
+    private Map<String, Value> unconfirmed = new HashMap<>();
 
     /** The keys that are absent for the listener, because their values cannot be decoded. Only its calls use this. */
     private final Set<String> undecodable = new HashSet<>();
-    private SharedTable table;
+    private ClientTable table;
     private boolean isSnapshotComplete;
 
     /** True until the changes that were made during a snapshot have been read. The snapshot may have contained them. */
     private boolean mayRepeat;
     private boolean hasSnapshotEvent;
+
+    private record Value(byte[] bytes, long deadlineNs)
+    {
+        static byte[] bytesOf(final Value value)
+        {
+            return value == null ? null : value.bytes;
+        }
+    }
 
     private record TableChange<V>(String key, V oldValue, V newValue, Cause cause, long writerId)
         implements Change<V>
@@ -59,7 +67,7 @@ final class TableSubscription<V> implements ChangeHandler
 
     TableSubscription(
         final Registration registration,
-        final Supplier<SharedTable> tableFactory,
+        final Supplier<ClientTable> tableFactory,
         final Encoding<V> encoding,
         final Consumer<? super Change<V>> listener)
     {
@@ -79,8 +87,10 @@ final class TableSubscription<V> implements ChangeHandler
         int count = 0;
         for (; count < limit && !missing.isEmpty(); count++)
         {
-            final Map.Entry<String, byte[]> entry = missing.remove();
-            submitChange(entry.getKey(), entry.getValue(), null, Change.Cause.REMOVED, 0);
+            final Map.Entry<String, Value> entry = missing.remove();
+            final Value value = entry.getValue();
+            final Change.Cause cause = table.hasPassed(value.deadlineNs) ? Change.Cause.EXPIRED : Change.Cause.REMOVED;
+            submitChange(entry.getKey(), value.bytes, null, cause, 0);
         }
         if (count == 0 && isSnapshotComplete)
         {
@@ -115,8 +125,8 @@ final class TableSubscription<V> implements ChangeHandler
     {
         final String key = buffer.getStringWithoutLengthUtf8(keyOffset, keyLength);
         final byte[] value = Encoding.copy(buffer, valueOffset, valueLength);
-        final byte[] beforeSnapshot = unconfirmed.remove(key);
-        final byte[] replaced = delivered.put(key, value);
+        final byte[] beforeSnapshot = Value.bytesOf(unconfirmed.remove(key));
+        final byte[] replaced = Value.bytesOf(delivered.put(key, new Value(value, table.polledDeadlineNs())));
         if (!Arrays.equals(value, beforeSnapshot) && !(mayRepeat && Arrays.equals(value, replaced)))
         {
             submitChange(key, replaced == null ? beforeSnapshot : replaced, value, Change.Cause.PUT, writerId);
@@ -127,7 +137,7 @@ final class TableSubscription<V> implements ChangeHandler
     public void onRemove(final DirectBuffer buffer, final int keyOffset, final int keyLength, final RemovalCause cause)
     {
         final String key = buffer.getStringWithoutLengthUtf8(keyOffset, keyLength);
-        final byte[] removed = delivered.remove(key);
+        final byte[] removed = Value.bytesOf(delivered.remove(key));
         if (removed != null)
         {
             submitChange(key, removed, null, switch (cause)

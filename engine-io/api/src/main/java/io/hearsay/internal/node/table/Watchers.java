@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 import io.hearsay.Change;
 import io.hearsay.Subscription;
-import io.hearsay.engine.SharedTable;
+import io.hearsay.internal.client.ClientTable;
 import io.hearsay.internal.node.callback.Registrations;
 import io.hearsay.internal.node.callback.Registrations.Registration;
 import io.hearsay.internal.node.message.Encoding;
@@ -31,7 +31,7 @@ public final class Watchers
 
     <V> Subscription watch(
         final String name,
-        final Supplier<SharedTable> table,
+        final Supplier<ClientTable> table,
         final Encoding<V> encoding,
         final Executor executor,
         final Consumer<? super Change<V>> listener)
