@@ -198,7 +198,7 @@ class AttachedTableTest extends PollingFixture
     }
 
     @Test
-    void shouldTellExpiryFromRemovalAfterEngineRestart()
+    void shouldDistinguishExpiryFromRemovalAfterEngineRestart()
     {
         final Hearsay service = service("service");
         get(remote.put("short", "1", ofSeconds(1)));
