@@ -44,6 +44,7 @@ final class LagLimit
     private long runningNs;
     /** The count at the latest update, which omits the members that have returned since. */
     private int laggingCount;
+    private Peer slowestRequired;
     private boolean hasLag;
 
     LagLimit(final Env env, final BroadcastStream stream, final LogBudget budget)
@@ -74,6 +75,15 @@ final class LagLimit
     boolean mayDropMember()
     {
         return laggingCount < maxLaggingCount();
+    }
+
+    /**
+     * Returns the slowest member that would remain after as many as possible have been left behind. Returns null if no
+     * further member may be left behind, or if a whole minority may, because the pushes already wait for the majority.
+     */
+    Peer slowestRequired()
+    {
+        return slowestRequired;
     }
 
     /** Returns true while {@link #update()} has to be called even if the stream is drained. */
@@ -107,6 +117,7 @@ final class LagLimit
         final long count = counts.lowestIgnoring(minority());
         // The members of a busy network differ by more than those of an idle one.
         final long spreadNs = 2 * majorityLag.update(count, stream.origin().sendWindow().sent(), runningNs);
+        slowestRequired = mayDropMember() && maxLaggingCount() < minority() ? findSlowestRequired() : null;
         hasLag = false;
         for (int i = 0; i < members.size(); i++)
         {
@@ -117,6 +128,30 @@ final class LagLimit
             updateSync(member, progress, position);
             hasLag |= !progress.isInSync() || progress.position() < position || progress.received() < count;
         }
+    }
+
+    private Peer findSlowestRequired()
+    {
+        final ArrayList<Peer> members = stream.members();
+        positions.clear();
+        for (int i = 0; i < members.size(); i++)
+        {
+            positions.add(rankOf(members.get(i)));
+        }
+
+        final long rank = positions.lowestIgnoring(maxLaggingCount());
+        int index = 0;
+        while (rankOf(members.get(index)) != rank)
+        {
+            index++;
+        }
+        return members.get(index);
+    }
+
+    /** Orders the members by their positions, after those that are already lagging. */
+    private static long rankOf(final Peer member)
+    {
+        return member.broadcastProgress().isLagging() ? -1 : member.broadcastProgress().position();
     }
 
     private void updateSync(final Peer member, final PeerProgress progress, final long reference)
@@ -154,7 +189,7 @@ final class LagLimit
 
     private boolean mayDrop(final PeerProgress candidate)
     {
-        if (!mayDropMember())
+        if (!mayDropMember() || slowestRequired != null && candidate.position() >= rankOf(slowestRequired))
         {
             return false;
         }

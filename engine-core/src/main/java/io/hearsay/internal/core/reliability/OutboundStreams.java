@@ -51,6 +51,9 @@ public final class OutboundStreams implements PeerHandler
     private final ArrayList<OutboundStream> streams = new ArrayList<>();
     private final ArrayList<PointToPointStream> unused = new ArrayList<>();
 
+    /** The position of {@link LagLimit#slowestRequired()} at the previous update. */
+    private long requiredPosition;
+
     public OutboundStreams(
         final Env env,
         final LocalNode localNode,
@@ -271,16 +274,40 @@ public final class OutboundStreams implements PeerHandler
         lagLimit.update();
         final SendWindow window = broadcast.origin().sendWindow();
         final long before = window.retainedFootprint();
+        final long releasedBefore = window.released();
         final int work = broadcast.update();
         final long retained = window.retainedFootprint();
-        final Peer slowest = broadcast.slowest();
-        final boolean isLimited = slowest != null && !broadcast.isSilent(slowest) && !broadcast.retainsAll() &&
-            !lagLimit.mayDropMember() && !isClosing();
-        final long held = isLimited ? heldLength(slowest.broadcastProgress(), retained) : 0;
-        store.budget().limitBacklog(
-            backlogLimit.update(isLimited ? slowest : null, retained, held, before - retained, clock.nowNs()));
+        final Peer required = lagLimit.slowestRequired();
+        store.budget().limitBacklog(required != null ? updateLimitOfRequired(required, before, releasedBefore) :
+            updateLimit(lagLimit.mayDropMember() ? null : broadcast.slowest(), retained, before - retained));
         broadcast.onUpdated();
         return work;
+    }
+
+    /**
+     * Limits only the backlog of a member that must remain, so that slower members can exceed <code>maxLag</code>. Its
+     * backlog and its progress are estimated from the mean footprint of the messages that were retained.
+     */
+    private long updateLimitOfRequired(final Peer member, final long retainedBefore, final long releasedBefore)
+    {
+        final long highest = broadcast.origin().window.highest();
+        final double meanFootprint = (double)retainedBefore / Math.max(1, highest - releasedBefore);
+        final long position = member.broadcastProgress().position();
+        final long fetched = (long)(meanFootprint * Math.max(0, position - Math.max(releasedBefore, requiredPosition)));
+        requiredPosition = position;
+
+        final long retained = broadcast.origin().sendWindow().retainedFootprint();
+        final long backlog = Math.min(retained, (long)(meanFootprint * (highest - position)));
+        final long limit = updateLimit(member, backlog, fetched);
+        return limit == Long.MAX_VALUE ? limit : limit + retained - backlog;
+    }
+
+    private long updateLimit(final Peer member, final long backlog, final long released)
+    {
+        final boolean isLimited =
+            member != null && !broadcast.isSilent(member) && !broadcast.retainsAll() && !isClosing();
+        final long held = isLimited ? heldLength(member.broadcastProgress(), backlog) : 0;
+        return backlogLimit.update(isLimited ? member : null, backlog, held, released, clock.nowNs());
     }
 
     /** Estimates the retained bytes that a member has received after a lost push, and so does not have to fetch. */

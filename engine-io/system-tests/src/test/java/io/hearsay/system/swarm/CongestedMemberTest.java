@@ -55,6 +55,25 @@ class CongestedMemberTest
         }).assertNoViolations();
     }
 
+    /** Only one of the two slow members may be left behind, which must be the slower one. */
+    @ParameterizedTest
+    @CsvSource({"1000, 4, 4", "3000, 1, 2"})
+    void shouldKeepTheBacklogOfARequiredMemberShortWithMaxLag(
+        final int maxLagMs, final int firstMegabits, final int secondMegabits)
+    {
+        Outcome.of("required member", 1, cluster ->
+        {
+            cluster.maxLag(ofMillis(maxLagMs));
+            cluster.minMembers(4).useSmallProbes().start(5);
+            Traffic.small(cluster, ofMillis(200));
+            Traffic.bulk(cluster, 0, 2_000_000, 5_000);
+            cluster.run(ofMillis(500));
+            cluster.network().limitBandwidth(2, new LinkRate(firstMegabits * 1_000_000, 50_000), ofSeconds(12));
+            cluster.network().limitBandwidth(3, new LinkRate(secondMegabits * 1_000_000, 50_000), ofSeconds(12));
+            cluster.run(ofSeconds(12));
+        }).assertNoViolations();
+    }
+
     /** The queue raises the RTT to 2 s, which must look like neither an outage nor a member without progress. */
     @Tag("long")
     @ParameterizedTest
