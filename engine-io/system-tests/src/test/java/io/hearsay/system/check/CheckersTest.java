@@ -336,6 +336,22 @@ class CheckersTest
         assertEquals(isAllowed, !brokenRules().contains(Rule.NEEDLESS_GAP));
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, false", "1, true", "2, false"})
+    void shouldAcceptWaitForOnlyOneLargeMessageBesideStarvedMember(final int largeCount, final boolean isAllowed)
+    {
+        final Operation small = publish();
+        fault(Fault.Kind.SLOW_CPU, addMember(), 4);
+        for (int i = 1; i <= largeCount; i++)
+        {
+            final Operation large = history.begin(a, Operation.Type.PUBLISH, Subscriber.BULK, 100_000, nowNs);
+            b.listener().add(new Subscriber.Delivery(nowNs + i * 4 * SECOND_NS / largeCount, large, A, true));
+        }
+        b.listener().add(new Subscriber.Delivery(nowNs + 4 * SECOND_NS, small, A, true));
+
+        assertEquals(isAllowed, !brokenRules().contains(Rule.SLOW_DELIVERY));
+    }
+
     private NodeHistory addMember()
     {
         a.listener().add(new Subscriber.MemberChange(0, Member.Event.JOINED, 3));

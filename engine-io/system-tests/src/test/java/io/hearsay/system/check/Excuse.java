@@ -128,6 +128,7 @@ public enum Excuse
     DELAY_ID_CHANGED,
     DELAY_SLOW_RECEIVER_WITH_MAX_LAG,
     DELAY_UNTIL_MAX_LAG,
+    DELAY_BEHIND_LARGE_MESSAGE,
 
     // A delivery was delayed beside a paused or crashed minority.
     STALL_LOG_FULL,

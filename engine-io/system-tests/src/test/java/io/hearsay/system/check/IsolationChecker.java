@@ -15,6 +15,8 @@ record IsolationChecker(History history, Consumer<Violation> report)
 {
     private static final long LIMIT_NS = Timeouts.SECOND_NS;
     private static final long DISK_TIMEOUT_NS = 3 * Timeouts.SECOND_NS;
+    /** The listeners of two topics run concurrently, so the later message can reach its listener first. */
+    private static final long LISTENER_SKEW_NS = Timeouts.SECOND_NS / 100;
 
     void check()
     {
@@ -44,6 +46,7 @@ record IsolationChecker(History history, Consumer<Violation> report)
                 history.faults.limitsThroughput(fault -> fault.affects(sender, node), period) &&
                 (period.lengthNs() <= history.maxLagNs() || history.lag().mayBeOutOfSync(sender, node, period)))
             .addFallback(Excuse.DELAY_LOG_FULL_BELOW_MINIMUM_MTU, () -> fillsLogBelowMinimumMtu(sender, period))
+            .addFallback(Excuse.DELAY_BEHIND_LARGE_MESSAGE, () -> followsLargeMessage(sender, node, period))
             .addFallback(Excuse.DELAY_LOCAL_DELIVERY_WHILE_ISOLATED, () ->
                 node == sender && hasBacklogWhileIsolated(sender, period))
             .accept())
@@ -147,6 +150,24 @@ record IsolationChecker(History history, Consumer<Violation> report)
             history.faults.limitsThroughput(fault -> true, period) &&
             history.load().backlogs(period).findAny().isPresent() &&
             (period.equals(operation.period()) || history.load().mayEvict(operation.node(), period.extend(limitNs, 0)));
+    }
+
+    /** Flows take turns with whole messages, so one large message may precede at the pace of a starved member. */
+    private boolean followsLargeMessage(final NodeHistory sender, final NodeHistory node, final Interval period)
+    {
+        long previousNs = period.startNs();
+        long longestNs = 0;
+        for (final Subscriber.Delivery delivery : node.listener().events(Subscriber.Delivery.class))
+        {
+            final Operation other = delivery.message();
+            if (other != null && other.node() == sender && other.length() > Load.BACKLOG_LENGTH &&
+                delivery.timeNs() > previousNs && delivery.timeNs() <= period.endNs() + LISTENER_SKEW_NS)
+            {
+                longestNs = Math.max(longestNs, delivery.timeNs() - previousNs);
+                previousNs = delivery.timeNs();
+            }
+        }
+        return period.lengthNs() - longestNs <= LIMIT_NS && history.faults.any(Fault.Kind.SLOW_CPU, period);
     }
 
     /** While no member responds, the backlog of one flow stops all broadcasts, which includes their local delivery. */

@@ -59,6 +59,8 @@ class SwarmTest
         "951092, an entry expired early because the clock of its unknown writer was behind",
         "1070325, the checker expected timely expiry although the clock stepped back during a restart",
         "1130972, an expired entry was read because the clock stepped back while the engine was paused",
+        "1170103, maxLag lifted the backlog limit of a slow member that minMembers required",
+        "1170179, the checker rejected the wait for one large message beside a starved member",
         "1140951, a clock step extended the time to live of a write that was waiting for the engine",
         "1040130, an expired entry appeared because the clock of a former node ID was removed",
         "720467, six lost probes suspended a healthy member",
