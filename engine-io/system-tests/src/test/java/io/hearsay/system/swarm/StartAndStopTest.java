@@ -308,6 +308,28 @@ class StartAndStopTest
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldConfirmAloneAfterWaitingForTheJournalBeyondTheDeliveryTimeout(final boolean isPaused)
+    {
+        verify(cluster ->
+        {
+            cluster.option("deliveryTimeout", isPaused ? "10s" : "1s").useJournal(0).start(1);
+            cluster.hangDisk(0, ofSeconds(2));
+            for (int i = 0; i < 3; i++)
+            {
+                cluster.node(0).publish(1, 100);
+                cluster.run(ofMillis(100));
+            }
+            if (isPaused)
+            {
+                cluster.pause(0, ofSeconds(12));
+            }
+            cluster.run(ofSeconds(15));
+            assertEquals(0, GossipEngine.of(cluster.node(0).hearsay()).counter("delivery-timeouts"));
+        });
+    }
+
     @Test
     void shouldNotRepeatMessagesThatTheJournalWasSkippingAtClose()
     {
