@@ -7,9 +7,10 @@ public enum ReceiptFailure
     NO_MEMBER("no other member was reachable. Check that the other members are running and reachable"),
     TIMEOUT("member %s did not acknowledge the message in time. Check its load and its network connection"),
     LOSS("member %s has lost this message or one that was pending with it. Its log has the gap"),
-    TABLE_REFUSED("member %s could not store this table write or one that was pending with it. Its log has the " +
-        "reason. If its table is full, remove entries or increase hearsay.tableLength. If it has a " +
-        "hearsay.authorizationFile, check that the file lets this node write tables"),
+    TABLE_REFUSED("member %s could not store this table write or one that was pending with it. If its log " +
+        "reports a full table, remove entries or increase hearsay.tableLength. If it has a " +
+        "hearsay.authorizationFile, check that the file lets this node write tables. An expiring write also fails " +
+        "if the member has not heard from this node yet and their clocks seem to differ; retry it"),
     INVALID("the local engine rejected this message or table write, or one next to it. The error log has the reason"),
     ID_CHANGED("this node changed its ID while the message was pending"),
     TOO_MANY_WRITERS("the tables contain values from 32768 node IDs, which is the limit. Remove or rewrite the keys " +

@@ -154,7 +154,9 @@ record ClientChecker(History history, ClientHistory client, Consumer<Violation> 
         // A client that reattaches reports a graceful restart only as a gap.
         final boolean isLoss = client.mode() == Mode.DEFAULT ? engine.endNs() != History.NEVER :
             client.mode() != Mode.EMBEDDED && !engine.isRunning() && engine.killedNs() == engine.stopNs();
-        if (!isLoss || !client.isAvailableAt(engine.stopNs()))
+        final boolean hasAttached = client.events(Kind.AVAILABLE).anyMatch(event ->
+            engine.startNs() <= event.timeNs() && event.timeNs() <= engine.stopNs());
+        if (!isLoss || !hasAttached || !client.isAvailableAt(engine.stopNs()))
         {
             return;
         }

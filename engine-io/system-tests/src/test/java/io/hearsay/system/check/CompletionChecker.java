@@ -200,7 +200,20 @@ record CompletionChecker(History history, Consumer<Violation> report)
             .addFallback(Excuse.RECEIPT_PENDING_WITH_LOSS, () -> wasPendingWithLoss(operation))
             .addFallback(Excuse.RECEIPT_FAILED_WITH_OLDER, () -> failedWithOlder(operation))
             .addFallback(Excuse.RECEIPT_FAILED_WITH_EXPIRED, () -> failedWithExpired(operation))
+            .addFallback(Excuse.RECEIPT_CLOCK_UNKNOWN, () -> precedesContactWithSkewedMember(operation))
             .accept();
+    }
+
+    /** A member cannot convert a deadline until it has heard from the writer, unless their clocks agree. */
+    private boolean precedesContactWithSkewedMember(final Operation write)
+    {
+        final NodeHistory node = write.node();
+        return write.type() == Operation.Type.PUT_EXPIRING && write.failure().contains("could not store") &&
+            history.nodes.stream()
+                .filter(member -> write.failure().contains("member " + member + " "))
+                .filter(member -> write.startNs() - Math.max(node.startNs(), member.startNs()) < Timeouts.PEER_NS)
+                .anyMatch(member -> history.faults.during(EnumSet.of(Fault.Kind.WRONG_CLOCK), write.period())
+                    .anyMatch(fault -> fault.affects(node, member) && Math.abs(fault.amountNs()) > Timeouts.SECOND_NS));
     }
 
     /** Pending receipts can share an outcome, so a message that has a reason to fail also fails the next few. */

@@ -101,6 +101,7 @@ public enum Excuse
     RECEIPT_PENDING_WITH_LOSS,
     RECEIPT_FAILED_WITH_EXPIRED,
     RECEIPT_FAILED_WITH_OLDER,
+    RECEIPT_CLOCK_UNKNOWN,
 
     // A receipt succeeded without a listed member.
     UNCOVERED_MEMBER_CATCHING_UP,
