@@ -138,6 +138,7 @@ public enum Excuse
 
     // A node became RUNNING without a value, or served a request before.
     READY_SERVER_UNKNOWN_AT_CLOSE,
+    READY_REQUESTER_DEGRADED_BY_DISK,
     READY_TABLE_FULL,
     READY_SOURCES_FAILED,
     READY_SUCCESSOR_CRASHED,

@@ -25,13 +25,15 @@ record ReadinessChecker(History history, Consumer<Violation> report)
                 report.accept(new Violation(Rule.NEVER_READY, node, null, "was never RUNNING"));
             }
         }
-        // The requester serves the endpoint too, so it knows a RUNNING server until it closes.
+        // The requester serves the endpoint too, so it knows a RUNNING server unless it closes or is DEGRADED.
         history.operations.stream()
             .filter(request -> request.isForAnyServer() && request.server() != null)
             .filter(request -> request.node().readyNs() <= request.startNs() &&
             request.server().readyNs() - Timeouts.TOLERANCE_NS - history.schedulingDelayNs() > request.endNs())
             .filter(request -> !history.excuses()
                 .add(Excuse.READY_SERVER_UNKNOWN_AT_CLOSE, request.node().stopNs() <= request.endNs())
+                .add(Excuse.READY_REQUESTER_DEGRADED_BY_DISK,
+                    history.faults.has(request.node(), Fault.DISK_FAULTS, Interval.at(request.startNs())))
                 .accept())
             .forEach(request -> report.accept(new Violation(
                 Rule.SERVED_BEFORE_READY, request.server(), request, "was sent to a member that was not RUNNING")));
