@@ -34,7 +34,13 @@ final class Lag
     /** Returns the number of members that a publisher may ignore: a minority that leaves <code>minMembers</code>. */
     int maxOutOfSync(final NodeHistory publisher, final Interval period)
     {
-        final int count = history.membersOf(publisher, period.extend(0, Timeouts.EVENT_DELAY_NS)).size();
+        return maxOutOfSync(publisher, period, 0);
+    }
+
+    private int maxOutOfSync(final NodeHistory publisher, final Interval period, final int unlistedCount)
+    {
+        final int count =
+            unlistedCount + history.membersOf(publisher, period.extend(0, Timeouts.EVENT_DELAY_NS)).size();
         return Math.min(count / 2, count + 1 - history.minMembers());
     }
 
@@ -68,10 +74,13 @@ final class Lag
     private Stream<Interval> episodes(
         final NodeHistory publisher, final NodeHistory member, final long lagNs, final Interval period)
     {
+        // The engine also counts a peer that crashes before its record arrives, which the application never lists.
+        final int unlistedCount = member.killedNs() != History.NEVER && publisher.presenceOf(member).isEmpty() ? 1 : 0;
         return maxLagNs == 0 || publisher == member || !period.overlaps(publisher.startNs(), publisher.endNs()) ?
             Stream.empty() :
             episodes.computeIfAbsent(List.of(publisher, member, lagNs), key -> findEpisodes(publisher, member, lagNs))
-                .stream().filter(episode -> episode.overlaps(period) && maxOutOfSync(publisher, period) > 0);
+                .stream()
+                .filter(episode -> episode.overlaps(period) && maxOutOfSync(publisher, period, unlistedCount) > 0);
     }
 
     /** An episode ends when the lag has been below a quarter of <code>maxLag</code> for <code>maxLag</code>. */

@@ -65,6 +65,7 @@ class SwarmTest
         "1170420, the checker rejected the refusal of an expiring write from an unknown clock",
         "1170460, the checker expected a client to report the crash of an engine to which it had never attached",
         "1170813, the checker counted a requester with a full disk as a RUNNING server",
+        "1170876, the checker did not count a lagging member that crashed before it was listed",
         "1140951, a clock step extended the time to live of a write that was waiting for the engine",
         "1040130, an expired entry appeared because the clock of a former node ID was removed",
         "720467, six lost probes suspended a healthy member",
