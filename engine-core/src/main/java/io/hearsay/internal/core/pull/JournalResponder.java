@@ -28,6 +28,9 @@ final class JournalResponder implements MessageJournal.ReadHandler
 {
     static final int NONE = -1;
 
+    /** The limit leaves send capacity for requests that are served from the log. */
+    static final int MAX_PACKETS_PER_CYCLE = 8;
+
     /**
      * The maximum number of pending journal reads, which must be a power of two. Each read fetches messages for a
      * response to a peer. A read stays pending even if its response is canceled, so there can be more reads than
@@ -93,11 +96,16 @@ final class JournalResponder implements MessageJournal.ReadHandler
     }
 
     /**
-     * Starts reading messages from the journal to serve a peer's pull request. The response to the peer pauses until
-     * the messages have been read. If the journal is too busy, this node tries again later.
+     * Starts reading messages from the journal to serve a peer's pull request. If a read for that peer is in
+     * progress or the journal is too busy, the messages remain requested.
      */
     void startRead(final PendingResponse response, final long origin, final long first, final long endOfStored)
     {
+        if (response.isReading())
+        {
+            return;
+        }
+
         final long last = Math.min(endOfStored, first + response.readLimit - 1);
         if (isStalled && clock.nowNs() - triedNs < READ_TIMEOUT_NS)
         {
@@ -169,7 +177,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
      */
     void abandon(final PendingResponse response)
     {
-        if (response.readToken != NONE)
+        if (response.isReading())
         {
             reads[slotOf(response.readToken)].response = null;
             response.readToken = NONE;
@@ -191,7 +199,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
      * Sends messages that were read from the journal to the peers that requested them. Returns the number of datagrams
      * sent.
      */
-    int onCycle(final int maxPackets)
+    int onCycle()
     {
         if (completedToken == nextToken - 1)
         {
@@ -205,7 +213,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
             return 0;
         }
 
-        packetsLeft = maxPackets;
+        packetsLeft = MAX_PACKETS_PER_CYCLE;
         inPacket = null;
         journal.poll(this, MAX_POLLED_PER_CYCLE);
         flush();
@@ -214,7 +222,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
             isStalled = true;
             expireFirst();
         }
-        return maxPackets - packetsLeft;
+        return MAX_PACKETS_PER_CYCLE - packetsLeft;
     }
 
     private boolean isStalledSince(final long fromNs)
@@ -372,7 +380,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
             read.response.peer.path().onResponseWaiting(clock.nowNs());
             return false;
         }
-        if (packetsLeft == 0 || !sender.isReady(clock.nowNs()))
+        if (packetsLeft == 0 || read.response.readCredit == 0 || !sender.isReady(clock.nowNs()))
         {
             return false;
         }
@@ -387,6 +395,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
         if (inPacket != null && writer.length() > 0)
         {
             writer.sendTo(inPacket.response.peer);
+            inPacket.response.readCredit--;
             packetsLeft--;
         }
         inPacket = null;

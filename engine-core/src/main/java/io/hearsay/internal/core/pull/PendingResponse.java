@@ -24,6 +24,12 @@ final class PendingResponse
     /** The maximum number of messages in the next journal read. */
     long readLimit;
 
+    /**
+     * The number of packets that the journal read may send before the other streams get their turn, as in deficit round
+     * robin (Shreedhar and Varghese, 1995).
+     */
+    int readCredit;
+
     /** True if the journal was too busy to start a read, which has to be retried. */
     boolean isRejected;
     long rejectedNs;
@@ -33,6 +39,9 @@ final class PendingResponse
     private final long[] lasts = new long[MAX_RANGES];
     private int count;
     private long servedId;
+
+    /** The stream that was last served during a journal read. It does not affect which stream is read next. */
+    private long interleavedId;
 
     /** The stream whose status the peer is sent after the messages, and its lowest unavailable sequence number or 0. */
     private long missingId;
@@ -97,16 +106,40 @@ final class PendingResponse
         }
     }
 
-    /** Selects the next stream in round-robin order and returns its ID. There must be at least one range. */
-    long nextStream()
+    boolean isReading()
+    {
+        return readToken != JournalResponder.NONE;
+    }
+
+    /** Returns the index of the lowest range of the next stream in round-robin order. There must be a range. */
+    int nextStream()
+    {
+        return streamAfter(isReading() ? interleavedId : servedId);
+    }
+
+    /** Returns the index of the lowest range of the stream that follows another in cyclic order. */
+    int streamAfter(final long id)
     {
         int at = 0;
-        while (at < count && ids[at] <= servedId)
+        while (at < count && ids[at] <= id)
         {
             at++;
         }
-        servedId = ids[at < count ? at : 0];
-        return servedId;
+        return at < count ? at : 0;
+    }
+
+    /** Records that a stream takes its turn. */
+    void onTurn(final long id)
+    {
+        if (isReading())
+        {
+            interleavedId = id;
+        }
+        else
+        {
+            servedId = id;
+        }
+        readCredit = Math.min(JournalResponder.MAX_PACKETS_PER_CYCLE, readCredit + 1);
     }
 
     /** Returns the index of a stream's lowest range, or -1 if the stream has no range. */
@@ -114,6 +147,11 @@ final class PendingResponse
     {
         final int at = indexFrom(id, 0);
         return at < count && ids[at] == id ? at : -1;
+    }
+
+    long id(final int index)
+    {
+        return ids[index];
     }
 
     long first(final int index)

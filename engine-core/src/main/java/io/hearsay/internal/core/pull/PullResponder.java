@@ -27,17 +27,15 @@ import org.agrona.DirectBuffer;
  * Responses obey the congestion window and the receive window of the path, like pushes. If some messages are
  * unavailable, the response ends with the stream's status.
  * <p>
- * Peers are served round-robin, one packet at a time. At most {@link #MAX_RESPONSES} responses can be in progress. At
- * that limit, the response that has sent the most data is canceled, starting with peers that discovery does not list.
+ * Peers, and the streams of each peer, are served round-robin, one packet at a time. Messages in the log do not wait
+ * for a journal read of another stream.
+ * <p>
+ * At most {@link #MAX_RESPONSES} responses can be in progress. At that limit, the response that has sent the most data
+ * is canceled, starting with peers that discovery does not list.
  */
 public final class PullResponder
 {
     private static final int MAX_RESPONSES = 64;
-    /**
-     * The maximum number of datagrams per duty cycle that serve peers' requests from the on-disk journal. The limit
-     * leaves send capacity for requests that are served from the in-memory log.
-     */
-    private static final int MAX_STORED_PACKETS_PER_CYCLE = 8;
 
     private final WorkBudget budget;
     private final CycleClock clock;
@@ -123,7 +121,7 @@ public final class PullResponder
 
     public int onCycle()
     {
-        int work = journalResponder.onCycle(MAX_STORED_PACKETS_PER_CYCLE);
+        int work = journalResponder.onCycle();
         budget.beginStep();
         for (int idleCount = 0; idleCount < openCount && budget.hasRemaining() && sender.isReady(clock.nowNs());)
         {
@@ -158,10 +156,11 @@ public final class PullResponder
             close(response);
             return true;
         }
-        // Point-to-point messages are always in the log, and must not wait for a disk or for reads for other peers.
-        final boolean isReading = response.readToken != JournalResponder.NONE;
-        if (isReading && response.lowest(peer.id()) < 0)
+        final boolean isStatusDue = response.hasMissing() && response.lowest(response.missingId()) < 0;
+        final int range = nextServableRange(response);
+        if (range < 0 && !isStatusDue)
         {
+            response.readCredit = JournalResponder.MAX_PACKETS_PER_CYCLE;
             return false;
         }
         if (!responseWriter.canSend(peer))
@@ -169,14 +168,15 @@ public final class PullResponder
             peer.path().onResponseWaiting(clock.nowNs());
             return false;
         }
-        if (response.hasMissing() && response.lowest(response.missingId()) < 0)
+        if (isStatusDue)
         {
             final long id = response.missingId();
             final long from = response.pollMissing(id);
             sendStatus(peer, originOf(peer, id), from);
             return true;
         }
-        final long id = isReading ? peer.id() : response.nextStream();
+        final long id = response.id(range);
+        response.onTurn(id);
         final Origin origin = originOf(peer, id);
         responseWriter.begin(peer);
         final long last = assemble(response, id, origin);
@@ -195,6 +195,34 @@ public final class PullResponder
             }
         }
         return !response.isRejected;
+    }
+
+    /** Returns the lowest range of the next stream that need not wait for a journal read, or -1 if there is none. */
+    private int nextServableRange(final PendingResponse response)
+    {
+        if (response.isEmpty())
+        {
+            return -1;
+        }
+
+        final int start = response.nextStream();
+        int range = start;
+        while (response.isReading() && startsInJournal(response, range))
+        {
+            range = response.streamAfter(response.id(range));
+            if (range == start)
+            {
+                return -1;
+            }
+        }
+        return range;
+    }
+
+    private boolean startsInJournal(final PendingResponse response, final int range)
+    {
+        final Origin origin = originOf(response.peer, response.id(range));
+        final long first = response.first(range);
+        return origin != null && retainedRanges.endOfStored(origin, first, first) == first;
     }
 
     /**

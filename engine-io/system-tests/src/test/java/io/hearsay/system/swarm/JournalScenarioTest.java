@@ -10,6 +10,7 @@ import io.hearsay.Hearsay;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.sim.Simulation;
+import io.hearsay.internal.simnet.LinkRate;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.system.check.Operation;
 import io.hearsay.system.check.Subscriber;
@@ -99,6 +100,62 @@ class JournalScenarioTest
 
             assertReceives(cluster, cluster.node(2), BACKLOG);
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {0, 0.02})
+    void shouldConfirmNewMessagesWhileServingTheJournal(final double loss)
+    {
+        verify(1, cluster ->
+        {
+            beginSlowCatchUp(cluster, SimulatedLink.LAN.withLoss(loss));
+
+            cluster.node(0).publish(1, 80_000); // This message exceeds the window, so the member has to pull.
+            for (int i = 0; i < 50; i++)
+            {
+                cluster.node(0).publish(1, LENGTH);
+                cluster.run(ofMillis(10));
+            }
+            awaitReceipts(cluster);
+
+            assertTrue(received(cluster.node(2)) < 2 * BACKLOG, "The receipts waited for the backlog");
+            assertReceives(cluster, cluster.node(2), 4 * BACKLOG);
+        });
+    }
+
+    @Test
+    void shouldServeEveryJournaledStreamWhilePublishingAtFullSpeed()
+    {
+        verify(1, cluster ->
+        {
+            beginSlowCatchUp(cluster, SimulatedLink.LAN);
+
+            cluster.node(0).publishBulk(2 * BACKLOG, LENGTH);
+            awaitReceipts(cluster);
+
+            for (final int slot : new int[]{1, 3})
+            {
+                final long count = cluster.node(2).node().listener().events(Subscriber.Delivery.class).stream()
+                    .filter(delivery -> delivery.message().node() == cluster.node(slot).node()).count();
+                assertTrue(count > BACKLOG / 2, "Only " + count + " messages of slot " + slot + " have arrived");
+            }
+            assertReceives(cluster, cluster.node(2), 6 * BACKLOG);
+        });
+    }
+
+    /** Lets node 2 fetch the streams of two crashed publishers from the journal of node 0, over a slow link. */
+    private static void beginSlowCatchUp(final Cluster cluster, final SimulatedLink link)
+    {
+        cluster.useJournals(1).start(5).network().link(link);
+        final Runnable heal = cluster.network().isolate(2);
+        publish(cluster, 1, 2 * BACKLOG);
+        publish(cluster, 3, 2 * BACKLOG);
+        cluster.kill(1);
+        cluster.kill(3);
+        cluster.run(ofSeconds(6));
+        cluster.network().limitBandwidth(2, new LinkRate(4_000_000, 64 * 1024), ofSeconds(12));
+        heal.run();
+        assertTrue(cluster.runUntil(() -> received(cluster.node(2)) > 100));
     }
 
     @Test
