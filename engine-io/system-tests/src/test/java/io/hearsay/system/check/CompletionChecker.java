@@ -204,7 +204,7 @@ record CompletionChecker(History history, Consumer<Violation> report)
             .accept();
     }
 
-    /** A member cannot convert a deadline until it has heard from the writer, unless their clocks agree. */
+    /** A member cannot convert a deadline until it has received a packet from the writer, unless their clocks agree. */
     private boolean precedesContactWithSkewedMember(final Operation write)
     {
         final NodeHistory node = write.node();

@@ -152,7 +152,7 @@ record IsolationChecker(History history, Consumer<Violation> report)
             (period.equals(operation.period()) || history.load().mayEvict(operation.node(), period.extend(limitNs, 0)));
     }
 
-    /** Flows take turns with whole messages, so one large message may precede at the pace of a starved member. */
+    /** Flows send whole messages round-robin, so a large one may precede at the pace of a starved member. */
     private boolean followsLargeMessage(final NodeHistory sender, final NodeHistory node, final Interval period)
     {
         long previousNs = period.startNs();
