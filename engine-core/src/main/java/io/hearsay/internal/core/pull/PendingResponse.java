@@ -114,13 +114,18 @@ final class PendingResponse
     /** Returns the index of the lowest range of the next stream in round-robin order. There must be a range. */
     int nextStream()
     {
-        return streamAfter(isReading() ? interleavedId : servedId);
+        return streamAfter(isReading() ? interleavedId : servedId, 0);
     }
 
-    /** Returns the index of the lowest range of the stream that follows another in cyclic order. */
-    int streamAfter(final long id)
+    /** Returns the index of the lowest range of the stream that follows a range's stream in cyclic order. */
+    int streamAfter(final int index)
     {
-        int at = 0;
+        return streamAfter(ids[index], index);
+    }
+
+    private int streamAfter(final long id, final int fromIndex)
+    {
+        int at = fromIndex;
         while (at < count && ids[at] <= id)
         {
             at++;

@@ -194,7 +194,7 @@ public final class PullResponder
                 sendStatus(peer, origin, 1);
             }
         }
-        return !response.isRejected;
+        return last > 0 || !response.isRejected;
     }
 
     /** Returns the lowest range of the next stream that need not wait for a journal read, or -1 if there is none. */
@@ -207,9 +207,10 @@ public final class PullResponder
 
         final int start = response.nextStream();
         int range = start;
-        while (response.isReading() && startsInJournal(response, range))
+        while (response.isReading() && !isServedFromLog(response, range))
         {
-            range = response.streamAfter(response.id(range));
+            budget.spend(WorkBudget.RECORD);
+            range = response.streamAfter(range);
             if (range == start)
             {
                 return -1;
@@ -218,11 +219,18 @@ public final class PullResponder
         return range;
     }
 
-    private boolean startsInJournal(final PendingResponse response, final int range)
+    /** Point-to-point messages are never read from the journal. */
+    private boolean isServedFromLog(final PendingResponse response, final int range)
     {
-        final Origin origin = originOf(response.peer, response.id(range));
-        final long first = response.first(range);
-        return origin != null && retainedRanges.endOfStored(origin, first, first) == first;
+        final long id = response.id(range);
+        return id == response.peer.id() || recordOf(originOf(response.peer, id), response.first(range)) >= 0;
+    }
+
+    /** Returns the log offset of a message, or a negative value if it is not in the log or the stream is null. */
+    private int recordOf(final Origin origin, final long sequence)
+    {
+        return origin != null && sequence >= origin.lowestRetained() && sequence <= origin.window.highest() ?
+            retainedIndex.get(origin.index(), sequence) : RetainedIndex.NOT_RETAINED;
     }
 
     /**
@@ -243,9 +251,7 @@ public final class PullResponder
                 response.skip(id, first, Math.min(last, acked));
                 continue;
             }
-            final boolean isInRange = origin != null && first >= origin.lowestRetained() &&
-                first <= origin.window.highest();
-            final int record = isInRange ? retainedIndex.get(origin.index(), first) : RetainedIndex.NOT_RETAINED;
+            final int record = recordOf(origin, first);
             if (record >= 0)
             {
                 final int count = RecordDescriptor.is(log.buffer(), record, RecordDescriptor.UNSIGNED) ? 0 :

@@ -130,6 +130,19 @@ class JournalResponderTest
     }
 
     @Test
+    void shouldSendMessagesThatTheJournalRemovesDuringTheirRead()
+    {
+        request(addPeer(3, 77), 1, 3);
+        responder.onCycle();
+        journal.storedFrom = 100;
+        cycles(2);
+        journal.supply(1, 3);
+        cycles(2);
+
+        assertEquals(List.of(1L, 2L, 3L), responses());
+    }
+
+    @Test
     void shouldServeRangesThatPrecedeThePendingRead()
     {
         final Peer peer = addPeer(3, 77);
@@ -384,6 +397,7 @@ class JournalResponderTest
         private final ArrayDeque<UnsafeBuffer> batches = new ArrayDeque<>();
         private final ArrayDeque<Long> tokens = new ArrayDeque<>();
         private int readCount;
+        private long storedFrom = 1;
         private boolean completesReads = true;
         private boolean isRejecting;
 
@@ -403,6 +417,12 @@ class JournalResponderTest
         public List<StreamPosition> restore()
         {
             return List.of(new StreamPosition(ORIGIN, 1_000, 0, 0, Long.MAX_VALUE, 0));
+        }
+
+        @Override
+        public long storedFrom(final long origin)
+        {
+            return storedFrom;
         }
 
         @Override
