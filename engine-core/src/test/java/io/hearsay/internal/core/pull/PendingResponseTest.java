@@ -80,7 +80,20 @@ class PendingResponseTest
         response.add(-3, 1, 1);
         response.add(9, 1, 1);
 
-        assertEquals(List.of(7L, 9L, -3L, 7L), LongStream.generate(response::nextStream).limit(4).boxed().toList());
+        assertEquals(List.of(7L, 9L, -3L, 7L), LongStream.generate(this::takeTurn).limit(4).boxed().toList());
+    }
+
+    @Test
+    void shouldResumeAfterTheStreamThatWasRead()
+    {
+        LongStream.rangeClosed(1, 3).forEach(id -> response.add(id, 1, 1));
+        assertEquals(1, takeTurn());
+
+        response.readToken = 0;
+        response.onTurn(3);
+        response.readToken = JournalResponder.NONE;
+
+        assertEquals(2, takeTurn());
     }
 
     @Test
@@ -94,6 +107,13 @@ class PendingResponseTest
         assertEquals(0, response.pollMissing(8));
         assertEquals(5, response.pollMissing(response.missingId()));
         assertFalse(response.hasMissing());
+    }
+
+    private long takeTurn()
+    {
+        final long id = response.id(response.nextStream());
+        response.onTurn(id);
+        return id;
     }
 
     private void verify(final long id, final BitSet expected)
