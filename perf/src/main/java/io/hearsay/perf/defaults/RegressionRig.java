@@ -116,8 +116,8 @@ public final class RegressionRig implements Rig
             for (final Build build : builds)
             {
                 processes.add(ChildJvm.start(List.of(), build.flags(), PollingProcess.class));
-                processes.get(processes.size() - 1).call("warm-up " + POLLING_WARM_UP_SECONDS);
             }
+            warmUp(processes);
 
             final List<Row> rows = new ArrayList<>();
             for (int i = 0; i < 2 * POLLING_SLICES; i++)
@@ -134,6 +134,20 @@ public final class RegressionRig implements Rig
         finally
         {
             CloseHelper.closeAll(processes);
+        }
+    }
+
+    /** The processes take turns, because their engines run only during a command and would time out otherwise. */
+    private static void warmUp(final List<ChildJvm> processes) throws IOException
+    {
+        boolean areCompilersIdle = false;
+        for (int second = 0; second < POLLING_WARM_UP_SECONDS && !areCompilersIdle; second++)
+        {
+            areCompilersIdle = true;
+            for (final ChildJvm process : processes)
+            {
+                areCompilersIdle &= Boolean.parseBoolean(process.call("warm-up"));
+            }
         }
     }
 

@@ -10,13 +10,13 @@ import com.sun.management.ThreadMXBean;
 /**
  * Runs the two nodes of {@link ExchangeRig} in a child process. The command <code>measure</code> returns the
  * nanoseconds per message of a burst, the nanoseconds of a request, and the bytes allocated per message. The command
- * <code>warm-up SECONDS</code> repeats that until the JIT compilers are idle, but at most for the given time.
+ * <code>warm-up</code> repeats that for a second, and returns <code>true</code> if the JIT compilers were idle.
  */
 public final class PollingProcess
 {
     private static final int BURSTS = 101;
     private static final int REQUESTS = 501;
-    private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long WARM_UP_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long IDLE_COMPILATION_MS = 30;
 
     private final ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
@@ -33,25 +33,19 @@ public final class PollingProcess
         try (ExchangeRig.Pair pair = new ExchangeRig.Pair(64, false))
         {
             final PollingProcess process = new PollingProcess(pair);
-            ChildJvm.serve(command -> command.equals("measure") ?
-                process.measure() : process.warmUp(Long.parseLong(command.split(" ")[1])));
+            ChildJvm.serve(command -> command.equals("measure") ? process.measure() : process.warmUp());
         }
     }
 
-    private String warmUp(final long maxSeconds)
+    private String warmUp()
     {
+        final long compiledMs = compiledMs();
         final long startNs = System.nanoTime();
-        long compiledMs = -IDLE_COMPILATION_MS;
-        while (compiledMs() - compiledMs >= IDLE_COMPILATION_MS &&
-            System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(maxSeconds))
+        while (System.nanoTime() - startNs < WARM_UP_NS)
         {
-            compiledMs = compiledMs();
-            for (final long beginNs = System.nanoTime(); System.nanoTime() - beginNs < IDLE_NS;)
-            {
-                measure();
-            }
+            measure();
         }
-        return "";
+        return Boolean.toString(compiledMs() - compiledMs < IDLE_COMPILATION_MS);
     }
 
     private static long compiledMs()
