@@ -21,6 +21,8 @@ public final class PeerProgress
         CATCHING_UP,
         /** The member has exceeded <code>maxLag</code>, so neither receipts nor the log wait for it. */
         LAGGING,
+        /** The member is both catching up and lagging. If too few others remain, it is merely catching up. */
+        CATCHING_UP_AND_LAGGING,
         /** The member was lagging, but too few others remain. It is not in sync, yet receipts and the log wait. */
         REQUIRED
     }
@@ -72,7 +74,7 @@ public final class PeerProgress
 
     public boolean isLagging()
     {
-        return sync == Sync.LAGGING;
+        return sync == Sync.LAGGING || sync == Sync.CATCHING_UP_AND_LAGGING;
     }
 
     public Sync sync()

@@ -131,6 +131,19 @@ public final class PeerTable
         return detector.liveCount();
     }
 
+    /** Returns true if a live peer has sent a packet after the given time. */
+    public boolean hasSeenMemberSince(final long timeNs)
+    {
+        for (int i = 0; i < ring.all().size(); i++)
+        {
+            if (ring.all().get(i).lastSeenNs() > timeNs)
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /**
      * Sets the listener that is called whenever a peer becomes live, fails, departs, or starts or stops being expected.
      * The change may be in progress, so the listener must only schedule work.

@@ -58,12 +58,12 @@ final class LagLimit
     /** Takes a returning member out of sync if it needs messages that have already settled. */
     void onResumed(final PeerProgress progress)
     {
-        if (progress.isLagging() && countLagging() > maxLaggingCount())
+        if (progress.isLagging())
         {
-            // A status is sent before the next update, and must not report this member as out of sync.
-            progress.sync(Sync.REQUIRED);
+            // A status is sent before the next update, and must not report too many members as lagging.
+            progress.sync(countLagging() > maxLaggingCount() ? Sync.CATCHING_UP : Sync.CATCHING_UP_AND_LAGGING);
         }
-        else if (!progress.isLagging() && progress.acked() >= 0 && progress.acked() < stream.settled())
+        else if (progress.acked() >= 0 && progress.acked() < stream.settled())
         {
             progress.sync(Sync.CATCHING_UP);
         }
@@ -168,18 +168,18 @@ final class LagLimit
             progress.onSetback(nowNs);
         }
 
-        final Sync next = switch (progress.sync())
+        final boolean isDropped = !progress.isLagging() && roundNs > maxLagNs && mayDrop(progress);
+        final boolean isExcess = laggingCount > maxLaggingCount();
+        laggingCount -= progress.isLagging() ? 1 : 0;
+        progress.sync(switch (progress.sync())
         {
-            case IN_SYNC, CATCHING_UP, REQUIRED ->
-                roundNs > maxLagNs && mayDrop(progress) ? Sync.LAGGING : isShort ? Sync.IN_SYNC : progress.sync();
-            case LAGGING -> laggingCount > maxLaggingCount() ? Sync.REQUIRED :
-                nowNs - progress.setbackNs() >= maxLagNs && !progress.isBehind() ? Sync.IN_SYNC : Sync.LAGGING;
-        };
-        if (next != progress.sync())
-        {
-            laggingCount += next == Sync.LAGGING ? 1 : progress.isLagging() ? -1 : 0;
-            progress.sync(next);
-        }
+            case IN_SYNC, REQUIRED -> isDropped ? Sync.LAGGING : isShort ? Sync.IN_SYNC : progress.sync();
+            case CATCHING_UP -> isDropped ? Sync.CATCHING_UP_AND_LAGGING : isShort ? Sync.IN_SYNC : progress.sync();
+            case CATCHING_UP_AND_LAGGING -> isExcess ? Sync.CATCHING_UP : isShort ? Sync.LAGGING : progress.sync();
+            case LAGGING -> isExcess ? Sync.REQUIRED :
+                nowNs - progress.setbackNs() >= maxLagNs && !progress.isBehind() ? Sync.IN_SYNC : progress.sync();
+        });
+        laggingCount += progress.isLagging() ? 1 : 0;
 
         // An early notice lets the member bypass its caches before anything is confirmed without it.
         final boolean needsNotice = maxLagNs > 0 && (!progress.isInSync() || lagNs > maxLagNs / 2 && mayDropMember());

@@ -20,7 +20,8 @@ import org.agrona.collections.Long2LongHashMap;
 /**
  * Reports the effects of <code>maxLag</code>: the members for which this node no longer waits, whether a publisher no
  * longer waits for this node, and the time up to which this node is current. A return is logged no sooner than ten
- * seconds after the warning, which limits the rate of both.
+ * seconds after the warning, which limits the rate of both. It also needs a later packet, because the notices that
+ * would contradict it are missing during a pause or a partition.
  */
 public final class LagReporter
 {
@@ -37,6 +38,7 @@ public final class LagReporter
     private final long maxLagNs;
     private final Long2LongHashMap reportedNsByMember = new Long2LongHashMap(NOT_REPORTED);
     private long selfReportedNs = NOT_REPORTED;
+    private long selfLaggedNs;
     private long dueNs;
 
     /**
@@ -91,6 +93,8 @@ public final class LagReporter
     {
         final long publisherId = outrunningPublisher.getAsLong();
         counters.set(CounterDescriptor.LAGGING, publisherId == 0 ? 0 : 1);
+        final boolean isBehind = publisherId != 0 || counters.get(EngineField.CATCHING_UP) != 0;
+        selfLaggedNs = isBehind ? clock.nowNs() : selfLaggedNs;
         if (publisherId != 0 && selfReportedNs == NOT_REPORTED)
         {
             selfReportedNs = clock.nowNs();
@@ -99,7 +103,8 @@ public final class LagReporter
                 " no longer waits for it. It bypasses its caches and can miss messages. Check its network link, CPU " +
                 "and readers, or increase hearsay.maxLag."));
         }
-        else if (publisherId == 0 && selfReportedNs != NOT_REPORTED && clock.nowNs() - selfReportedNs >= MIN_EPISODE_NS)
+        else if (selfReportedNs != NOT_REPORTED &&
+            peers.hasSeenMemberSince(Math.max(selfLaggedNs, selfReportedNs + MIN_EPISODE_NS)))
         {
             selfReportedNs = NOT_REPORTED;
             EventLog.log(errorHandler, "This node is in sync again.");
@@ -137,8 +142,8 @@ public final class LagReporter
             {
                 ids.remove();
             }
-            else if (peers.isLive(member) && !member.broadcastProgress().isLagging() &&
-                clock.nowNs() - reportedNsByMember.get(id) >= MIN_EPISODE_NS)
+            else if (peers.isLive(member) && member.broadcastProgress().isInSync() &&
+                member.lastSeenNs() - reportedNsByMember.get(id) >= MIN_EPISODE_NS)
             {
                 ids.remove();
                 EventLog.log(errorHandler, "Member " + describer.apply(id) + " is in sync again.");
