@@ -449,7 +449,7 @@ final class ClientSession
                 (port.label().isEmpty() ? "" : " (" + port.label() + ")") + ", so it now skips messages instead of " +
                 "slowing the publishers down. To avoid this, it must read a quarter of hearsay.logLength (" +
                 log.capacity() / 4 + " bytes) every 5 s. Check whether its process is paused, poll more often, move " +
-                "slow work out of the handler, or use the Hearsay API to publish and subscribe. If the client never " +
+                "slow work out of the handler, or use a durable subscription of the Hearsay API. If the client never " +
                 "polls, create it with publishOnly(true)."));
         }
         delivery.cursor().preventsEviction(!stall.isStalled() && !port.skipsWhenSlow());
