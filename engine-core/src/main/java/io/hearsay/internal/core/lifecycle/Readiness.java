@@ -25,6 +25,7 @@ import static io.hearsay.internal.core.options.ProtocolParameters.ACK_TIMEOUT_NS
 /**
  * Ends a node's initial sync once it has reached all members, has the tables, has stored them, and has caught up on the
  * streams that it resumed from its journal. A member that does not respond delays this by at most the peer timeout.
+ * A node that loses its last member becomes ready, and continues to catch up when a member returns.
  * Later, a node catches up whenever a publisher may have confirmed messages without it. That only raises the gauge
  * <code>catching-up</code>, which makes caches bypass their entries.
  * <p>
@@ -52,7 +53,7 @@ public final class Readiness
     /** The sequence number that each stream must reach in the current round. */
     private final Long2LongHashMap targets = new Long2LongHashMap(Long.MIN_VALUE);
 
-    /** The streams to which catching up is limited once the node is ready. */
+    /** The streams to which catching up is limited, unless the node is resuming from its journal. */
     private final BitSet interrupted = new BitSet();
     private long roundStartNs;
     /** The earliest end of catching up. An early notice or a pause extends it even while this node is in sync. */
@@ -153,6 +154,12 @@ public final class Readiness
                 onLagging(peers.ring().all().get(i), false);
             }
         }
+        if (isReady() && !isCatchingUp && requester.awaitsMember())
+        {
+            isCatchingUp = true;
+            interrupted.set(0, origins.indexLimit());
+            targets.clear();
+        }
         if (isReady() ? isCatchingUp : table.isComplete())
         {
             timer.retry();
@@ -171,14 +178,15 @@ public final class Readiness
         if (!isCatchingUp)
         {
             interrupted.clear();
+            sender.isResumed(sender.isResumed() && !isReady());
         }
         counters.set(EngineField.CATCHING_UP, isCatchingUp ? 1 : 0);
-        if (isReady() || checkpoints.isStoringInitialSync() || isJoining || isCatchingUp)
+        if (isReady() || checkpoints.isStoringInitialSync() || isJoining || isCatchingUp && peers.livePeerCount() > 0)
         {
             return 0;
         }
         readyNs = clock.nowNs();
-        sender.isResumed(false);
+        sender.isResumed(isCatchingUp);
         counters.set(EngineField.SYNCED, 1);
         table.announceInitialSync();
         return 1;
@@ -241,7 +249,7 @@ public final class Readiness
         {
             final Origin origin = origins.at(i);
             if (origin != null && !origin.isPointToPoint() && origin.sync.isRepairing() &&
-                (!isReady() || interrupted.get(i)))
+                (sender.isResumed() || interrupted.get(i)))
             {
                 targets.put(i, requester.wanted(origin));
             }

@@ -84,6 +84,16 @@ final class LossDetector
         restartGrace();
     }
 
+    /**
+     * Returns true if no loss is declared until a member can be asked. A node with a journal never fetches the messages
+     * of a gap again, and its only source may be restarting.
+     */
+    boolean awaitsMember(final Origin origin)
+    {
+        return store.journal() != null && !origin.isPointToPoint() &&
+            !peers.hasSeenMemberSince(clock.nowNs() - GAP_TIMEOUT_NS / 2);
+    }
+
     /** Returns the next peer from which to request a message that its publisher no longer has, or null. */
     Peer pollUnasked()
     {
@@ -125,6 +135,12 @@ final class LossDetector
      */
     boolean check(final Origin origin, final long wanted, final int attempts)
     {
+        if (awaitsMember(origin))
+        {
+            restartGrace();
+            return false;
+        }
+
         final long nowNs = clock.nowNs();
         final long next = origin.window.contiguous() + 1;
         if (next > stalledUpTo)

@@ -134,6 +134,12 @@ public final class PullRequester implements OriginHandler
         return origin.sync.isRepairing() && repairAt(origin.index()).isSuppliedBy(origin, peer);
     }
 
+    /** Returns true if the next repair cannot end before a member returns. */
+    public boolean awaitsMember()
+    {
+        return !active.isEmpty() && repairs[active.peekInt()].awaitsMember(origins.at(active.peekInt()));
+    }
+
     private void activateIfNeeded(final Origin origin)
     {
         final StreamRepair repair = repairAt(origin.index());

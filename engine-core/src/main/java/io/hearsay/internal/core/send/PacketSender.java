@@ -241,6 +241,11 @@ public final class PacketSender
         return isNew;
     }
 
+    public boolean isResumed()
+    {
+        return isResumed;
+    }
+
     /** Sets whether ACKs have the RESUMED flag. */
     public void isResumed(final boolean value)
     {

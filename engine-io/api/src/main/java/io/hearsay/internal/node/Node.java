@@ -29,6 +29,7 @@ import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.MemberMap;
 import io.hearsay.internal.client.NodeClient;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.table.TableLimits;
@@ -145,8 +146,8 @@ public final class Node implements Hearsay
         final Inbox inbox =
             new Inbox(lifecycle, client, callbacks.mailboxes, members, gaps, this::onMessage, invalidations.lease);
         final Tables tables = new Tables(client, watchers, tableCache, directory::isSynced);
-        final Topics topics = new Topics(
-            lifecycle, subscriptions, durables, topicContext, directory::isSynced, inbox::isCaughtUp, isAttached);
+        final Topics topics = new Topics(lifecycle, subscriptions, durables, topicContext,
+            () -> directory.isSynced() && engine.field(EngineField.CATCHING_UP) == 0, inbox::isCaughtUp, isAttached);
         final Endpoints endpoints = new Endpoints(
             lifecycle, client.requests(), directory, responders, requester, monitor::wasRunning,
             () -> isAttached ? null : members.present());

@@ -90,13 +90,17 @@ public final class HealthLine
         return "a listener for topic \"" + topic + "\" has exceeded maxLag and skipped messages";
     }
 
-    /** Names the nodes that have exceeded <code>maxLag</code>. */
+    /** Names the nodes that have exceeded <code>maxLag</code>, and reports if this node is ready but catching up. */
     public static List<String> lagNotices(final EngineStatus status)
     {
         final List<String> notices = new ArrayList<>();
         if (status.get(CounterDescriptor.LAGGING) != 0)
         {
             notices.add("the node is out of sync and bypasses its caches, because it has exceeded maxLag");
+        }
+        else if (status.get(EngineField.CATCHING_UP) != 0 && status.get(EngineField.SYNCED) != 0)
+        {
+            notices.add("the node is catching up on missed messages, and bypasses its caches");
         }
         final List<Long> ids = status.laggingIds();
         if (!ids.isEmpty())

@@ -1,0 +1,232 @@
+package io.hearsay.system.journal;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+
+import io.hearsay.Gap;
+import io.hearsay.GapCause;
+import io.hearsay.Hearsay;
+import io.hearsay.SubscriptionOptions;
+import io.hearsay.internal.sim.SimulatedDisk;
+import io.hearsay.internal.sim.SimulatedHost;
+import io.hearsay.internal.simnet.LinkRate;
+import io.hearsay.system.fixture.SimulatedFixture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Tests a node with a journal that loses its only source for longer than the gap timeout while it catches up. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "A simulated disk requires inodes.")
+class InterruptedCatchUpTest extends SimulatedFixture
+{
+    private static final String TOPIC = "orders";
+    private static final int COUNT = 500;
+    private static final List<String> CATCHING_UP =
+        List.of("the node is catching up on missed messages, and bypasses its caches");
+
+    private final Machine source = new Machine("source");
+    private final Machine reader = new Machine("reader");
+    private final List<Integer> received = new ArrayList<>();
+    private final List<Gap> gaps = new ArrayList<>();
+    private Hearsay publisher;
+
+    /** An address and a disk, and the latest process that has used them. */
+    private final class Machine
+    {
+        private final String name;
+        private final String address = simulation.newAddress();
+        private SimulatedDisk disk;
+        private SimulatedHost process;
+        private Hearsay node;
+
+        Machine(final String name)
+        {
+            this.name = name;
+            disk = simulation.newDisk(name);
+        }
+
+        Hearsay build()
+        {
+            process = simulation.newHost(name, address, source.address, Map.of());
+            process.mount(disk);
+            node = process.call(() -> Hearsay.builder().journal(disk.directory()).errorHandler(errors::add).build());
+            return node;
+        }
+    }
+
+    @BeforeEach
+    void start()
+    {
+        publisher = source.build().start();
+        startReader();
+        await(() -> reader.node.state() == Hearsay.State.RUNNING, "the reader to be ready");
+    }
+
+    private void beginCatchingUp()
+    {
+        publish(0);
+        await(() -> received.size() == 1, "the first message");
+        reader.node.close();
+        IntStream.range(1, COUNT - 1).forEach(this::publish);
+
+        simulation.network().limitHost(reader.address, new LinkRate(500_000, 10_000));
+        startReader();
+        await(() -> received.size() > 10, "the catch-up to begin");
+        publish(COUNT - 1);
+        simulation.run(ofSeconds(1));
+    }
+
+    @Test
+    void shouldResumeWhenTheSourceRestartsAfterACrash()
+    {
+        beginCatchingUp();
+        source.process.kill();
+        assertWaits();
+        source.build().start();
+        assertCatchesUp();
+    }
+
+    @Test
+    void shouldResumeWhenTheSourceRestartsAfterExceedingItsCloseTimeout()
+    {
+        beginCatchingUp();
+        source.node.close();
+        assertWaits();
+        source.build().start();
+        assertCatchesUp();
+    }
+
+    @Test
+    void shouldResumeAfterAPartition()
+    {
+        beginCatchingUp();
+        simulation.network().partition(List.of(source.address), List.of(reader.address));
+        assertWaits();
+        simulation.network().heal();
+        assertCatchesUp();
+    }
+
+    @Test
+    void shouldResumeFromAnotherJournalAfterAPartition()
+    {
+        final SimulatedHost process = simulation.newHost(
+            "publisher", simulation.newAddress(), source.address, Map.of("hearsay.logLength", "1m"));
+        publisher = process.call(() -> Hearsay.builder().errorHandler(errors::add).build()).start();
+        assertTrue(publisher.awaitMembers(3, LONG));
+        beginCatchingUp();
+
+        simulation.network().partition(List.of(source.address, process.address()), List.of(reader.address));
+        assertWaits();
+        simulation.network().heal();
+        assertCatchesUp();
+    }
+
+    @Test
+    void shouldRepairALossThatPrecededAPartition()
+    {
+        IntStream.range(0, COUNT - 2).forEach(this::publish);
+        simulation.network().partition(List.of(source.address), List.of(reader.address));
+        publisher.topic(TOPIC).publish(String.valueOf(COUNT - 2));
+        simulation.run(ofMillis(20));
+        simulation.network().unblock(source.address, reader.address);
+        publisher.topic(TOPIC).publish(String.valueOf(COUNT - 1));
+        simulation.run(ofMillis(20));
+        simulation.network().block(source.address, reader.address);
+
+        assertWaits();
+        simulation.network().heal();
+        assertCatchesUp();
+    }
+
+    @Test
+    void shouldNotDelayTheReceiptsOfTheRestartedSource()
+    {
+        beginCatchingUp();
+        source.process.kill();
+        simulation.network().partition(List.of(source.address), List.of(reader.address));
+        publisher = source.build().start();
+        simulation.run(ofSeconds(35));
+        IntStream.range(COUNT, 2 * COUNT).forEach(this::publish);
+        simulation.network().heal();
+        await(() -> received.contains(COUNT), "the first message of the restarted source");
+
+        assertEquals(1, get(publisher.topic("other").publish("")).memberCount());
+    }
+
+    @Test
+    void shouldResumeAfterAPauseOfTheSource()
+    {
+        beginCatchingUp();
+        source.process.suspend(ofSeconds(21));
+        assertWaits();
+        assertCatchesUp();
+    }
+
+    @Test
+    void shouldResumeIfTheReaderRestartsInTheMeantime()
+    {
+        beginCatchingUp();
+        source.process.kill();
+        assertWaits();
+        reader.node.close();
+        startReader();
+        simulation.run(ofSeconds(20));
+        source.build().start();
+        assertCatchesUp();
+    }
+
+    @Test
+    void shouldReportAGapIfTheSourceReturnsWithoutItsJournal()
+    {
+        beginCatchingUp();
+        source.process.kill();
+        assertWaits();
+        source.disk = simulation.newDisk("replacement");
+        source.build().start();
+        assertTrue(reader.node.awaitMembers(2, LONG));
+        simulation.run(ofSeconds(2));
+        assertEquals(CATCHING_UP, reader.node.health().notices());
+
+        await(() -> !gaps.isEmpty() && reader.node.health().notices().isEmpty(), "the gap");
+        assertEquals(GapCause.LOST, gaps.get(0).cause());
+    }
+
+    private void assertWaits()
+    {
+        simulation.run(ofSeconds(20));
+        assertTrue(received.size() < COUNT, "The catch-up was not interrupted");
+        assertEquals(List.of(), gaps);
+        assertEquals(Hearsay.State.RUNNING, reader.node.state());
+        assertEquals(CATCHING_UP, reader.node.health().notices());
+        simulation.network().limitHost(reader.address, new LinkRate(100_000_000, 1_000_000));
+    }
+
+    private void assertCatchesUp()
+    {
+        await(() -> received.contains(COUNT - 1) && reader.node.health().notices().isEmpty(), "the catch-up");
+        assertEquals(IntStream.range(0, COUNT).boxed().toList(), received);
+        assertEquals(List.of(), gaps);
+    }
+
+    private void startReader()
+    {
+        reader.build().onGap(gaps::add);
+        reader.node.topic(TOPIC).subscribe(
+            message -> received.add(Integer.valueOf(message.value().strip())),
+            SubscriptionOptions.defaults().durable("billing"));
+        reader.node.start();
+    }
+
+    private void publish(final int number)
+    {
+        get(publisher.topic(TOPIC).publish(number + " ".repeat(3_000)));
+    }
+}
