@@ -21,11 +21,12 @@ import io.hearsay.internal.core.table.TableReplica;
 import org.agrona.collections.Long2LongHashMap;
 
 import static io.hearsay.internal.core.options.ProtocolParameters.ACK_TIMEOUT_NS;
+import static io.hearsay.internal.core.options.ProtocolParameters.GAP_TIMEOUT_NS;
 
 /**
  * Ends a node's initial sync once it has reached all members, has the tables, has stored them, and has caught up on the
  * streams that it resumed from its journal. A member that does not respond delays this by at most the peer timeout.
- * A node that loses its last member becomes ready, and continues to catch up when a member returns.
+ * A node that loses its last member becomes ready after the gap timeout, and catches up when a member returns.
  * Later, a node catches up whenever a publisher may have confirmed messages without it. That only raises the gauge
  * <code>catching-up</code>, which makes caches bypass their entries.
  * <p>
@@ -60,6 +61,8 @@ public final class Readiness
     private long minCatchUpEndNs;
     private long outrunningPublisher;
     private long statusDeadlineNs = CycleClock.NEVER;
+    /** The time at which a node without members becomes ready although it has not caught up. */
+    private long sourceDeadlineNs;
     private boolean isCatchingUp;
     private int formerPeerCount;
     private long readyNs = CycleClock.NEVER;
@@ -181,7 +184,9 @@ public final class Readiness
             sender.isResumed(sender.isResumed() && !isReady());
         }
         counters.set(EngineField.CATCHING_UP, isCatchingUp ? 1 : 0);
-        if (isReady() || checkpoints.isStoringInitialSync() || isJoining || isCatchingUp && peers.livePeerCount() > 0)
+        sourceDeadlineNs = peers.livePeerCount() > 0 ? clock.nowNs() + GAP_TIMEOUT_NS : sourceDeadlineNs;
+        if (isReady() || checkpoints.isStoringInitialSync() || isJoining ||
+            isCatchingUp && clock.nowNs() < sourceDeadlineNs)
         {
             return 0;
         }

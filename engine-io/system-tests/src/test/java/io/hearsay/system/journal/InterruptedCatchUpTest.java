@@ -115,6 +115,15 @@ class InterruptedCatchUpTest extends SimulatedFixture
     }
 
     @Test
+    void shouldNotBecomeReadyDuringAShortPartition()
+    {
+        beginCatchingUp();
+        simulation.network().partition(List.of(source.address), List.of(reader.address));
+        simulation.run(ofSeconds(9));
+        assertEquals(Hearsay.State.SYNCING, reader.node.state());
+    }
+
+    @Test
     void shouldResumeFromAnotherJournalAfterAPartition()
     {
         final SimulatedHost process = simulation.newHost(
