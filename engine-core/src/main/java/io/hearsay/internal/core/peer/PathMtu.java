@@ -91,7 +91,7 @@ public final class PathMtu
      */
     boolean isBelowMinimum()
     {
-        return isBelowMinimum && length < PacketFlyweight.BASE_PACKET_LENGTH;
+        return isBelowMinimum;
     }
 
     public boolean isSearching()
@@ -229,6 +229,7 @@ public final class PathMtu
         {
             longestAcked = probed;
             length = Math.max(length, longestAcked);
+            isBelowMinimum &= length < PacketFlyweight.BASE_PACKET_LENGTH;
         }
         else
         {

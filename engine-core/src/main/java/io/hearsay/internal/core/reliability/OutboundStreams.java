@@ -305,7 +305,7 @@ public final class OutboundStreams implements PeerHandler
     private long updateLimit(final Peer member, final long backlog, final long released)
     {
         final boolean isLimited =
-            member != null && !broadcast.isSilent(member) && !broadcast.retainsAll() && !isClosing();
+            member != null && !broadcast.isUnreachable(member) && !broadcast.retainsAll() && !isClosing();
         final long held = isLimited ? heldLength(member.broadcastProgress(), backlog) : 0;
         return backlogLimit.update(isLimited ? member : null, backlog, held, released, clock.nowNs());
     }

@@ -37,9 +37,13 @@ class PathMtuTest
         assertEquals((mtu == 508 ? 3 : 4) + baseProbes, search(mtu), "nothing changed");
     }
 
-    @Test
-    void shouldNotBeBelowTheMinimumBecauseCongestionDropsAFewProbes()
+    @ParameterizedTest
+    @ValueSource(ints = {INTERFACE_LENGTH, 600})
+    void shouldNotBeBelowTheMinimumBecauseCongestionDropsAFewProbes(final int formerMtu)
     {
+        search(formerMtu);
+        search(INTERFACE_LENGTH);
+        path.begin(0);
         while (!path.isReduced())
         {
             path.onProbed(path.next(), packetNumber++, 0);

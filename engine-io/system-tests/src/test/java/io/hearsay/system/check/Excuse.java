@@ -109,7 +109,6 @@ public enum Excuse
     UNCOVERED_MEMBER_BEYOND_MAX_LAG,
 
     // A delivery, a response or a receipt took more than a second.
-    DELAY_LOG_FULL_BELOW_MINIMUM_MTU,
     DELAY_CATCH_UP_ON_SLOW_LINK,
     DELAY_LOCAL_DELIVERY_WHILE_ISOLATED,
     DELAY_DECLINED_BY_CLOSING_SERVER,

@@ -45,7 +45,6 @@ record IsolationChecker(History history, Consumer<Violation> report)
             .addFallback(Excuse.DELAY_SLOW_RECEIVER_WITH_MAX_LAG, () ->
                 history.faults.limitsThroughput(fault -> fault.affects(sender, node), period) &&
                 (period.lengthNs() <= history.maxLagNs() || history.lag().mayBeOutOfSync(sender, node, period)))
-            .addFallback(Excuse.DELAY_LOG_FULL_BELOW_MINIMUM_MTU, () -> fillsLogBelowMinimumMtu(sender, period))
             .addFallback(Excuse.DELAY_BEHIND_LARGE_MESSAGE, () -> followsLargeMessage(sender, node, period))
             .addFallback(Excuse.DELAY_LOCAL_DELIVERY_WHILE_ISOLATED, () ->
                 node == sender && hasBacklogWhileIsolated(sender, period))
@@ -176,14 +175,6 @@ record IsolationChecker(History history, Consumer<Violation> report)
         final List<NodeHistory> members = history.membersOf(node, period);
         return history.load().backlogs(period).anyMatch(backlog -> backlog.node() == node) && !members.isEmpty() &&
             members.stream().allMatch(member -> history.isUnreachable(node, member, period, 0));
-    }
-
-    /** A member below the minimum MTU responds but misses large messages, so the publisher's log can fill up. */
-    private boolean fillsLogBelowMinimumMtu(final NodeHistory sender, final Interval period)
-    {
-        final Interval waiting = Interval.at(period.endNs() - LIMIT_NS);
-        return history.faults.any(Fault.Kind.UNSUPPORTED_MTU, waiting) && history.load().mayEvict(sender, waiting) &&
-            history.load().backlogs(waiting).anyMatch(backlog -> backlog.node() == sender);
     }
 
     /** Broadcasts slow down so that a returning member can gain on them, which takes long on a poor link. */

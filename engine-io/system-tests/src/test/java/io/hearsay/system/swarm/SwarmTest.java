@@ -46,7 +46,7 @@ class SwarmTest
     @ParameterizedTest(name = "{1}")
     @CsvSource({
         "305050, a stream ran ahead of a congested member",
-        "1010570, the checker rejected back pressure from a member below the minimum MTU",
+        "1010570, a member below the minimum MTU blocked the broadcasts to the others",
         "1120261, the checker rejected the gap of a client whose engine was closing during a partition",
         "1130591, a returning member was reported as out of sync although too few others remained",
         "1140306, the checker rejected the gap of a joining node that a publisher reached only after peerTimeout",

@@ -9,6 +9,8 @@ import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -59,6 +61,33 @@ class BelowMinimumMtuScenarioTest
         cluster.run(MAX_GAP_DELAY_NS);
         assertEquals(HEALTHY * EACH / 2, lowMtuNode.client().receivedCount());
         assertEquals(HEALTHY * EACH / 2, lost(lowMtuNode.client()));
+        cluster.assertNoErrors();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {LONG, SHORT})
+    void shouldKeepPublishingBeyondLogCapacity(final int oddLength)
+    {
+        startWithLowMtu();
+        final SimulatedClient publisher = cluster.node(0).client();
+        final int count = 4_000;
+
+        for (int i = 0; i < count; i++)
+        {
+            assertTrue(publisher.offer(0, PublicationDescriptor.RELIABLE,
+                Traffic.payload(publisher, i, i % 2 == 0 ? LONG : oddLength)));
+            if (i % 10 == 9)
+            {
+                // The publisher may wait while it is still measuring the path MTU.
+                final long expected = (HEALTHY - 1) * (i + 1L);
+                cluster.runUntil(() -> received() == expected, i < 1_000 ? SECOND_NS : INTERVAL_NS);
+                cluster.run(4 * MS_NS);
+            }
+        }
+
+        setLinksToLowMtuNode(LINK);
+        cluster.runUntil(
+            () -> lowMtuNode.client().receivedCount() + lost(lowMtuNode.client()) == count, MAX_GAP_DELAY_NS);
         cluster.assertNoErrors();
     }
 
