@@ -4,6 +4,7 @@ import java.io.PrintStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -274,7 +275,10 @@ public final class ExchangeRig implements Rig
         public void close()
         {
             CloseHelper.closeAll(clients);
-            CloseHelper.closeAll(invokers);
+            // Each engine waits for the ACKs of the other, so both must run while they close.
+            final CompletableFuture<Void> closing = CompletableFuture.runAsync(() -> CloseHelper.close(invokers[1]));
+            CloseHelper.close(invokers[0]);
+            closing.join();
             CloseHelper.closeAll(engines);
             directory.close();
         }
