@@ -27,7 +27,7 @@ import static io.hearsay.perf.defaults.ProcessCluster.percentile;
  * of the first 1,000 broadcasts at 1,000 per second.</li>
  * <li>The ramp. One cluster of each product runs all operations until its JIT compilers are idle, but for at most
  * <code>warmup</code> (120) seconds.</li>
- * <li>The steady state. These clusters take turns in <code>slices</code> (9) short measurements of requests and puts at
+ * <li>The steady state. These clusters alternate in <code>slices</code> (9) short measurements of requests and puts at
  * 100 per second, of a broadcast and its echo at 10,000 per second, and of a flood.</li>
  * <li>The context switches, allocation, datagrams and system calls of one request and one put.</li>
  * </ol>

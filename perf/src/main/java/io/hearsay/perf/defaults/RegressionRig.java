@@ -21,7 +21,7 @@ import org.agrona.IoUtil;
 
 /**
  * Compares the working tree with the commit <code>baseline</code> (HEAD) within five minutes, and fails if it has
- * regressed. The working tree's benchmarks run against both libraries, which take turns in short slices:
+ * regressed. The working tree's benchmarks run against both libraries, which alternate in short slices:
  * <ul>
  * <li>the polling API on one thread, whose times may grow by 10%, and which must not allocate more;</li>
  * <li>the typed API in three processes, as in {@link DefaultsRig}. Its counts may grow by 10%. Its times depend on the
@@ -137,7 +137,7 @@ public final class RegressionRig implements Rig
         }
     }
 
-    /** The processes take turns, because their engines run only during a command and would time out otherwise. */
+    /** The processes alternate, because their engines run only during a command and would time out otherwise. */
     private static void warmUp(final List<ChildJvm> processes) throws IOException
     {
         boolean areCompilersIdle = false;

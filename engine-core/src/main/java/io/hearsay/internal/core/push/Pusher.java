@@ -43,7 +43,7 @@ public final class Pusher
     private final RelayControl relayControl;
     private final BroadcastSigner signer;
 
-    /** The stream after the last one that has sent, so that streams take turns in a window that they share. */
+    /** The stream after the last one that has sent, so that streams share a window round-robin. */
     private int next;
 
     public Pusher(

@@ -107,7 +107,8 @@ final class GapReporter implements GapHandler
     {
         final StringJoiner amounts = new StringJoiner(", ");
         losses.forEachLong((nodeId, loss) -> amounts.add(
-            (loss.hasUnknownCount ? "an unknown number of" : "up to " + loss.count) + " messages " +
+            (loss.hasUnknownCount ? "an unknown number of" : "up to " + loss.count) +
+            (loss.count == 1 && !loss.hasUnknownCount ? " message " : " messages ") +
             (cause == GapCause.UNDELIVERABLE ? "to " : "from ") +
             (nodeId == 0 ? "any member" : loss.member == null ? "node %016x".formatted(nodeId) : loss.member)));
         return new Warning(

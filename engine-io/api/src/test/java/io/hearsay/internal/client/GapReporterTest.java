@@ -44,6 +44,7 @@ class GapReporterTest
         {
             reporter.onGap(nodeId, 1, 1, GapCause.LOST);
         }
+        assertLast(1, "up to 1 message from");
         reporter.close();
 
         assertLast(2, "up to 500 messages from any member");

@@ -50,8 +50,9 @@ public record MessageGap(long nodeId, long count, GapCause cause, Set<String> to
     /** Describes the gap with the given name for its publisher. Only a gap with topics counts whole messages. */
     public String describe(final String publisher)
     {
-        return (count == 0 ? "an unknown number of" : "up to " + count) + " messages" +
-            (count > 0 && topics.isEmpty() ? " or fragments" : "") + (nodeId == 0 ? "" : " from " + publisher) +
+        final String plural = count == 1 ? "" : "s";
+        return (count == 0 ? "an unknown number of" : "up to " + count) + " message" + plural +
+            (count > 0 && topics.isEmpty() ? " or fragment" + plural : "") + (nodeId == 0 ? "" : " from " + publisher) +
             (topics.isEmpty() ? "" : " on topic \"" + String.join("\", \"", topics) + "\"") +
             " (" + cause + ": " + cause.explanation() + ")";
     }

@@ -53,7 +53,7 @@ final class DeferredRequests<R>
         return byRequester.keySet().stream().anyMatch(id -> !isCongested.test(id));
     }
 
-    /** Removes the next request of a member that can take a response, or returns null. The members take turns. */
+    /** Removes a request of the next member in round-robin order that can take a response, or returns null. */
     synchronized R poll()
     {
         final Long id = byRequester.keySet().stream().filter(key -> !isCongested.test(key)).findFirst().orElse(null);
