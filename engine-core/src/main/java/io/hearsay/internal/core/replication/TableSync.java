@@ -3,6 +3,7 @@ package io.hearsay.internal.core.replication;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
@@ -480,17 +481,29 @@ public final class TableSync
         return timer.await(seedDeadlineNs()) && (peers.discovery().isSeed() || isLastNode());
     }
 
+    /** New nodes can meet without a seed, for example at a reused address, but that does not make them a cluster. */
+    private boolean hasOnlySilentSeeds()
+    {
+        final int silentCount = peers.discovery().silentSeedCount();
+        return !table.hasSynced() && offeringPeers.isEmpty() &&
+            silentCount > 0 && silentCount == peers.discovery().seeds().count();
+    }
+
     /** Ends the initial sync although no established peer has confirmed it, unless this node must keep waiting. */
     private void completeWithoutSource()
     {
-        final boolean hasUnreachableSource =
-            offeringPeers.values().stream().anyMatch(peer -> !peer.hasDeparted() && !peers.isLive(peer));
-        if (isClosing || isolation.isExcluded() || hasUnreachableSource && !hasWaitedAsSeed())
+        // A seed can fail between its first response and its first digest.
+        final Stream<Peer> establishedSeeds = peers.discovery().seeds().mapToObj(peers::at)
+            .filter(seed -> seed != null && !table.hasSynced() && !seed.isNew() && sources.contains(seed.id()));
+        final boolean hasUnreachableSource = Stream.concat(offeringPeers.values().stream(), establishedSeeds)
+            .anyMatch(peer -> !peer.hasDeparted() && !peers.isLive(peer));
+        if (isClosing || isolation.isExcluded() || (hasUnreachableSource || hasOnlySilentSeeds()) &&
+            !hasWaitedAsSeed())
         {
             return;
         }
 
-        if (offeringPeers.values().stream().anyMatch(peer -> !peers.isLive(peer)))
+        if (hasUnreachableSource || offeringPeers.values().stream().anyMatch(peer -> !peers.isLive(peer)))
         {
             warnOfIncompleteTables(hasUnreachableSource);
         }
