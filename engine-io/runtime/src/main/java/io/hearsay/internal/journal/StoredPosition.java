@@ -6,7 +6,9 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UTFDataFormatException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -16,17 +18,20 @@ import io.hearsay.internal.shm.InvalidFileException;
  * How far a durable subscription has processed its messages. The positions of all subscriptions are the contents of a
  * {@link StateFile}, big-endian. A string is its length (2) and modified UTF-8.
  * <pre>
- *  count (4)  subscriptions
+ *  count (4)  subscriptions  optionally, the redelivery end (8) of each subscription
  *  subscription:  topic  name  position (8)  is exact (1)  crash count (4)  count (4)  publishers
  *  publisher:  node ID (8)  sequence number (8)
  * </pre>
  *
  * @param position the start of a journal record. All messages before it have been processed.
  * @param sequences the sequence number of the last processed message by publisher.
- * @param isExact true if the listener has not been called with any other message.
+ * @param isExact true if the listener has not been called with any other message since the redelivery end.
  * @param crashCount the number of consecutive processes that have crashed without advancing the position.
+ * @param redeliveryEndMs the epoch time of the last recovery from an inexact position, or 0. A peer can supply an
+ *     earlier message that the listener has already processed, even after further restarts.
  */
-public record StoredPosition(long position, Map<Long, Long> sequences, boolean isExact, int crashCount)
+public record StoredPosition(
+    long position, Map<Long, Long> sequences, boolean isExact, int crashCount, long redeliveryEndMs)
 {
     static final String FILE_NAME = "subscriptions";
 
@@ -53,12 +58,17 @@ public record StoredPosition(long position, Map<Long, Long> sequences, boolean i
 
     public StoredPosition inexact()
     {
-        return new StoredPosition(position, sequences, false, crashCount);
+        return new StoredPosition(position, sequences, false, crashCount, redeliveryEndMs);
     }
 
     StoredPosition withoutCrashes()
     {
-        return new StoredPosition(position, sequences, isExact, 0);
+        return new StoredPosition(position, sequences, isExact, 0, redeliveryEndMs);
+    }
+
+    private StoredPosition withRedeliveryEnd(final long timeMs)
+    {
+        return new StoredPosition(position, sequences, isExact, crashCount, timeMs);
     }
 
     static byte[] encode(final Map<Key, StoredPosition> positions)
@@ -66,12 +76,17 @@ public record StoredPosition(long position, Map<Long, Long> sequences, boolean i
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (DataOutputStream out = new DataOutputStream(bytes))
         {
-            out.writeInt(positions.size());
-            for (final Map.Entry<Key, StoredPosition> entry : new TreeMap<>(positions).entrySet())
+            final Map<Key, StoredPosition> sorted = new TreeMap<>(positions);
+            out.writeInt(sorted.size());
+            for (final Map.Entry<Key, StoredPosition> entry : sorted.entrySet())
             {
                 out.writeUTF(entry.getKey().topic);
                 out.writeUTF(entry.getKey().name);
                 entry.getValue().write(out);
+            }
+            for (final StoredPosition stored : sorted.values())
+            {
+                out.writeLong(stored.redeliveryEndMs);
             }
         }
         catch (final IOException ex)
@@ -97,7 +112,7 @@ public record StoredPosition(long position, Map<Long, Long> sequences, boolean i
     /** Decodes the positions. A position beyond the end of the journal covers records that a crash has lost. */
     static Map<Key, StoredPosition> decode(final DataInputStream in, final long endPosition) throws IOException
     {
-        final Map<Key, StoredPosition> positions = new HashMap<>();
+        final Map<Key, StoredPosition> positions = new LinkedHashMap<>();
         try
         {
             for (int i = in.readInt(); i > 0; i--)
@@ -109,6 +124,10 @@ public record StoredPosition(long position, Map<Long, Long> sequences, boolean i
         {
             throw new InvalidFileException("It has an invalid name.");
         }
+        // Without the extension, only the four bytes of the checksum remain.
+        final ByteBuffer times = ByteBuffer.wrap(in.readNBytes(Long.BYTES * positions.size()));
+        positions.replaceAll(
+            (key, stored) -> times.remaining() < Long.BYTES ? stored : stored.withRedeliveryEnd(times.getLong()));
         return positions;
     }
 
@@ -122,6 +141,6 @@ public record StoredPosition(long position, Map<Long, Long> sequences, boolean i
         {
             sequences.put(in.readLong(), Math.max(0, in.readLong()));
         }
-        return new StoredPosition(Math.max(0, Math.min(position, endPosition)), sequences, isExact, crashCount);
+        return new StoredPosition(Math.max(0, Math.min(position, endPosition)), sequences, isExact, crashCount, 0);
     }
 }

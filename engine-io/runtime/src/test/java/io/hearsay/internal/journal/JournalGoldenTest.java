@@ -1,5 +1,7 @@
 package io.hearsay.internal.journal;
 
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -30,7 +32,7 @@ class JournalGoldenTest
 {
     private static final String FORMAT = "journal";
     private static final Map<StoredPosition.Key, StoredPosition> POSITIONS =
-        Map.of(new StoredPosition.Key("orders", "billing"), new StoredPosition(64, Map.of(1L, 2L), true, 3));
+        Map.of(new StoredPosition.Key("orders", "billing"), new StoredPosition(64, Map.of(1L, 2L), true, 3, 4));
 
     @TempDir
     Path directory;
@@ -97,6 +99,18 @@ class JournalGoldenTest
             assertEquals(List.of("3/131+1", "5/1+1", "5/2+1", "1/3+1 local"), found.subList(134, found.size()));
             assertEquals(List.of(), fixture.errors);
         }
+    }
+
+    @Test
+    void shouldReadPositionsWithoutRedeliveryEnds() throws IOException
+    {
+        final byte[] contents = StoredPosition.encode(POSITIONS);
+        final int lengthWithChecksum = contents.length - Long.BYTES + Integer.BYTES;
+        final DataInputStream in = new DataInputStream(new ByteArrayInputStream(contents, 0, lengthWithChecksum));
+
+        assertEquals(
+            List.of(new StoredPosition(64, Map.of(1L, 2L), true, 3, 0)),
+            List.copyOf(StoredPosition.decode(in, 64).values()));
     }
 
     private static byte[] extend(final String name, final byte[] bytes)

@@ -51,6 +51,8 @@ class SwarmTest
         "1130591, a returning member was reported as out of sync although too few others remained",
         "1140306, the checker rejected the gap of a joining node that a publisher reached only after peerTimeout",
         "1140366, later messages filled the reorder space and slowed the repair of the first hole",
+        "1180135, a node founded a cluster because its seed had failed before sending a digest",
+        "1180518, a message that was repeated two restarts after a power failure was not marked as redelivered",
         "895007, all nodes with a message of a client crashed before they met another node",
         "895180, an engine that woke late did not renew the lease of the caches",
         "920118, the checker rejected a receipt that waited for the disk of the only member",

@@ -61,10 +61,10 @@ final class Cursor
         }
     }
 
-    synchronized StoredPosition snapshot(final boolean isExact, final int crashCount)
+    synchronized StoredPosition snapshot(final boolean isExact, final int crashCount, final long redeliveryEndMs)
     {
         final Map<Long, Long> copy = new HashMap<>();
         sequences.forEachLong(copy::put);
-        return new StoredPosition(position, copy, isExact, crashCount);
+        return new StoredPosition(position, copy, isExact, crashCount, redeliveryEndMs);
     }
 }

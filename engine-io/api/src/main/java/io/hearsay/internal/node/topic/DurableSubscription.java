@@ -68,7 +68,7 @@ final class DurableSubscription
         this.source = source;
         cursor = predecessor != null ? predecessor.cursor : new Cursor(restored.position(), restored.sequences());
         redeliveryEnd = new NextMark(restored.isExact() ? 0 : JournalMark.UNKNOWN);
-        redeliveryEndMs = restored.isExact() ? Long.MIN_VALUE : source.host.time();
+        redeliveryEndMs = restored.isExact() ? restored.redeliveryEndMs() : source.host.time();
         crashCount = restored.crashCount() + 1; // This process counts as crashed until it proves otherwise.
         nextReportNs = source.host.nanoTime();
         subscribedMs = source.host.time();
@@ -286,8 +286,8 @@ final class DurableSubscription
 
     synchronized StoredPosition snapshot()
     {
-        return isSubscribed() ? cursor.snapshot(false, crashCount) :
-            cursor.snapshot(caller == null && failure == null && redeliveryEnd.isReached(cursor.position()), 0);
+        return isSubscribed() ? cursor.snapshot(false, crashCount, redeliveryEndMs) : cursor.snapshot(
+            caller == null && failure == null && redeliveryEnd.isReached(cursor.position()), 0, redeliveryEndMs);
     }
 
     DurableSubscriptionStatus status()

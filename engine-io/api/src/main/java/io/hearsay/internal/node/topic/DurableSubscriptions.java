@@ -195,7 +195,7 @@ public final class DurableSubscriptions
 
         final StoredPosition restored = used.containsKey(key) ? used.get(key).snapshot() : unused.remove(key);
         final DurableSubscription durable = new DurableSubscription(
-            key, restored != null ? restored : new StoredPosition(source.mark(), Map.of(), !arePositionsLost, 0),
+            key, restored != null ? restored : new StoredPosition(source.mark(), Map.of(), !arePositionsLost, 0, 0),
             used.get(key), subscription, source);
         subscription.connect(source, durable.cursor, durable);
         used.put(key, durable);
