@@ -122,7 +122,7 @@ final class Connector
                 {
                     throw new IllegalStateException(ex.getMessage() + " To wait for longer than " +
                         TimeUnit.NANOSECONDS.toMillis(context.attachTimeoutNs()) +
-                        " ms, increase ClientContext.attachTimeoutNs().", ex.getCause());
+                        " ms, retry, or increase ClientContext.attachTimeoutNs() for a polling client.", ex.getCause());
                 }
                 if (Thread.currentThread().isInterrupted() || blocksEngine())
                 {
@@ -367,7 +367,7 @@ final class Connector
     {
         return "The engine in " + directory + " did not respond within " +
             TimeUnit.NANOSECONDS.toMillis(context.attachTimeoutNs()) + " ms. Check whether it is stalled, or " +
-            "whether its application runs its agent. To wait for longer, increase ClientContext.attachTimeoutNs().";
+            "whether its application runs its agent. A polling client can increase ClientContext.attachTimeoutNs().";
     }
 
     String rejectionMessage(final ClientConnection connection)
