@@ -26,7 +26,7 @@ import static io.hearsay.internal.core.options.ProtocolParameters.GAP_TIMEOUT_NS
 /**
  * Ends a node's initial sync once it has reached all members, has the tables, has stored them, and has caught up on the
  * streams that it resumed from its journal. A member that does not respond delays this by at most the peer timeout.
- * A node that loses its last member becomes ready after the gap timeout, and catches up when a member returns.
+ * A node that loses its last source becomes ready after the gap timeout, and catches up when a source returns.
  * Later, a node catches up whenever a publisher may have confirmed messages without it. That only raises the gauge
  * <code>catching-up</code>, which makes caches bypass their entries.
  * <p>
@@ -66,6 +66,16 @@ public final class Readiness
     private boolean isCatchingUp;
     private int formerPeerCount;
     private long readyNs = CycleClock.NEVER;
+
+    private enum Round
+    {
+        FETCHING,
+
+        /** Every unfinished stream is waiting for a source to return. */
+        STALLED,
+
+        OVER
+    }
 
     public Readiness(
         final Env env,
@@ -186,7 +196,7 @@ public final class Readiness
         counters.set(EngineField.CATCHING_UP, isCatchingUp ? 1 : 0);
         sourceDeadlineNs = peers.livePeerCount() > 0 ? clock.nowNs() + GAP_TIMEOUT_NS : sourceDeadlineNs;
         if (isReady() || checkpoints.isStoringInitialSync() || isJoining ||
-            isCatchingUp && clock.nowNs() < sourceDeadlineNs)
+            isCatchingUp && clock.nowNs() < sourceDeadlineNs && round() != Round.STALLED)
         {
             return 0;
         }
@@ -238,7 +248,7 @@ public final class Readiness
     {
         if (!targets.isEmpty())
         {
-            if (!isRoundOver())
+            if (round() != Round.OVER)
             {
                 return false;
             }
@@ -262,18 +272,23 @@ public final class Readiness
         return targets.isEmpty();
     }
 
-    private boolean isRoundOver()
+    private Round round()
     {
+        Round round = Round.OVER;
         for (final Long2LongHashMap.KeyIterator indexes = targets.keySet().iterator(); indexes.hasNext();)
         {
             final long index = indexes.nextValue();
             final Origin origin = origins.at((int)index);
             if (origin != null && origin.sync.isRepairing() && origin.window.contiguous() < targets.get(index))
             {
-                return false;
+                if (!requester.isOverdue(origin))
+                {
+                    return Round.FETCHING;
+                }
+                round = Round.STALLED;
             }
         }
-        return true;
+        return round;
     }
 
     private long maxRttNs()

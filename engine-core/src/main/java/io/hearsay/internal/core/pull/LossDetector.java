@@ -25,6 +25,9 @@ import static io.hearsay.internal.core.options.ProtocolParameters.GAP_TIMEOUT_NS
  * period ends early once every peer has responded to a request without them.</li>
  * <li>Requests have not filled any part of the hole for the gap timeout.</li>
  * </ul>
+ * A node with a journal never fetches the messages of a gap again, so it waits longer for a member that has offered
+ * them. That member may be paused or restarting.
+ * <p>
  * If only another peer's status shows that the messages exist, the gap is reported but the receive window does not
  * move. A false status therefore cannot make this node discard real messages. If the messages are later proven to
  * exist and are declared lost, the window moves without a second notification.
@@ -33,6 +36,9 @@ final class LossDetector
 {
     /** The number of requests that must fail first, so that a pause of this node is not mistaken for a loss. */
     private static final int MIN_ATTEMPTS = 3;
+
+    /** The longest wait for offered messages. It covers a restart of their source, and bounds a false offer's harm. */
+    private static final long OFFER_TIMEOUT_NS = 300_000 * CycleClock.MS_NS;
 
     private final CycleClock clock;
     private final MessageStore store;
@@ -53,6 +59,9 @@ final class LossDetector
     private long unavailableNs;
     private long skippedNs;
     private long begunNs;
+
+    /** The end of the wait for offered messages. It outlasts the offer, so that another member can make a new one. */
+    private long offerDeadlineNs;
 
     /** The addresses of the peers that have responded during the grace period without the first missing message. */
     private final BitSet missingAt = new BitSet(0);
@@ -81,17 +90,48 @@ final class LossDetector
     void begin()
     {
         begunNs = clock.nowNs();
+        offerDeadlineNs = begunNs;
         restartGrace();
     }
 
-    /**
-     * Returns true if no loss is declared until a member can be asked. A node with a journal never fetches the messages
-     * of a gap again, and its only source may be restarting.
-     */
+    /** Returns true if no loss is declared until a member can be asked. */
     boolean awaitsMember(final Origin origin)
     {
-        return store.journal() != null && !origin.isPointToPoint() &&
-            !peers.hasSeenMemberSince(clock.nowNs() - GAP_TIMEOUT_NS / 2);
+        return isJournaled(origin) && !peers.hasSeenMemberSince(clock.nowNs() - GAP_TIMEOUT_NS / 2);
+    }
+
+    /** Returns true if the gap timeout has passed, and only an offer postpones the gap. */
+    boolean isOverdue()
+    {
+        return clock.nowNs() < offerDeadlineNs && clock.nowNs() - stalledNs >= GAP_TIMEOUT_NS;
+    }
+
+    private boolean isJournaled(final Origin origin)
+    {
+        return store.journal() != null && !origin.isPointToPoint();
+    }
+
+    /**
+     * An offer stands until another node takes its member's address. The range of a member other than the publisher
+     * can span that member's own holes, so its offer counts only while it cannot be asked.
+     */
+    private boolean isOffered(final Origin origin, final long next)
+    {
+        final Peer offerer = availability.offerer(next);
+        if (offerer == null)
+        {
+            return false;
+        }
+        final Peer occupant = peers.at(offerer.address());
+        return (occupant == null || occupant.id() == offerer.id()) && (offerer.id() == origin.publisher() ||
+            !peers.isLive(offerer) || clock.nowNs() - offerer.lastSeenNs() >= GAP_TIMEOUT_NS / 2);
+    }
+
+    /** A live publisher evicts further messages while this node waits, so waiting would widen the gap. */
+    private boolean isPublisherLive(final Origin origin)
+    {
+        final Peer publisher = peers.find(origin.publisher());
+        return publisher != null && peers.isLive(publisher);
     }
 
     /** Returns the next peer from which to request a message that its publisher no longer has, or null. */
@@ -152,7 +192,12 @@ final class LossDetector
         final boolean isUnavailable = availability.unavailableUpTo() >= next;
         unavailableNs = isUnavailable && unavailableNs == 0 ? nowNs : unavailableNs;
         final boolean isAdvertised = availability.isAdvertised(next);
-        if (isUnavailable && !isAdvertised &&
+        if (isJournaled(origin) && isOffered(origin, next))
+        {
+            offerDeadlineNs = Math.min(nowNs + GAP_TIMEOUT_NS, stalledNs + OFFER_TIMEOUT_NS);
+        }
+        final boolean awaitsOffer = nowNs < offerDeadlineNs;
+        if (isUnavailable && !isAdvertised && (!awaitsOffer || isPublisherLive(origin)) &&
             (origin.isPointToPoint() || peers.peerCount() <= 1 || isGraceOver(nowNs - unavailableNs)))
         {
             if (skippedNs > begunNs && origin.sync.isLagging(nowNs))
@@ -166,7 +211,7 @@ final class LossDetector
         }
         if (nowNs - (isAdvertised && !isAdvertisingFutile ?
             Math.max(stalledNs, skippedNs) : stalledNs) < GAP_TIMEOUT_NS ||
-            attempts < MIN_ATTEMPTS)
+            attempts < MIN_ATTEMPTS || awaitsOffer)
         {
             return false;
         }

@@ -137,7 +137,14 @@ public final class PullRequester implements OriginHandler
     /** Returns true if the next repair cannot end before a member returns. */
     public boolean awaitsMember()
     {
-        return !active.isEmpty() && repairs[active.peekInt()].awaitsMember(origins.at(active.peekInt()));
+        final Origin origin = active.isEmpty() ? null : origins.at(active.peekInt());
+        return origin != null && (repairs[origin.index()].awaitsMember(origin) || isOverdue(origin));
+    }
+
+    /** Returns true if a repair has exceeded the gap timeout, but still waits for a member that has the messages. */
+    public boolean isOverdue(final Origin origin)
+    {
+        return repairAt(origin.index()).isOverdue();
     }
 
     private void activateIfNeeded(final Origin origin)

@@ -12,8 +12,10 @@ import io.hearsay.SubscriptionOptions;
 import io.hearsay.internal.sim.SimulatedDisk;
 import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.internal.simnet.LinkRate;
+import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.system.fixture.SimulatedFixture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -206,6 +208,65 @@ class InterruptedCatchUpTest extends SimulatedFixture
 
         await(() -> !gaps.isEmpty() && reader.node.health().notices().isEmpty(), "the gap");
         assertEquals(GapCause.LOST, gaps.get(0).cause());
+    }
+
+    @Test
+    void shouldResumeAfterAPauseOfTheSourceBesideAnotherMember()
+    {
+        beginCatchingUp();
+        startBystander();
+        source.process.suspend(ofSeconds(21));
+        assertWaits();
+        assertCatchesUp();
+    }
+
+    @Test
+    void shouldResumeAfterRepeatedCrashesOfTheSourceBesideAnotherMember()
+    {
+        beginCatchingUp();
+        startBystander();
+        source.process.kill();
+        simulation.run(ofSeconds(20));
+        final int count = received.size();
+        source.build().start();
+        await(() -> received.size() > count, "the catch-up to resume");
+
+        source.process.kill();
+        assertWaits();
+        source.build().start();
+        assertCatchesUp();
+    }
+
+    @Test
+    void shouldResumeWhenThePathCarriesLongDatagramsAgain()
+    {
+        simulation.network().link(source.address, reader.address, SimulatedLink.LAN.withMaxLength(900));
+        IntStream.range(0, COUNT).forEach(i -> publisher.topic(TOPIC).publish(i + " ".repeat(1_000)));
+        assertWaits();
+        simulation.network().link(source.address, reader.address, SimulatedLink.LAN);
+        assertCatchesUp();
+    }
+
+    @Tag("long")
+    @Test
+    void shouldReportAGapIfTheSourceDoesNotReturnWithinFiveMinutes()
+    {
+        beginCatchingUp();
+        startBystander();
+        source.process.kill();
+        simulation.run(ofSeconds(275));
+        assertWaits();
+
+        await(() -> !gaps.isEmpty() && reader.node.health().notices().isEmpty(), "the gap");
+        assertEquals(GapCause.LOST, gaps.get(0).cause());
+    }
+
+    private void startBystander()
+    {
+        final SimulatedHost process =
+            simulation.newHost("bystander", simulation.newAddress(), source.address, Map.of());
+        assertTrue(process.call(() -> Hearsay.builder().errorHandler(errors::add).build()).start()
+            .awaitMembers(3, LONG));
     }
 
     private void assertWaits()
