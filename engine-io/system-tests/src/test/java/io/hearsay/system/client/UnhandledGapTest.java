@@ -71,7 +71,7 @@ class UnhandledGapTest extends PollingFixture
 
     private int reportedCount(final String subject)
     {
-        return Pattern.compile("lost up to (\\d+) messages " + Pattern.quote(subject)).matcher(reports.toString())
+        return Pattern.compile("lost up to (\\d+) messages? " + Pattern.quote(subject)).matcher(reports.toString())
             .results().mapToInt(match -> Integer.parseInt(match.group(1))).sum();
     }
 }
