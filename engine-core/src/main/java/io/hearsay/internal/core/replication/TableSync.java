@@ -407,6 +407,13 @@ public final class TableSync
     {
         if (!isNew)
         {
+            // A later node that has this one as its seed founds a cluster without knowing of the silent seeds.
+            if (!table.isComplete() && clock.nowNs() >= seedDeadlineNs() && hasOnlySilentSeeds() &&
+                livePeers.stream().allMatch(Peer::hasBeenNew))
+            {
+                warnOfSilentSeeds();
+                foundedNs = clock.nowNs();
+            }
             table.onSynced();
         }
         if (hasEverything && !table.isComplete() && !isNew)
@@ -485,8 +492,7 @@ public final class TableSync
     private boolean hasOnlySilentSeeds()
     {
         final int silentCount = peers.discovery().silentSeedCount();
-        return !table.hasSynced() && offeringPeers.isEmpty() &&
-            silentCount > 0 && silentCount == peers.discovery().seeds().count();
+        return !table.hasSynced() && silentCount > 0 && silentCount == peers.discovery().seeds().count();
     }
 
     /** Ends the initial sync although no established peer has confirmed it, unless this node must keep waiting. */
@@ -497,8 +503,8 @@ public final class TableSync
             .filter(seed -> seed != null && !table.hasSynced() && !seed.isNew() && sources.contains(seed.id()));
         final boolean hasUnreachableSource = Stream.concat(offeringPeers.values().stream(), establishedSeeds)
             .anyMatch(peer -> !peer.hasDeparted() && !peers.isLive(peer));
-        if (isClosing || isolation.isExcluded() || (hasUnreachableSource || hasOnlySilentSeeds()) &&
-            !hasWaitedAsSeed())
+        final boolean mayBePartitioned = hasUnreachableSource || offeringPeers.isEmpty() && hasOnlySilentSeeds();
+        if (isClosing || isolation.isExcluded() || mayBePartitioned && !hasWaitedAsSeed())
         {
             return;
         }
