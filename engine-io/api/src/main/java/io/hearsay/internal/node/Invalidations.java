@@ -104,7 +104,7 @@ public final class Invalidations implements Component
         }
     }
 
-    /** A cache. Its methods must neither block nor run application code. */
+    /** A cache. The methods that the conductor calls must neither block nor run application code. */
     public interface Receiver
     {
         TopicName topic();
@@ -115,6 +115,9 @@ public final class Invalidations implements Component
         void onInvalidation(DirectBuffer buffer, int offset, int length);
 
         void onMissed(ClearCause cause);
+
+        /** Applies the queued invalidations on an application's thread. */
+        void applyReceived();
 
         /** Retries the invalidations that the node has refused. Returns true if none remains. */
         boolean flush();
@@ -169,6 +172,12 @@ public final class Invalidations implements Component
     public boolean isUsable()
     {
         return lease.isValid() && (usability == Usability.USABLE || update() || isUsableBeforeStart());
+    }
+
+    /** Applies the queued invalidations of all caches. The conductor must not call this method. */
+    public void applyReceived()
+    {
+        caches.values().forEach(list -> list.forEach(Receiver::applyReceived));
     }
 
     private synchronized boolean isUsableBeforeStart()

@@ -137,6 +137,15 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
         }
 
         @Override
+        public void applyReceived()
+        {
+            if (queuedCount.get() > 0)
+            {
+                applyQueue();
+            }
+        }
+
+        @Override
         public boolean flush()
         {
             if (isClearUnsent.getAndSet(false))
@@ -196,7 +205,9 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
     /** Returns a stamp that is valid for all caches of a node. */
     public static long stamp(final Invalidations node)
     {
-        return node.isUsable() ? Fence.stamp() : NO_STAMP;
+        final boolean isUsable = node.isUsable();
+        node.applyReceived(); // A queued invalidation would otherwise follow the stamp, and reject a current value.
+        return isUsable ? Fence.stamp() : NO_STAMP;
     }
 
     /** Returns the Caffeine cache, which must not be modified. */
@@ -445,10 +456,7 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
     private boolean isUsable()
     {
         final boolean isUsable = node.isUsable() && !fence.isClosed();
-        if (queuedCount.get() > 0)
-        {
-            applyQueue();
-        }
+        receiver.applyReceived();
         return isUsable;
     }
 

@@ -26,6 +26,7 @@ import io.hearsay.cache.KeyFunction;
 import io.hearsay.cache.NearCache;
 import io.hearsay.cache.NearCacheStats;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.node.Node;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -318,6 +319,23 @@ class NearCacheTest extends HearsayFixture
             a.invalidate(1);
             assertTrue(a.awaitInvalidations(Duration.ofSeconds(30)));
             assertNull(b.getIfPresent(1));
+        }
+    }
+
+    @Test
+    void shouldStoreALoadWhoseTransactionBeganAfterAnAwaitedInvalidation()
+    {
+        List.of("a", "b").forEach(this::join);
+        final NearCache<Integer, String> a = cache(nodes.get(0));
+        final NearCache<Integer, String> b = cache(nodes.get(1));
+        for (int key = 0; key < 200; key++)
+        {
+            a.invalidate(key);
+            assertTrue(a.awaitInvalidations(Duration.ofSeconds(30)));
+
+            b.putLoaded(key, "new", InvalidatedCache.stamp(Node.of(nodes.get(1)).invalidations()));
+
+            assertEquals("new", b.getIfPresent(key));
         }
     }
 
