@@ -21,37 +21,12 @@ final class Availability
     private long previousFirst;
     private long previousHighest;
 
-    /** The last peer to offer the first missing message, or null. It may be the publisher, and may have stopped. */
-    private Peer offerer;
-    private long offeredUpTo;
-
     void reset()
     {
-        offerer = null;
         unavailableUpTo = 0;
         advertisedUpTo = 0;
         highestAdvertiserId = 0;
         dropAdvertiser();
-    }
-
-    /** Records the offer that any peer's status makes or withdraws. */
-    void onOffer(final Peer peer, final long first, final long highest, final long next)
-    {
-        if (first <= next && next <= highest)
-        {
-            offerer = peer;
-            offeredUpTo = highest;
-        }
-        else if (offerer != null && offerer.id() == peer.id())
-        {
-            offerer = null;
-        }
-    }
-
-    /** Returns the peer whose offer includes the first missing message, or null. */
-    Peer offerer(final long next)
-    {
-        return next <= offeredUpTo ? offerer : null;
     }
 
     /** Applies a status from the publisher, which overrides whatever other peers have advertised beyond it. */

@@ -46,6 +46,7 @@ final class LossDetector
     private final EngineCounters counters;
     private final Availability availability;
     private final UnverifiedGaps unverifiedGaps;
+    private final Offer offer;
 
     /**
      * The grace period. It lets every peer re-establish contact after a partition and advertise its messages. Half of
@@ -83,6 +84,7 @@ final class LossDetector
         counters = env.counters();
         this.availability = availability;
         this.unverifiedGaps = unverifiedGaps;
+        offer = new Offer(peers);
         graceNs = Math.min(GAP_TIMEOUT_NS, env.settings().get(EngineOption.PROBE_INTERVAL));
     }
 
@@ -92,6 +94,21 @@ final class LossDetector
         begunNs = clock.nowNs();
         offerDeadlineNs = begunNs;
         restartGrace();
+    }
+
+    /** Ends a repair. */
+    void end()
+    {
+        offer.clear();
+    }
+
+    /** Records the range of messages that a peer has. */
+    void onStatus(final Origin origin, final Peer peer, final long first, final long highest)
+    {
+        if (isJournaled(origin))
+        {
+            offer.onStatus(peer, first, highest, origin.window.contiguous() + 1);
+        }
     }
 
     /** Returns true if no loss is declared until a member can be asked. */
@@ -109,22 +126,6 @@ final class LossDetector
     private boolean isJournaled(final Origin origin)
     {
         return store.journal() != null && !origin.isPointToPoint();
-    }
-
-    /**
-     * An offer stands until another node takes its member's address. The range of a member other than the publisher
-     * can span that member's own holes, so its offer counts only while it cannot be asked.
-     */
-    private boolean isOffered(final Origin origin, final long next)
-    {
-        final Peer offerer = availability.offerer(next);
-        if (offerer == null)
-        {
-            return false;
-        }
-        final Peer occupant = peers.at(offerer.address());
-        return (occupant == null || occupant.id() == offerer.id()) && (offerer.id() == origin.publisher() ||
-            !peers.isLive(offerer) || clock.nowNs() - offerer.lastSeenNs() >= GAP_TIMEOUT_NS / 2);
     }
 
     /** A live publisher evicts further messages while this node waits, so waiting would widen the gap. */
@@ -192,7 +193,7 @@ final class LossDetector
         final boolean isUnavailable = availability.unavailableUpTo() >= next;
         unavailableNs = isUnavailable && unavailableNs == 0 ? nowNs : unavailableNs;
         final boolean isAdvertised = availability.isAdvertised(next);
-        if (isJournaled(origin) && isOffered(origin, next))
+        if (offer.stands(origin.publisher(), next, nowNs))
         {
             offerDeadlineNs = Math.min(nowNs + GAP_TIMEOUT_NS, stalledNs + OFFER_TIMEOUT_NS);
         }

@@ -170,6 +170,7 @@ public final class PullRequester implements OriginHandler
             if (repairs[index].wanted(origin) <= origin.window.contiguous())
             {
                 origin.sync.isRepairing(false);
+                repairs[index].end();
             }
             else
             {

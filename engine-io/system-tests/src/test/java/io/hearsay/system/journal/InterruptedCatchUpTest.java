@@ -57,7 +57,12 @@ class InterruptedCatchUpTest extends SimulatedFixture
 
         Hearsay build()
         {
-            process = simulation.newHost(name, address, source.address, Map.of());
+            return build(source.address);
+        }
+
+        Hearsay build(final String seed)
+        {
+            process = simulation.newHost(name, address, seed, Map.of());
             process.mount(disk);
             node = process.call(() -> Hearsay.builder().journal(disk.directory()).errorHandler(errors::add).build());
             return node;
@@ -234,6 +239,28 @@ class InterruptedCatchUpTest extends SimulatedFixture
         source.process.kill();
         assertWaits();
         source.build().start();
+        assertCatchesUp();
+    }
+
+    @Test
+    void shouldResumeIfAnotherNodeJoinsAfterTheSourceWasEvicted()
+    {
+        // A peer is evicted promptly only if it has left and is not a seed.
+        final Machine late = new Machine("late");
+        source.node.close();
+        publisher = late.build(reader.address).start();
+        assertTrue(publisher.awaitMembers(2, LONG));
+        simulation.network().link(late.address, reader.address, SimulatedLink.LAN.withMaxLength(900));
+        IntStream.range(0, COUNT).forEach(i -> publisher.topic(TOPIC).publish(i + " ".repeat(1_000)));
+        simulation.run(ofSeconds(3));
+        late.node.close();
+        simulation.run(ofSeconds(20));
+
+        new Machine("joiner").build(reader.address).start();
+        simulation.run(ofSeconds(10));
+        assertWaits();
+        simulation.network().link(late.address, reader.address, SimulatedLink.LAN);
+        late.build(reader.address).start();
         assertCatchesUp();
     }
 
