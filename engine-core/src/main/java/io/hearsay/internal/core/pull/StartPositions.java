@@ -139,7 +139,7 @@ public final class StartPositions implements OriginHandler
         {
             if (pending == null)
             {
-                pending = new Pending(peerId, highest, nowNs - peers.firstContactNs() <= peerTimeoutNs);
+                pending = new Pending(nowNs - peers.firstContactNs() <= peerTimeoutNs);
                 pendingByIndex.put(origin.index(), pending);
                 journal(origin, highest);
             }
@@ -291,7 +291,7 @@ public final class StartPositions implements OriginHandler
         /** True if this node learned of the stream within {@code peerTimeout} of joining. */
         private final boolean isFromJoining;
 
-        private Pending(final long advertiserId, final long position, final boolean isFromJoining)
+        private Pending(final boolean isFromJoining)
         {
             this.isFromJoining = isFromJoining;
         }
@@ -300,8 +300,6 @@ public final class StartPositions implements OriginHandler
         {
             advertiserId = highest > position ? peerId : advertiserId;
             position = Math.max(position, highest);
-            this.advertiserId = advertiserId;
-            this.position = position;
         }
     }
 }
