@@ -308,6 +308,18 @@ public final class PeerTable
         registry.unpin(address);
     }
 
+    /** See {@link PacketTransport#resolve}. The caller must {@linkplain #pin pin} the result. */
+    public int resolve(final String address)
+    {
+        return transport.resolve(address);
+    }
+
+    /** See {@link PacketTransport#describe}. */
+    public String describe(final int address)
+    {
+        return transport.describe(address);
+    }
+
     /**
      * Records the bytes received from the peer at an address. These bytes raise the anti-amplification limit, which
      * caps how much this node may send to an unverified address.

@@ -41,8 +41,7 @@ final class Availability
     /** Applies a status from any other peer. The parameter {@code next} is the first missing sequence number. */
     void onPeerStatus(final Peer peer, final long first, final long highest, final long next)
     {
-        highestAdvertiserId = highest > advertisedUpTo ? peer.id() : highestAdvertiserId;
-        advertisedUpTo = Math.max(advertisedUpTo, highest);
+        onAdvertised(peer.id(), highest);
         final boolean isUseful = first <= highest && highest >= next;
         if (peer == advertiser || isUseful && (!hasAdvertiser(next) || first <= Math.max(next, advertiserFirst)))
         {
@@ -60,6 +59,13 @@ final class Availability
         {
             swapAdvertisers();
         }
+    }
+
+    /** Records a node's claim that a sequence number exists. */
+    void onAdvertised(final long peerId, final long highest)
+    {
+        highestAdvertiserId = highest > advertisedUpTo ? peerId : highestAdvertiserId;
+        advertisedUpTo = Math.max(advertisedUpTo, highest);
     }
 
     private void swapAdvertisers()

@@ -14,6 +14,7 @@ import io.hearsay.internal.core.peer.MemberRing;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
+import io.hearsay.internal.core.spi.MessageJournal.StoredOffer;
 
 import static io.hearsay.internal.core.options.ProtocolParameters.GAP_TIMEOUT_NS;
 
@@ -84,7 +85,7 @@ final class LossDetector
         counters = env.counters();
         this.availability = availability;
         this.unverifiedGaps = unverifiedGaps;
-        offer = new Offer(peers);
+        offer = new Offer(peers, store.journal());
         graceNs = Math.min(GAP_TIMEOUT_NS, env.settings().get(EngineOption.PROBE_INTERVAL));
     }
 
@@ -94,6 +95,13 @@ final class LossDetector
         begunNs = clock.nowNs();
         offerDeadlineNs = begunNs;
         restartGrace();
+    }
+
+    /** Resumes the wait of an earlier process. Like a peer's status, the offer does not prove that messages exist. */
+    void restore(final StoredOffer stored)
+    {
+        offer.restore(stored);
+        availability.onAdvertised(stored.peerId(), stored.upTo());
     }
 
     /** Ends a repair. */
@@ -176,14 +184,15 @@ final class LossDetector
      */
     boolean check(final Origin origin, final long wanted, final int attempts)
     {
+        final long nowNs = clock.nowNs();
+        final long next = origin.window.contiguous() + 1;
+        offer.storeIfDue(origin.id(), next, nowNs);
         if (awaitsMember(origin))
         {
             restartGrace();
             return false;
         }
 
-        final long nowNs = clock.nowNs();
-        final long next = origin.window.contiguous() + 1;
         if (next > stalledUpTo)
         {
             stalledNs = nowNs;

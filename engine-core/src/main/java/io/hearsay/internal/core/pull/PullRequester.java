@@ -17,6 +17,7 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.send.PacketSender;
+import io.hearsay.internal.core.spi.MessageJournal;
 import org.agrona.collections.IntArrayQueue;
 
 /**
@@ -56,6 +57,25 @@ public final class PullRequester implements OriginHandler
         this.advertiser = advertiser;
         final RequestWriter writer = new RequestWriter(env, peers, sender);
         factory = () -> new StreamRepair(env, topology, store, peers, writer, ackSender, unverifiedGaps);
+    }
+
+    /** Resumes at most {@code limit} of the repairs that an earlier process has left unfinished. */
+    public void restore(final MessageJournal journal, final int limit)
+    {
+        for (final MessageJournal.StoredOffer offer : journal.storedOffers())
+        {
+            final Origin origin = origins.find(offer.origin());
+            if (origin != null && origin.window.isPlausible(offer.upTo()) && active.size() < limit &&
+                offer.upTo() > Math.max(origin.window.contiguous(), origin.sync.reportedUpTo()))
+            {
+                repairAt(origin.index()).restore(offer);
+                activateIfNeeded(origin);
+            }
+            else
+            {
+                journal.removeOffer(offer.origin());
+            }
+        }
     }
 
     @Override

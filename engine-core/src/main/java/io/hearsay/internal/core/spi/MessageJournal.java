@@ -109,6 +109,22 @@ public interface MessageJournal
         return List.of();
     }
 
+    /** Stores an offer in place of any earlier one for its stream. Allocates. */
+    default void storeOffer(final StoredOffer offer)
+    {
+    }
+
+    /** Removes the offer for a stream. Allocates. */
+    default void removeOffer(final long origin)
+    {
+    }
+
+    /** Returns the stored offers, including those of earlier processes. Their values are not trusted. */
+    default List<StoredOffer> storedOffers()
+    {
+        return List.of();
+    }
+
     /** Returns the position after the last appended or restored record. */
     long position();
 
@@ -151,6 +167,11 @@ public interface MessageJournal
      */
     record StreamPosition(
         long origin, long delivered, long incompleteFrom, long skipped, long lastAppendMs, long reported)
+    {
+    }
+
+    /** A peer's offer of the messages that this node is missing from a stream, up to an inclusive sequence number. */
+    record StoredOffer(long origin, long upTo, long peerId, String address)
     {
     }
 

@@ -54,6 +54,7 @@ public final class Journal implements MessageJournal, AutoCloseable
     private final SegmentCatalog catalog;
     private final TableCheckpoints tables;
     private final RememberedMembers members;
+    private final StoredOffers offers;
     private final StateFile positionFile;
     private final JournalMaintenance maintenance;
     private final UnsafeBuffer gap = new UnsafeBuffer(new byte[RecordDescriptor.GAP_LENGTH]);
@@ -90,6 +91,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         catalog = new SegmentCatalog(context, recovery, history, notices);
         stored.restore(recovery.segments, history);
         members = new RememberedMembers(context, damage);
+        offers = new StoredOffers(context, damage);
         positionFile = new StateFile(context, StoredPosition.FILE_NAME, damage);
         if (positionFile.exists() && !positionFile.read(
             contents -> positions = StoredPosition.decode(contents, openedPosition), "The listeners get a gap."))
@@ -106,7 +108,7 @@ public final class Journal implements MessageJournal, AutoCloseable
         tables = new TableCheckpoints(context, queue, writer, damage, signal::signal);
         maintenance = new JournalMaintenance(
             context, directory, writer, catalog, new RangeScan(readRequests, catalog, damage), tables,
-            members.file, positionFile);
+            members.file, offers.file, positionFile);
     }
 
     private static JournalContext fitToVolume(final JournalContext context, final Recovery recovery)
@@ -338,6 +340,24 @@ public final class Journal implements MessageJournal, AutoCloseable
     public byte[] rememberedMember(final long nodeId)
     {
         return members.descriptionOf(nodeId);
+    }
+
+    @Override
+    public void storeOffer(final StoredOffer offer)
+    {
+        offers.put(offer);
+    }
+
+    @Override
+    public void removeOffer(final long origin)
+    {
+        offers.remove(origin);
+    }
+
+    @Override
+    public List<StoredOffer> storedOffers()
+    {
+        return offers.all();
     }
 
     /** Returns the positions of the durable subscriptions when the journal was opened, or null if they are lost. */

@@ -66,8 +66,8 @@ final class JournalDirectory
     /** Protects the files that recovery would delete. Only a directory with a lock file can have incomplete files. */
     private static void requireNoForeignFiles(final Path path) throws IOException
     {
-        for (final String name :
-            List.of(RememberedMembers.FILE_NAME, StoredPosition.FILE_NAME, TableCheckpoints.FILE_NAME))
+        for (final String name : List.of(
+            RememberedMembers.FILE_NAME, StoredOffers.FILE_NAME, StoredPosition.FILE_NAME, TableCheckpoints.FILE_NAME))
         {
             final Path file = temporaryOf(path.resolve(name));
             if (Files.notExists(path.resolve(LOCK_NAME)) && !FileSignature.of(file).isDisposable())

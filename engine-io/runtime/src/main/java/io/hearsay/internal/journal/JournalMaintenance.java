@@ -34,6 +34,7 @@ final class JournalMaintenance implements Agent
     private final RangeScan rangeScan;
     private final TableCheckpoints tables;
     private final StateFile members;
+    private final StateFile offers;
     private final StateFile positions;
     private final Runnable cycle = this::cycle;
     private int workCount;
@@ -58,6 +59,7 @@ final class JournalMaintenance implements Agent
         final RangeScan rangeScan,
         final TableCheckpoints tables,
         final StateFile members,
+        final StateFile offers,
         final StateFile positions)
     {
         this.context = context;
@@ -67,6 +69,7 @@ final class JournalMaintenance implements Agent
         this.rangeScan = rangeScan;
         this.tables = tables;
         this.members = members;
+        this.offers = offers;
         this.positions = positions;
         retryNs = nowNs();
         syncNs = retryNs;
@@ -246,7 +249,7 @@ final class JournalMaintenance implements Agent
 
     private int storeState(final long nowNs) throws IOException
     {
-        final int count = nowNs - stateNs >= 0 && positions.flush() ? 1 : 0;
+        final int count = nowNs - stateNs < 0 ? 0 : (positions.flush() ? 1 : 0) + (offers.flush() ? 1 : 0);
         stateNs = count > 0 ? nowNs + IDLE_INTERVAL_NS : stateNs;
         return count;
     }
@@ -298,6 +301,7 @@ final class JournalMaintenance implements Agent
                 writer.sync();
             }
             positions.flush();
+            offers.flush();
             catalog.index();
         }
         catch (final IOException ex)

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 
+import io.hearsay.internal.core.spi.MessageJournal.StoredOffer;
 import io.hearsay.internal.core.spi.TableArchive;
 import io.hearsay.internal.formats.GoldenFiles;
 import org.agrona.DirectBuffer;
@@ -33,6 +34,7 @@ class JournalGoldenTest
     private static final String FORMAT = "journal";
     private static final Map<StoredPosition.Key, StoredPosition> POSITIONS =
         Map.of(new StoredPosition.Key("orders", "billing"), new StoredPosition(64, Map.of(1L, 2L), true, 3, 4));
+    private static final StoredOffer OFFER = new StoredOffer(3, 200, 2, "10.0.0.2:7400");
 
     @TempDir
     Path directory;
@@ -60,6 +62,7 @@ class JournalGoldenTest
             fixture.appendFragment(5, 1, 0, 0, 3);
             fixture.appendFragment(5, 2, 1, 1, 3);
             fixture.journal.rememberMembers(Map.of(2L, "address=10.0.0.2:7400\n\n".getBytes(US_ASCII)));
+            fixture.journal.storeOffer(OFFER);
             fixture.journal.storePositions(POSITIONS);
             final TableArchive tables = fixture.journal.tables();
             tables.begin();
@@ -71,7 +74,7 @@ class JournalGoldenTest
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"no file", "members", "subscriptions", "table.checkpoint", ".index", ".journal"})
+    @ValueSource(strings = {"no file", "members", "offers", "subscriptions", "table.checkpoint", ".index", ".journal"})
     void shouldRecoverAndAppendToGoldenJournalDespiteExtensions(final String extendedSuffix) throws IOException
     {
         for (final Map.Entry<String, byte[]> file : GoldenFiles.read(FORMAT).entrySet())
@@ -88,6 +91,7 @@ class JournalGoldenTest
             assertEquals("1:1-2 2:10-9 3:1-131 4:1-3 5:1-2", fixture.restored());
             assertEquals(1, fixture.restored(5).incompleteFrom());
             assertEquals(List.of("10.0.0.2:7400"), fixture.journal.rememberedAddresses());
+            assertEquals(List.of(OFFER), fixture.journal.storedOffers());
             assertEquals(POSITIONS, fixture.journal.restorePositions());
             assertEquals(List.of("frame"), framesOf(fixture.journal.tables()));
             assertEquals(131, fixture.readRange(3, 1, 200).size());

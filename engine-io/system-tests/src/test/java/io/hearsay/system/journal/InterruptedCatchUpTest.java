@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -79,6 +81,11 @@ class InterruptedCatchUpTest extends SimulatedFixture
 
     private void beginCatchingUp()
     {
+        beginCatchingUp(() -> {});
+    }
+
+    private void beginCatchingUp(final Runnable beforeLastMessage)
+    {
         publish(0);
         await(() -> received.size() == 1, "the first message");
         reader.node.close();
@@ -87,6 +94,7 @@ class InterruptedCatchUpTest extends SimulatedFixture
         simulation.network().limitHost(reader.address, new LinkRate(500_000, 10_000));
         startReader();
         await(() -> received.size() > 10, "the catch-up to begin");
+        beforeLastMessage.run();
         publish(COUNT - 1);
         simulation.run(ofSeconds(1));
     }
@@ -262,6 +270,42 @@ class InterruptedCatchUpTest extends SimulatedFixture
         simulation.network().link(late.address, reader.address, SimulatedLink.LAN);
         late.build(reader.address).start();
         assertCatchesUp();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldResumeIfTheReaderRestartsBesideAMemberWithLaterMessages(final boolean crashes)
+    {
+        beginCatchingUp(this::startBystander);
+        source.process.kill();
+        simulation.run(ofSeconds(3));
+        for (int i = 0; i < 2; i++)
+        {
+            final Runnable stop = crashes ? reader.process::kill : reader.node::close;
+            stop.run();
+            startReader();
+            assertWaits();
+        }
+        source.build().start();
+        assertCatchesUp();
+    }
+
+    @Test
+    void shouldReportAGapOnceIfOnlyAnEarlierProcessKnewOfTheBacklog()
+    {
+        beginCatchingUp();
+        source.process.kill();
+        simulation.run(ofSeconds(3));
+        reader.node.close();
+        source.disk = simulation.newDisk("replacement");
+        source.build().start();
+        startReader();
+        await(() -> !gaps.isEmpty() && reader.node.health().notices().isEmpty(), "the gap");
+
+        reader.node.close();
+        startReader();
+        simulation.run(ofSeconds(20));
+        assertEquals(List.of(GapCause.LOST), gaps.stream().map(Gap::cause).toList());
     }
 
     @Test
