@@ -324,6 +324,36 @@ class DurableSubscriptionTest extends SimulatedFixture
     }
 
     @Test
+    void shouldMarkWhatAPowerFailureRepeatsAfterAFurtherRestart()
+    {
+        final Hearsay publisher = startPublisher();
+        startListening();
+        publish(publisher, 0, 1);
+        simulation.run(ofSeconds(3));
+        disk.hang(ofSeconds(1));
+        publish(publisher, 1, 2);
+        await(() -> processed.size() == 2, "the message that is not on the disk");
+        process.kill();
+        disk.losePower();
+        processed.clear();
+
+        // This process cannot fetch the message again, and closes with an exact position.
+        host("publisher").suspend(ofSeconds(20));
+        seedAddress = "";
+        startListening();
+        simulation.run(ofSeconds(1));
+        node.close();
+        assertEquals(List.of(), numbers());
+
+        seedAddress = host("publisher").address();
+        startListening();
+        await(() -> !processed.isEmpty(), "the repeated message");
+        node.close();
+        assertEquals(List.of(1), numbers());
+        assertTrue(processed.get(0).isRedelivered());
+    }
+
+    @Test
     void shouldResumeEachNameAtItsOwnPosition()
     {
         final Hearsay publisher = startPublisher();

@@ -18,6 +18,7 @@ import io.hearsay.Subscription;
 import io.hearsay.Table;
 import io.hearsay.cache.NearCache;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.system.fixture.SimulatedFixture;
@@ -297,6 +298,30 @@ class DeploymentTest extends SimulatedFixture
         assertFalse(outsider.awaitInitialSync(Duration.ofMinutes(1)));
 
         assertEquals(Hearsay.State.RUNNING, seed.state());
+    }
+
+    @Test
+    void shouldNotFoundAClusterWithAnotherNewNodeIfTheSeedFailsBeforeSendingADigest()
+    {
+        final Table<String> limits = join("seed").table("limits");
+        IntStream.range(0, 1_000).forEach(i -> get(limits.put("key-" + i, " ".repeat(1_000))));
+        final String seed = host("seed").address();
+        final String first = host("first").address();
+        final List<Hearsay> joiners = List.of(build("first", context -> context), build("second", context -> context));
+        simulation.network().filter((from, to, packet) -> !from.equals(seed) || !to.equals(first) ||
+            packet[PacketFlyweight.TYPE_OFFSET] != PacketFlyweight.PULL_SYNC);
+        joiners.get(0).start();
+        simulation.run(ofSeconds(1));
+        joiners.get(1).start();
+        await(() -> joiners.get(1).member("first").isPresent(), "the new nodes to meet");
+        simulation.network().filter((from, to, packet) -> !from.equals(seed));
+
+        simulation.run(Duration.ofMinutes(1));
+        joiners.forEach(node -> assertEquals(Hearsay.State.SYNCING, node.state()));
+
+        simulation.network().filter((from, to, packet) -> true);
+        joiners.forEach(node -> assertTrue(node.awaitInitialSync(LONG)));
+        joiners.forEach(node -> assertEquals(1_000, node.table("limits").asMap().size()));
     }
 
     private Hearsay startAt(final List<String> seeds, final int index)
