@@ -4,6 +4,9 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.log.MessageStore;
+import io.hearsay.internal.core.log.Origin;
+import io.hearsay.internal.core.log.OriginTable;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.spi.MessageJournal;
@@ -60,6 +63,7 @@ final class JournalResponder implements MessageJournal.ReadHandler
 
     private final CycleClock clock;
     private final MessageJournal journal;
+    private final OriginTable origins;
     private final PacketSender sender;
     private final EngineCounters counters;
     private final ResponseWriter writer;
@@ -85,10 +89,11 @@ final class JournalResponder implements MessageJournal.ReadHandler
     private Read inPacket;
 
     JournalResponder(
-        final Env env, final MessageJournal journal, final PacketSender sender, final ResponseWriter writer)
+        final Env env, final MessageStore store, final PacketSender sender, final ResponseWriter writer)
     {
         clock = env.clock();
-        this.journal = journal;
+        journal = store.journal();
+        origins = store.origins();
         this.sender = sender;
         counters = env.counters();
         this.writer = writer;
@@ -315,6 +320,17 @@ final class JournalResponder implements MessageJournal.ReadHandler
 
         read.passedCount = 0;
         return true;
+    }
+
+    /** A peer with a journal would otherwise wait minutes for messages that this node's status still includes. */
+    @Override
+    public void onLost(final long originId, final long first, final long last)
+    {
+        final Origin origin = origins.find(originId);
+        if (origin != null)
+        {
+            origin.onUnstored(first, last);
+        }
     }
 
     @Override

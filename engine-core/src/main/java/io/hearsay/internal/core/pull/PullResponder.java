@@ -77,7 +77,7 @@ public final class PullResponder
         counters = env.counters();
         this.writer = writer;
         responseWriter = new ResponseWriter(env, peers, sender);
-        journalResponder = new JournalResponder(env, store.journal(), sender, responseWriter);
+        journalResponder = new JournalResponder(env, store, sender, responseWriter);
     }
 
     /**

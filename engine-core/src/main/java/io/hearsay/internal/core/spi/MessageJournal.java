@@ -186,6 +186,11 @@ public interface MessageJournal
          */
         boolean onBatch(long token, DirectBuffer buffer, int offset, int length);
 
+        /** Signals that damage to the journal has destroyed an inclusive range of the requested messages. */
+        default void onLost(final long origin, final long first, final long last)
+        {
+        }
+
         /**
          * Signals the end of a request to read the journal. No more message batches will be delivered for the request.
          */

@@ -32,6 +32,13 @@ final class DamageReport
         report(path, String.valueOf(ex.getMessage()));
     }
 
+    void onLost(final Path path, final long origin, final long first, final long last)
+    {
+        report(path, "The journal has lost messages " + first + " to " + last + " of node " +
+            Long.toHexString(origin) + ", because " + path + " is damaged or missing. A member that needs them gets " +
+            "a gap if no other node has them. Check the disk, and run \"hearsay journal verify\".");
+    }
+
     private synchronized void report(final Path path, final String message)
     {
         count = count + 1;

@@ -156,7 +156,8 @@ final class JournalMaintenance implements Agent
             // A read must find the records that were appended before it was requested.
             final boolean isReading = rangeScan.isOpen() || rangeScan.pollRequest();
             workCount = write(nowNs);
-            workCount += tables.write() + keepHouse(nowNs) + (isReading && mayRead() ? rangeScan.step() : 0);
+            workCount += tables.write() + keepHouse(nowNs) +
+                (isReading && mayRead() ? rangeScan.step(writer.writtenPosition()) : 0);
             isOutOfMemory = false;
         }
         catch (final OutOfMemoryError ex)
@@ -179,7 +180,7 @@ final class JournalMaintenance implements Agent
 
         isOutOfMemory = true;
         memoryRetryNs = nowNs() + context.timing().retryIntervalNs();
-        rangeScan.leaveSegment();
+        rangeScan.abandonSegment();
         context.errorHandler().onError(new Warning(Warning.Code.JOURNAL_OUT_OF_MEMORY,
             "The journal ran out of memory and will retry once before failing. Increase the heap size (-Xmx).",
             error));
@@ -323,7 +324,7 @@ final class JournalMaintenance implements Agent
     /** Closes the files without writing. Recovery rebuilds any missing index. */
     void release()
     {
-        rangeScan.leaveSegment();
+        rangeScan.abandonSegment();
         rangeScan.close();
         tables.close();
         writer.close();

@@ -2,7 +2,10 @@ package io.hearsay.internal.journal;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 
+import io.hearsay.internal.shm.InvalidFileException;
 import org.agrona.CloseHelper;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.MessageHandler;
@@ -16,6 +19,8 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
  * <p>
  * A peer that catches up requests many short ranges. Each scan therefore leaves a bookmark at the first batch that it
  * finds, and a later scan starts at the closest bookmark.
+ * <p>
+ * If a scan passes damage and misses messages, it reports them as lost, so that the node stops advertising them.
  */
 final class RangeScan
 {
@@ -37,7 +42,7 @@ final class RangeScan
     private boolean isOpen;
     private long token;
     private long origin;
-    /** The sequence number up to which the requested messages have been returned. */
+    /** The sequence number up to which the requested messages have been returned or reported as lost. */
     private long sent;
     private long last;
     private long requestPosition;
@@ -49,6 +54,11 @@ final class RangeScan
     private long segmentLast;
     private boolean needsBookmark;
     private boolean isBatchPending;
+
+    /** The last damaged file that the request has met, or null. */
+    private Path damagedPath;
+    /** False if the request may have missed messages for a temporary reason. */
+    private boolean isConclusive;
 
     RangeScan(final ReadRequests requests, final SegmentCatalog catalog, final DamageReport damage)
     {
@@ -85,15 +95,20 @@ final class RangeScan
         requestPosition = buffer.getLong(offset + ReadRequests.POSITION_OFFSET);
         searchedTo = NONE;
         segment = null;
+        damagedPath = null;
+        isConclusive = true;
         isOpen = true;
     }
 
     /**
      * Continues scanning the journal for the requested messages. Returns the amount of work done, or 0 if the ring
      * buffer that receives the messages is full.
+     *
+     * @param writtenPosition the position up to which the records are in the files.
      */
-    int step()
+    int step(final long writtenPosition)
     {
+        isConclusive &= writtenPosition >= requestPosition;
         if (segment == null && !nextSegment())
         {
             return end();
@@ -147,7 +162,7 @@ final class RangeScan
         }
         catch (final IOException ex)
         {
-            damage.onUnusable(candidate.path, ex);
+            onUnusable(candidate.path, ex);
             return 0;
         }
     }
@@ -190,7 +205,7 @@ final class RangeScan
         }
         catch (final IOException ex)
         {
-            damage.onUnusable(candidate.path, ex);
+            onUnusable(candidate.path, ex);
             return false;
         }
     }
@@ -199,6 +214,7 @@ final class RangeScan
     private boolean find()
     {
         final int result = cursor.nextPosition() < segment.endPosition() ? next() : RecordCursor.END;
+        damagedPath = result == RecordCursor.RECORD || result == RecordCursor.END ? damagedPath : segment.path;
         if (result != RecordCursor.RECORD || cursor.kind() != RecordDescriptor.BATCH || cursor.origin() != origin ||
             cursor.lastSequence() <= sent)
         {
@@ -209,7 +225,9 @@ final class RangeScan
         {
             needsBookmark = false;
             bookmarkOrigins[nextBookmark] = origin;
-            bookmarkSequences[nextBookmark] = Math.min(sent + 1, cursor.firstSequence());
+            // A later request for a lost message must meet the damage again.
+            bookmarkSequences[nextBookmark] =
+                damagedPath == null ? Math.min(sent + 1, cursor.firstSequence()) : cursor.firstSequence();
             bookmarkPositions[nextBookmark] = cursor.position();
             nextBookmark = (nextBookmark + 1) % BOOKMARK_COUNT;
         }
@@ -225,13 +243,50 @@ final class RangeScan
         }
         catch (final UncheckedIOException ex)
         {
-            damage.onUnusable(segment.path, ex.getCause());
+            onUnusable(segment.path, ex.getCause());
             return RecordCursor.BROKEN;
         }
     }
 
+    private void onUnusable(final Path path, final IOException ex)
+    {
+        damage.onUnusable(path, ex);
+        damagedPath = path;
+        isConclusive &= ex instanceof InvalidFileException || ex instanceof NoSuchFileException;
+    }
+
+    /** Reports the missed messages up to a sequence number if damage explains them. Returns false if it must wait. */
+    private boolean reportLoss(final long upTo)
+    {
+        if (damagedPath == null || !isConclusive || upTo <= sent)
+        {
+            return true;
+        }
+
+        final int index = responseRing.tryClaim(ReadRequests.LOST, ReadRequests.LOST_LENGTH);
+        if (index == RingBuffer.INSUFFICIENT_CAPACITY)
+        {
+            return false;
+        }
+
+        final long first = sent + 1;
+        responseRing.buffer().putLong(index + ReadRequests.TOKEN_OFFSET, token);
+        responseRing.buffer().putLong(index + ReadRequests.ORIGIN_OFFSET, origin);
+        responseRing.buffer().putLong(index + ReadRequests.FIRST_OFFSET, first);
+        responseRing.buffer().putLong(index + ReadRequests.LAST_OFFSET, upTo);
+        responseRing.commit(index);
+        sent = upTo;
+        damage.onLost(damagedPath, origin, first, upTo);
+        return true;
+    }
+
     private boolean sendBatch()
     {
+        if (!reportLoss(cursor.firstSequence() - 1))
+        {
+            return false;
+        }
+
         final int length = cursor.bodyLength();
         final int index = responseRing.tryClaim(ReadRequests.BATCH, ReadRequests.BATCH_OFFSET + length);
         if (index == RingBuffer.INSUFFICIENT_CAPACITY)
@@ -249,6 +304,11 @@ final class RangeScan
 
     private int end()
     {
+        if (!reportLoss(last))
+        {
+            return 0;
+        }
+
         final int index = responseRing.tryClaim(ReadRequests.END, Long.BYTES);
         if (index == RingBuffer.INSUFFICIENT_CAPACITY)
         {
@@ -277,7 +337,14 @@ final class RangeScan
         }
     }
 
-    void leaveSegment()
+    /** Skips the rest of the segment after a failure that may be temporary. */
+    void abandonSegment()
+    {
+        isConclusive = false;
+        leaveSegment();
+    }
+
+    private void leaveSegment()
     {
         segment = null;
         isBatchPending = false;

@@ -33,12 +33,16 @@ final class ReadRequests
      */
     static final int END = 3;
 
+    /** The type of a response that reports lost messages. Its layout is that of a request without the position. */
+    static final int LOST = 4;
+
     static final int TOKEN_OFFSET = 0;
     static final int ORIGIN_OFFSET = TOKEN_OFFSET + Long.BYTES;
     static final int FIRST_OFFSET = ORIGIN_OFFSET + Long.BYTES;
     static final int LAST_OFFSET = FIRST_OFFSET + Long.BYTES;
     static final int POSITION_OFFSET = LAST_OFFSET + Long.BYTES;
     static final int REQUEST_LENGTH = POSITION_OFFSET + Long.BYTES;
+    static final int LOST_LENGTH = LAST_OFFSET + Long.BYTES;
     static final int BATCH_OFFSET = TOKEN_OFFSET + Long.BYTES;
 
     private static final int MAX_IN_FLIGHT = 64;
@@ -111,6 +115,13 @@ final class ReadRequests
         {
             inFlightCount--;
             handler.onEnd(token);
+        }
+        else if (type == LOST)
+        {
+            handler.onLost(
+                buffer.getLong(offset + ORIGIN_OFFSET),
+                buffer.getLong(offset + FIRST_OFFSET),
+                buffer.getLong(offset + LAST_OFFSET));
         }
         else if (!handler.onBatch(token, buffer, offset + BATCH_OFFSET, length - BATCH_OFFSET))
         {

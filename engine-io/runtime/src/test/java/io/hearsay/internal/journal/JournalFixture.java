@@ -31,6 +31,8 @@ final class JournalFixture implements AutoCloseable
     static final long NONE = Long.MAX_VALUE;
 
     final List<Throwable> errors = new ArrayList<>();
+    /** The ranges that reads have reported as lost, as {@code origin:first-last}. */
+    final List<String> lost = new ArrayList<>();
     final UnsafeBuffer batch = new UnsafeBuffer(new byte[RecordDescriptor.MAX_BODY_LENGTH]);
     final Path directory;
     long nowMs = 1_000_000;
@@ -210,6 +212,12 @@ final class JournalFixture implements AutoCloseable
                             BatchFlyweight.firstSequence(buffer, offset) + BatchFlyweight.count(buffer, offset) - 1,
                             "Batches must be in sequence order");
                         return true;
+                    }
+
+                    @Override
+                    public void onLost(final long stream, final long from, final long to)
+                    {
+                        lost.add(stream + ":" + from + "-" + to);
                     }
 
                     @Override

@@ -1,11 +1,17 @@
 package io.hearsay.internal.journal;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -45,6 +51,52 @@ class RangeScanTest
     }
 
     @Test
+    void shouldReportEachCorruptMessageAsLostInEveryRead()
+    {
+        try (JournalFixture fixture = new JournalFixture(directory))
+        {
+            fixture.open();
+            final long[] positions =
+                LongStream.rangeClosed(1, 5).map(sequence -> fixture.append(2, sequence, 1, 100)).toArray();
+            fixture.append(3, 1, 1, 100);
+            fixture.runMaintenance();
+            List.of(0, 2, 4).forEach(i -> JournalFixture.flip(fixture.segment(0), positions[i] - 50));
+
+            assertEquals(Set.of(1L), fixture.readRange(3, 1, 1));
+            assertEquals(List.of(), fixture.errors);
+            for (int i = 0; i < 2; i++)
+            {
+                fixture.lost.clear();
+                assertEquals(Set.of(2L, 4L), fixture.readRange(2, 1, 5));
+                assertEquals(List.of("2:1-1", "2:3-3", "2:5-5"), fixture.lost);
+            }
+            assertTrue(fixture.errors.get(1).getMessage().contains("lost messages 3 to 3"), fixture.errors.toString());
+        }
+    }
+
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "A symbolic link requires privileges.")
+    void shouldReportALossForADeletedSegmentButNotForAFailedRead() throws IOException
+    {
+        try (JournalFixture fixture = new JournalFixture(directory.resolve("journal")))
+        {
+            fixture.open();
+            fixture.fill(2, 1, 200);
+            // A cyclic link causes an I/O error that says nothing about the segment.
+            final Path aside = Files.move(fixture.directory, directory.resolve("aside"));
+            Files.createSymbolicLink(fixture.directory, fixture.directory);
+            assertEquals(Set.of(), fixture.readRange(2, 1, 10));
+            assertEquals(List.of(), fixture.lost);
+
+            Files.delete(fixture.directory);
+            Files.move(aside, fixture.directory);
+            Files.delete(fixture.segment(0));
+            assertEquals(Set.of(), fixture.readRange(2, 1, 10));
+            assertEquals(List.of("2:1-10"), fixture.lost);
+        }
+    }
+
+    @Test
     void shouldIgnoreRecordsThatAreOutOfOrder()
     {
         try (JournalFixture fixture = new JournalFixture(directory))
@@ -80,6 +132,7 @@ class RangeScanTest
                 assertEquals(
                     stored.subSet(first, true, last, true), fixture.readRange(2 + random.nextInt(2), first, last));
             }
+            assertEquals(List.of(), fixture.lost);
         }
     }
 }

@@ -102,8 +102,8 @@ class RecoveryTest
             assertEquals("2:1-3", fixture.restored(), "offset " + offset);
             assertEquals(position, fixture.journal.position());
             assertEquals(List.of("2/1+1", "CORRUPT 120-176", "2/3+1"), fixture.readAll());
-            assertEquals(new TreeSet<>(List.of(1L, 3L)), fixture.readRange(2, 1, 10));
             assertReported(1, fixture.segment(0) + " at offset 120", "CRC");
+            assertEquals(new TreeSet<>(List.of(1L, 3L)), fixture.readRange(2, 1, 10));
             fixture.abandon();
             JournalFixture.flip(fixture.segment(0), offset);
         }

@@ -1,8 +1,13 @@
 package io.hearsay.system.journal;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.hearsay.Gap;
@@ -48,6 +53,7 @@ class InterruptedCatchUpTest extends SimulatedFixture
         private final String name;
         private final String address = simulation.newAddress();
         private SimulatedDisk disk;
+        private Map<String, String> options = Map.of();
         private SimulatedHost process;
         private Hearsay node;
 
@@ -64,7 +70,7 @@ class InterruptedCatchUpTest extends SimulatedFixture
 
         Hearsay build(final String seed)
         {
-            process = simulation.newHost(name, address, seed, Map.of());
+            process = simulation.newHost(name, address, seed, options);
             process.mount(disk);
             node = process.call(() -> Hearsay.builder().journal(disk.directory()).errorHandler(errors::add).build());
             return node;
@@ -316,6 +322,40 @@ class InterruptedCatchUpTest extends SimulatedFixture
         assertWaits();
         simulation.network().link(source.address, reader.address, SimulatedLink.LAN);
         assertCatchesUp();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReportAGapPromptlyIfTheJournalOfTheLivePublisherIsDamaged(final boolean isDeleted) throws IOException
+    {
+        final Machine damaged = new Machine("damaged");
+        source.node.close();
+        damaged.options = Map.of("hearsay.logLength", "1m");
+        publisher = damaged.build(reader.address).start();
+        assertTrue(publisher.awaitMembers(2, LONG));
+        publish(0);
+        await(() -> received.size() == 1, "the first message");
+        reader.node.close();
+        IntStream.range(1, 2 * COUNT).forEach(this::publish);
+        simulation.run(ofSeconds(3));
+        final Path segment = damaged.disk.directory().resolve("0000000000100000.journal");
+        if (isDeleted)
+        {
+            Files.delete(segment);
+        }
+        else
+        {
+            final byte[] bytes = Files.readAllBytes(segment);
+            bytes[100_000] ^= 1;
+            Files.write(segment, bytes);
+        }
+
+        startReader();
+
+        await(() -> received.contains(2 * COUNT - 1), "the messages after the damage");
+        assertEquals(Set.of(GapCause.LOST), gaps.stream().map(Gap::cause).collect(Collectors.toSet()));
+        assertTrue(received.size() >= (isDeleted ? COUNT : 2 * COUNT - 2), "Received " + received.size());
+        awaitError(segment + " is damaged or missing");
     }
 
     @Tag("long")
