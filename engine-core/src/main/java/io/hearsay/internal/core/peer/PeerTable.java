@@ -506,8 +506,14 @@ public final class PeerTable
         return aliasedPeer(address) != null;
     }
 
-    /** Returns the peer for which an address is an alias, or null. */
-    public Peer aliasedPeer(final int address)
+    /** Returns the peer that has an address, even if it sends from another one, or null. */
+    public Peer ownerOf(final int address)
+    {
+        final Peer peer = at(address);
+        return peer != null ? peer : aliasedPeer(address);
+    }
+
+    private Peer aliasedPeer(final int address)
     {
         final Peer peer = addresses.aliases.get(address);
         return peer == null || peer.isRemoved() ? null : peer;

@@ -52,7 +52,7 @@ public final class Prober
     /** A node that does not respond may have restarted, in which case only a handshake can reach it. */
     private void probeOrConnect(final int address)
     {
-        final Peer peer = peers.at(address) != null ? peers.at(address) : peers.aliasedPeer(address);
+        final Peer peer = peers.ownerOf(address);
         final boolean canSend = security.canSendTo(peer);
         if (canSend)
         {

@@ -72,7 +72,7 @@ final class Offer
         {
             return false;
         }
-        final Peer occupant = peers.at(address);
+        final Peer occupant = peers.ownerOf(address);
         return occupant == null || occupant.id() == peerId && (peerId == publisherId ||
             !peers.isLive(occupant) || nowNs - occupant.lastSeenNs() >= GAP_TIMEOUT_NS / 2);
     }

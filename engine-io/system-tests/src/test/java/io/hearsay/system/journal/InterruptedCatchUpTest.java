@@ -230,6 +230,21 @@ class InterruptedCatchUpTest extends SimulatedFixture
     }
 
     @Test
+    void shouldReportAGapIfTheReplacedSourceSendsFromAnotherAddress()
+    {
+        beginCatchingUp();
+        source.process.kill();
+        assertWaits();
+        source.disk = simulation.newDisk("replacement");
+        source.build().start();
+        assertTrue(reader.node.awaitMembers(2, LONG));
+        source.process.transport().move(simulation.newAddress());
+
+        await(() -> !gaps.isEmpty() && reader.node.health().notices().isEmpty(), "the gap");
+        assertEquals(GapCause.LOST, gaps.get(0).cause());
+    }
+
+    @Test
     void shouldResumeAfterAPauseOfTheSourceBesideAnotherMember()
     {
         beginCatchingUp();
