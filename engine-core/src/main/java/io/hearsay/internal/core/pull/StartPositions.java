@@ -23,8 +23,8 @@ import org.agrona.collections.Int2ObjectHashMap;
 /**
  * Decides where this node starts a broadcast stream for which it has no position. The first applicable rule decides:
  * <ol>
- * <li>A stream that began after this node joined starts at its first message. For a node that resumes from a journal,
- * that is every stream that the journal does not mention.</li>
+ * <li>A stream that began after this node joined or founded the cluster starts at its first message. For a node that
+ * resumes from a journal, that is every stream that the journal does not mention.</li>
  * <li>The publisher assigns the position, which precedes its oldest unconfirmed message.</li>
  * <li>If peers advertise new messages but the publisher makes no contact for {@code peerTimeout}, the stream starts
  * after the messages that were first advertised by a peer in contact with the publisher, or else by any peer. A
@@ -51,7 +51,7 @@ public final class StartPositions implements OriginHandler
     /** The streams that have no start position yet, by origin index. */
     private final Int2ObjectHashMap<Pending> pendingByIndex = new Int2ObjectHashMap<>();
     private LongPredicate hasLeft = (id) -> false;
-    private LongSupplier readyNs = () -> 0;
+    private LongSupplier readyNs = () -> CycleClock.NEVER;
     private boolean isRestored;
     private long journaledSinceMs = Long.MAX_VALUE;
 
@@ -115,11 +115,13 @@ public final class StartPositions implements OriginHandler
         final long joinedNs = Math.max(tombstoneEvictedNs, isRestored ? Long.MIN_VALUE : peers.firstContactNs());
         Pending pending = pendingByIndex.get(origin.index());
         final long createdNs = origin.createdNs();
-        if (createdNs == Origin.UNKNOWN_TIME ? joinedNs == Long.MIN_VALUE : createdNs >= joinedNs)
+        // A node that has founded a cluster alone is a member before its first contact.
+        final long memberSinceNs = Math.max(tombstoneEvictedNs, Math.min(joinedNs, readyNs.getAsLong()));
+        if (createdNs == Origin.UNKNOWN_TIME ? joinedNs == Long.MIN_VALUE : createdNs >= memberSinceNs)
         {
             // A status that waited in the socket during a pause makes its stream appear younger than it is. If that
             // could change the outcome, a later status decides.
-            if (createdNs - clock.receiveDelayNs() >= joinedNs)
+            if (createdNs - clock.receiveDelayNs() >= memberSinceNs)
             {
                 start(origin, 0, 0);
             }

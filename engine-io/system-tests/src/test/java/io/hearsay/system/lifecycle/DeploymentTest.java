@@ -25,6 +25,7 @@ import io.hearsay.system.fixture.SimulatedFixture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -322,6 +323,37 @@ class DeploymentTest extends SimulatedFixture
         simulation.network().filter((from, to, packet) -> true);
         joiners.forEach(node -> assertTrue(node.awaitInitialSync(LONG)));
         joiners.forEach(node -> assertEquals(1_000, node.table("limits").asMap().size()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldDeliverToAFounderWhatLaterNodesConfirmedBeforeReachingIt(final boolean isPaused)
+    {
+        final List<String> addresses = IntStream.range(0, 3).mapToObj(i -> simulation.newAddress()).toList();
+        final SimulatedHost host = simulation.newHost("founder", addresses.get(0), addresses.get(0), Map.of());
+        final Hearsay founder = host.call(() -> Hearsay.builder().errorHandler(errors::add).build());
+        nodes.add(founder);
+        founder.topic("orders").subscribe(message -> events.add(message.value()));
+        assertTrue(founder.start().awaitInitialSync(LONG));
+        simulation.run(ofSeconds(1));
+        if (isPaused)
+        {
+            host.suspend(ofSeconds(8));
+        }
+        else
+        {
+            simulation.network().partition(addresses.subList(0, 1), addresses.subList(1, 3));
+        }
+
+        final Hearsay publisher = startAt(addresses, 1);
+        assertTrue(startAt(addresses, 2).awaitMembers(2, LONG));
+        assertEquals(2, get(publisher.topic("orders").publish("early")).memberCount());
+        simulation.network().heal();
+        assertTrue(publisher.awaitMembers(3, LONG));
+        get(publisher.topic("orders").publish("late"));
+
+        await(() -> events.contains("late"), "the second message");
+        assertEquals(List.of("early", "late"), List.copyOf(events));
     }
 
     private Hearsay startAt(final List<String> seeds, final int index)
