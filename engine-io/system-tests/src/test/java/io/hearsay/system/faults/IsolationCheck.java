@@ -33,6 +33,8 @@ class IsolationCheck
     private static final long MAX_DELAY_MS = 1_000;
     /** A receipt also waits for the backlog of a member that stays overloaded. */
     private static final long MAX_RECEIPT_DELAY_MS = 1_500;
+    /** A publisher whose share of the log is full waits 1 s for a paused member, and then sends its queue. */
+    private static final long MAX_FULL_LOG_DELAY_MS = 1_500;
 
     private Deployment deployment;
     private NodeProcess a;
@@ -130,7 +132,8 @@ class IsolationCheck
             c.pause(ofSeconds(seconds));
         }
         RealTime.pass(ofSeconds(2));
-        assertIsolated();
+        // The first pause leaves a backlog of 14 MB, and the member may pause again before it has fetched that.
+        assertIsolated(MAX_FULL_LOG_DELAY_MS);
     }
 
     @Test
@@ -194,6 +197,11 @@ class IsolationCheck
 
     private void assertIsolated()
     {
+        assertIsolated(MAX_DELAY_MS);
+    }
+
+    private void assertIsolated(final long maxBroadcastDelayMs)
+    {
         deployment.log("B received " + b.call("probe received") + " bulk messages");
         final Map<String, String> delays = new TreeMap<>(Map.of("request", a.call("probe request")));
         Stream.of("message", "put", "invalidation").forEach(kind -> delays.put(kind, b.call("probe " + kind)));
@@ -201,9 +209,7 @@ class IsolationCheck
 
         assertEquals("0 []", a.call("probe failures"));
         assertEquals("0 []", b.call("probe failures"));
-        for (final String figures : delays.values())
-        {
-            assertTrue(isBelow(figures, MAX_DELAY_MS), delays::toString);
-        }
+        delays.forEach((kind, figures) -> assertTrue(
+            isBelow(figures, kind.equals("request") ? MAX_DELAY_MS : maxBroadcastDelayMs), delays::toString));
     }
 }
