@@ -82,7 +82,7 @@ class RangeScanTest
         {
             fixture.open();
             fixture.fill(2, 1, 200);
-            // A cyclic link causes an I/O error that says nothing about the segment.
+            // A cyclic link makes the read fail with an I/O error, although the segment is intact.
             final Path aside = Files.move(fixture.directory, directory.resolve("aside"));
             Files.createSymbolicLink(fixture.directory, fixture.directory);
             assertEquals(Set.of(), fixture.readRange(2, 1, 10));
