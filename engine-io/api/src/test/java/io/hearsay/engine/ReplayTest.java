@@ -1,8 +1,10 @@
 package io.hearsay.engine;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -19,13 +21,17 @@ import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.journal.JournalBuilder;
 import io.hearsay.internal.shm.Mappings;
+import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -266,6 +272,66 @@ class ReplayTest
         assertEquals(List.of(), gaps);
     }
 
+    /** The client reattaches only when the new engine has appended, at positions that the client has passed. */
+    @ParameterizedTest
+    @CsvSource({"true, 10", "true, 3000", "false, 10", "false, 3000"})
+    void shouldReportGapAndContinueIfTheJournalLosesWhatWasRead(final boolean isDeleted, final int count)
+        throws IOException
+    {
+        launch();
+        publish(COUNT);
+        awaitJournaled(COUNT);
+        final long length = position();
+        final List<Throwable> failures = new CopyOnWriteArrayList<>();
+        final GossipClient client =
+            connect(tailingContext().manualKeepAlive(true).gapHandler(this::onGap).errorHandler(failures::add));
+        publish(COUNT);
+        receive(client, 2 * COUNT);
+        final long nodeId = client.nodeId();
+        engine.close();
+        if (isDeleted)
+        {
+            IoUtil.delete(directory.resolve("journal").toFile(), false);
+        }
+        else
+        {
+            truncateFirstSegment(length);
+        }
+
+        launch();
+        publish(count);
+        awaitJournaled(count);
+        Await.until(() ->
+        {
+            client.keepAlive();
+            return client.isConnected() && client.nodeId() != nodeId;
+        }, "the next engine");
+        historyCount = 0;
+        receive(client, 2 * COUNT + count);
+
+        assertEquals(List.of(GapCause.NOT_IN_JOURNAL), gaps);
+        assertEquals(0, historyCount);
+        assertTrue(failures.toString().contains("The journal was deleted or truncated"), failures::toString);
+        assertFalse(failures.toString().contains("corrupt"), failures::toString);
+    }
+
+    @Test
+    void shouldContinueWithoutGapIfTheJournalIsDeletedBeforeTheFirstPoll()
+    {
+        launch();
+        final GossipClient client = connect(tailingContext().gapHandler(this::onGap));
+        final long nodeId = client.nodeId();
+        engine.close();
+        IoUtil.delete(directory.resolve("journal").toFile(), false);
+
+        launch();
+        publish(COUNT);
+        Await.until(() -> client.isConnected() && client.nodeId() != nodeId, "the next engine");
+
+        receive(client, COUNT);
+        assertEquals(List.of(), gaps);
+    }
+
     /** Verifies that appended records are delivered without a heartbeat. */
     @Test
     void shouldTailJournalAcrossSegments() throws IOException
@@ -370,6 +436,15 @@ class ReplayTest
     private List<String> mappings()
     {
         return Mappings.under(directory);
+    }
+
+    private void truncateFirstSegment(final long length) throws IOException
+    {
+        try (FileChannel file =
+            FileChannel.open(directory.resolve("journal/0000000000000000.journal"), StandardOpenOption.WRITE))
+        {
+            file.truncate(length);
+        }
     }
 
     private static void deleteOldestSegment(final Path directory) throws IOException

@@ -66,7 +66,7 @@ final class MembershipWiring
         node.tableHealth.describer(members::describe);
         memberSync = new MemberSync(node.env, node.topology, node.sender, members, push.publisher, probes.security);
         pull.syncWriter.memberDigestWriter(memberSync::putDigest);
-        pull.unverifiedGaps.describer(members::describe);
+        pull.gapWarnings.describer(members::describe);
         pull.startPositions.hasLeft(members::hasLeft);
         addressBook = new AddressBook(node.env, node.localNode, node.peers, transport, members);
         seedRetry = new SeedRetry(node.env, node.peers, transport);

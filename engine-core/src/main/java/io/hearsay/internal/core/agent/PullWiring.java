@@ -3,11 +3,11 @@ package io.hearsay.internal.core.agent;
 import io.hearsay.internal.core.node.OriginLifecycle;
 import io.hearsay.internal.core.probe.Suspicions;
 import io.hearsay.internal.core.pull.Advertiser;
+import io.hearsay.internal.core.pull.GapWarnings;
 import io.hearsay.internal.core.pull.PullRequester;
 import io.hearsay.internal.core.pull.PullResponder;
 import io.hearsay.internal.core.pull.StartPositions;
 import io.hearsay.internal.core.pull.SyncWriter;
-import io.hearsay.internal.core.pull.UnverifiedGaps;
 import io.hearsay.internal.core.reliability.AckSender;
 import io.hearsay.internal.core.spi.PacketTransport;
 
@@ -18,7 +18,7 @@ final class PullWiring
 {
     final AckSender ackSender;
     final OriginLifecycle lifecycle;
-    final UnverifiedGaps unverifiedGaps;
+    final GapWarnings gapWarnings;
     final StartPositions startPositions;
     final PullRequester requester;
     final SyncWriter syncWriter;
@@ -32,13 +32,13 @@ final class PullWiring
             node.env, node.localNode, node.topology, node.store, node.peers, node.sender,
             transport::receiveBufferLength);
         lifecycle = new OriginLifecycle(node.env, node.localNode, node.store);
-        unverifiedGaps = new UnverifiedGaps(node.env, node.credentials != null);
+        gapWarnings = new GapWarnings(node.env, node.credentials != null);
         startPositions = new StartPositions(
-            node.env, node.store, node.peers, ackSender, unverifiedGaps, node.authenticator != null);
+            node.env, node.store, node.peers, ackSender, gapWarnings, node.authenticator != null);
         syncWriter = new SyncWriter(node.env, node.localNode, node.store, node.peers, node.sender, node.table);
         advertiser = new Advertiser(node.env, node.rtt, node.store.origins(), node.peers, node.sender, syncWriter);
         requester = new PullRequester(
-            node.env, node.topology, node.store, node.peers, node.sender, ackSender, advertiser, unverifiedGaps);
+            node.env, node.topology, node.store, node.peers, node.sender, ackSender, advertiser, gapWarnings);
         lifecycle.addHandler(startPositions);
         lifecycle.addHandler(requester);
         suspicions = new Suspicions(node.env, node.localNode, node.peers, node.sender, syncWriter);

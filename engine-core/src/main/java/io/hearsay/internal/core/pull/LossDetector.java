@@ -46,7 +46,7 @@ final class LossDetector
     private final PeerTable peers;
     private final EngineCounters counters;
     private final Availability availability;
-    private final UnverifiedGaps unverifiedGaps;
+    private final GapWarnings gapWarnings;
     private final Offer offer;
 
     /**
@@ -77,14 +77,14 @@ final class LossDetector
         final MessageStore store,
         final PeerTable peers,
         final Availability availability,
-        final UnverifiedGaps unverifiedGaps)
+        final GapWarnings gapWarnings)
     {
         clock = env.clock();
         this.store = store;
         this.peers = peers;
         counters = env.counters();
         this.availability = availability;
-        this.unverifiedGaps = unverifiedGaps;
+        this.gapWarnings = gapWarnings;
         offer = new Offer(peers, store.journal());
         graceNs = Math.min(GAP_TIMEOUT_NS, env.settings().get(EngineOption.PROBE_INTERVAL));
     }
@@ -136,11 +136,10 @@ final class LossDetector
         return store.journal() != null && !origin.isPointToPoint();
     }
 
-    /** A live publisher evicts further messages while this node waits, so waiting would widen the gap. */
-    private boolean isPublisherLive(final Origin origin)
+    private boolean isLive(final long nodeId)
     {
-        final Peer publisher = peers.find(origin.publisher());
-        return publisher != null && peers.isLive(publisher);
+        final Peer peer = peers.find(nodeId);
+        return peer != null && peers.isLive(peer);
     }
 
     /** Returns the next peer from which to request a message that its publisher no longer has, or null. */
@@ -205,9 +204,14 @@ final class LossDetector
         if (offer.stands(origin.publisher(), next, nowNs))
         {
             offerDeadlineNs = Math.min(nowNs + GAP_TIMEOUT_NS, stalledNs + OFFER_TIMEOUT_NS);
+            if (isOverdue() && !isLive(offer.peerId()))
+            {
+                gapWarnings.onAbsentSource(offer.peerId(), origin, stalledNs + OFFER_TIMEOUT_NS - nowNs);
+            }
         }
         final boolean awaitsOffer = nowNs < offerDeadlineNs;
-        if (isUnavailable && !isAdvertised && (!awaitsOffer || isPublisherLive(origin)) &&
+        // A live publisher evicts further messages while this node waits, so waiting would widen the gap.
+        if (isUnavailable && !isAdvertised && (!awaitsOffer || isLive(origin.publisher())) &&
             (origin.isPointToPoint() || peers.peerCount() <= 1 || isGraceOver(nowNs - unavailableNs)))
         {
             if (skippedNs > begunNs && origin.sync.isLagging(nowNs))
@@ -274,7 +278,7 @@ final class LossDetector
         counters.add(CounterDescriptor.GAPS_DECLARED, Math.max(0, last - first + 1));
         origin.sync.onGapReported(origin.window.contiguous(), last, store.log().head());
         restartTimeout();
-        unverifiedGaps.report(availability.highestAdvertiserId(), origin, first, last);
+        gapWarnings.onUnverifiedGap(availability.highestAdvertiserId(), origin, first, last);
         return true;
     }
 }

@@ -77,6 +77,11 @@ final class Offer
             !peers.isLive(occupant) || nowNs - occupant.lastSeenNs() >= GAP_TIMEOUT_NS / 2);
     }
 
+    long peerId()
+    {
+        return peerId;
+    }
+
     /** Keeps the journal's copy current while the stream is behind. */
     void storeIfDue(final long originId, final long next, final long nowNs)
     {

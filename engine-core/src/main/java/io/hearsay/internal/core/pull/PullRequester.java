@@ -47,7 +47,7 @@ public final class PullRequester implements OriginHandler
         final PacketSender sender,
         final AckSender ackSender,
         final Advertiser advertiser,
-        final UnverifiedGaps unverifiedGaps)
+        final GapWarnings gapWarnings)
     {
         budget = env.budget();
         clock = env.clock();
@@ -56,7 +56,7 @@ public final class PullRequester implements OriginHandler
         this.peers = peers;
         this.advertiser = advertiser;
         final RequestWriter writer = new RequestWriter(env, peers, sender);
-        factory = () -> new StreamRepair(env, topology, store, peers, writer, ackSender, unverifiedGaps);
+        factory = () -> new StreamRepair(env, topology, store, peers, writer, ackSender, gapWarnings);
     }
 
     /** Resumes at most {@code limit} of the repairs that an earlier process has left unfinished. */

@@ -23,16 +23,15 @@ import org.agrona.collections.Int2ObjectHashMap;
 /**
  * Decides where this node starts a broadcast stream for which it has no position. The first applicable rule decides:
  * <ol>
- * <li>A stream that began after this node joined or founded the cluster starts at its first message. For a node that
- * resumes from a journal, that is every stream that the journal does not mention.</li>
+ * <li>A stream that began after this node started has no history to exclude, so it starts at its first message. For a
+ * node that resumes from a journal, that is every stream that the journal does not mention.</li>
  * <li>The publisher assigns the position, which precedes its oldest unconfirmed message.</li>
  * <li>If peers advertise new messages but the publisher makes no contact for {@code peerTimeout}, the stream starts
  * after the messages that were first advertised by a peer in contact with the publisher, or else by any peer. A
  * joining node that has a position of the first kind stops waiting when the publisher has left.</li>
  * </ol>
- * A stream that ended before this node joined matches no rule, and none of its messages are received. If a start skips
- * messages that may have been published while this node was a member, clients are notified of a gap. A stream that
- * began after this node started has no history to exclude, so it starts at its first message instead of with that gap.
+ * An older stream that ended before this node joined matches no rule, and none of its messages are received. If a start
+ * skips messages that may have been published while this node was a member, clients are notified of a gap.
  * <p>
  * A third node can falsify a status, but not the publication time of a signed batch. That time therefore limits how old
  * the messages can be until the publisher has verified the position.
@@ -44,7 +43,7 @@ public final class StartPositions implements OriginHandler
     private final PeerTable peers;
     private final EngineCounters counters;
     private final AckSender ackSender;
-    private final UnverifiedGaps unverifiedGaps;
+    private final GapWarnings gapWarnings;
     private final long peerTimeoutNs;
     private final boolean isSigned;
 
@@ -60,7 +59,7 @@ public final class StartPositions implements OriginHandler
         final MessageStore store,
         final PeerTable peers,
         final AckSender ackSender,
-        final UnverifiedGaps unverifiedGaps,
+        final GapWarnings gapWarnings,
         final boolean isSigned)
     {
         clock = env.clock();
@@ -68,7 +67,7 @@ public final class StartPositions implements OriginHandler
         this.peers = peers;
         counters = env.counters();
         this.ackSender = ackSender;
-        this.unverifiedGaps = unverifiedGaps;
+        this.gapWarnings = gapWarnings;
         peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
         this.isSigned = isSigned;
     }
@@ -115,13 +114,12 @@ public final class StartPositions implements OriginHandler
         final long joinedNs = Math.max(tombstoneEvictedNs, isRestored ? Long.MIN_VALUE : peers.firstContactNs());
         Pending pending = pendingByIndex.get(origin.index());
         final long createdNs = origin.createdNs();
-        // A node that has founded a cluster alone is a member before its first contact.
-        final long memberSinceNs = Math.max(tombstoneEvictedNs, Math.min(joinedNs, readyNs.getAsLong()));
-        if (createdNs == Origin.UNKNOWN_TIME ? joinedNs == Long.MIN_VALUE : createdNs >= memberSinceNs)
+        final long startedNs = Math.max(tombstoneEvictedNs, isRestored ? Long.MIN_VALUE : CycleClock.START_NS);
+        if (createdNs == Origin.UNKNOWN_TIME ? joinedNs == Long.MIN_VALUE : createdNs >= startedNs)
         {
             // A status that waited in the socket during a pause makes its stream appear younger than it is. If that
             // could change the outcome, a later status decides.
-            if (createdNs - clock.receiveDelayNs() >= memberSinceNs)
+            if (createdNs - clock.receiveDelayNs() >= startedNs)
             {
                 start(origin, 0, 0);
             }
@@ -150,8 +148,7 @@ public final class StartPositions implements OriginHandler
                 pending.isCurrent = start != StatusFlyweight.NO_START;
                 pending.advance(peerId, highest);
             }
-            final long wantedSinceNs = hasBegunSinceStartup(origin) ? tombstoneEvictedNs : joinedNs;
-            if (latestNs < Math.max(wantedSinceNs, CycleClock.START_NS) && highest > pending.predating)
+            if (latestNs < Math.max(joinedNs, CycleClock.START_NS) && highest > pending.predating)
             {
                 pending.predating = highest;
                 pending.advance(peerId, highest);
@@ -221,19 +218,11 @@ public final class StartPositions implements OriginHandler
         }
     }
 
-    /**
-     * Starts a stream after {@code position}, and reports the messages above {@code predating} as a gap, unless this
-     * node may request the whole stream instead.
-     */
+    /** Starts a stream after {@code position}, and reports the messages above {@code predating} as a gap. */
     private void start(final Origin origin, final long position, final long predating)
     {
         // Message 1 is only the member entry, which applications never receive.
         final boolean isGap = position > Math.max(1, predating);
-        if (isGap && hasBegunSinceStartup(origin))
-        {
-            start(origin, 0, 0);
-            return;
-        }
         if (isGap && !store.appendReport(RecordDescriptor.ALL_CLIENTS, origin.publisher(), predating + 1,
             position, DeliveryDescriptor.GAP_CAUSE_LOST))
         {
@@ -255,7 +244,7 @@ public final class StartPositions implements OriginHandler
 
     private void reportAdvertiser(final Origin origin, final long first, final long last)
     {
-        unverifiedGaps.report(origin.startAdvertiserId(), origin, first, last);
+        gapWarnings.onUnverifiedGap(origin.startAdvertiserId(), origin, first, last);
     }
 
     /** Returns true if no message of a stream was confirmed before this node started, or has been received since. */

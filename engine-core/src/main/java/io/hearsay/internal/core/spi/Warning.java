@@ -42,6 +42,7 @@ public final class Warning extends IllegalStateException
         NODE_LAGGING(Level.WARNING),
         MEMBER_LISTENER_IGNORED(Level.WARNING),
         LISTENER_OVERRUN(Level.WARNING),
+        SOURCE_ABSENT(Level.WARNING),
         CLIENT_GAP(Level.ERROR),
         UNACKNOWLEDGED(Level.ERROR),
         CLOSED_UNACKNOWLEDGED(Level.ERROR),

@@ -28,7 +28,7 @@ class LossDetectorTest
     private final NodeComponents node = fixture.node;
     private final Availability availability = new Availability();
     private final LossDetector detector =
-        new LossDetector(node.env, node.store, node.peers, availability, new UnverifiedGaps(node.env, false));
+        new LossDetector(node.env, node.store, node.peers, availability, new GapWarnings(node.env, false));
     private final Origin origin = fixture.addStream(9);
     private final Peer other = fixture.addPeer(3);
     private int attempts = 3;

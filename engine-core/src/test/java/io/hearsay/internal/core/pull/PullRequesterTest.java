@@ -28,7 +28,7 @@ class PullRequesterTest
     private final PullRequester requester = new PullRequester(
         node.env, node.topology, node.store, node.peers, node.sender, fixture.newAckSender(Integer.MAX_VALUE),
         new Advertiser(node.env, node.rtt, node.store.origins(), node.peers, node.sender, null),
-        new UnverifiedGaps(node.env, false));
+        new GapWarnings(node.env, false));
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

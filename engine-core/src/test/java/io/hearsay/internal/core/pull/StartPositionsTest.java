@@ -40,7 +40,7 @@ class StartPositionsTest
     private final NodeComponents node = fixture.node;
     private final AckSender ackSender = fixture.newAckSender(Integer.MAX_VALUE);
     private final StartPositions positions =
-        new StartPositions(node.env, node.store, node.peers, ackSender, new UnverifiedGaps(node.env, false), true);
+        new StartPositions(node.env, node.store, node.peers, ackSender, new GapWarnings(node.env, false), true);
     private final Origin origin = node.store.origins().add(9, fixture.nowNs());
 
     @BeforeEach
@@ -229,11 +229,11 @@ class StartPositionsTest
     @Test
     void shouldNameEachOfSixteenAdvertisersOnce()
     {
-        final UnverifiedGaps gaps = new UnverifiedGaps(node.env, true);
+        final GapWarnings gaps = new GapWarnings(node.env, true);
 
         for (int i = 0; i < 40; i++)
         {
-            gaps.report(100 + i / 2, origin, 1, 2);
+            gaps.onUnverifiedGap(100 + i / 2, origin, 1, 2);
         }
 
         assertEquals(

@@ -60,7 +60,7 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
      * The end position of the journal when the client connected. Messages before this position are delivered with the
      * history flag, which distinguishes them from new messages.
      */
-    private final long historyEnd;
+    private long historyEnd;
 
     /** The position from which records are ignored. */
     private final long endPosition;
@@ -78,6 +78,10 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
     /** The end of the journal that the engine had announced when a read last found nothing, or -1. */
     private long exhaustedEnd = -1;
     private int referenceCount = 1;
+
+    /** The number of times that the client has reattached, and its value when the journal was last checked. */
+    private volatile int reattachCount;
+    private int checkedCount;
 
     JournalReplay(
         final Path journal, final ClientContext context, final GapHandler gaps, final NanoClock clock, final long end)
@@ -207,7 +211,7 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
     /** Searching for the next segment is slow and allocates, so it requires evidence that the journal continues. */
     private boolean hasRecords(final long journalEnd)
     {
-        return reader.position() < endPosition && (reader.hasNext() ||
+        return reader.position() < endPosition && (reader.hasNext() || checkedCount != reattachCount ||
             journalEnd != exhaustedEnd && reader.position() < Math.max(journalEnd, historyEnd));
     }
 
@@ -215,12 +219,29 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
     {
         try
         {
-            return reader.poll(this, RECORDS_PER_READ);
+            final int count = reattachCount;
+            final boolean isReplaced = checkedCount != count && reader.rewindIfReplaced();
+            checkedCount = count;
+            return isReplaced ? onReplaced() : reader.poll(this, RECORDS_PER_READ);
         }
         catch (final IOException ex)
         {
             throw new UncheckedIOException("Cannot read the journal: " + FileFailure.describe(ex), ex);
         }
+    }
+
+    private int onReplaced()
+    {
+        final long position = reader.position();
+        errorHandler.onError(new Warning(Warning.Code.REPLAY_FAILED,
+            "The journal was deleted or truncated while the engine was restarting. The replay had reached position " +
+            readPosition + ", and continues at " + position + ". Discard any position that was saved earlier."));
+        historyEnd = Math.min(historyEnd, position);
+        pollPosition = position;
+        readPosition = position;
+        exhaustedEnd = -1;
+        writeGap(position, 0, 1, 0, DeliveryDescriptor.GAP_CAUSE_NOT_IN_JOURNAL);
+        return 1;
     }
 
     @Override
@@ -303,7 +324,7 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
     }
 
     /**
-     * Increments the reference count of this journal replay, so that another client connection can share it. That
+     * Increments the reference count of this journal replay, so that a reattached connection can share it. That
      * connection must call {@link #close()} later. Any thread may call this method.
      */
     synchronized JournalReplay retain() throws IOException
@@ -314,6 +335,7 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
         }
 
         referenceCount++;
+        reattachCount++;
         return this;
     }
 

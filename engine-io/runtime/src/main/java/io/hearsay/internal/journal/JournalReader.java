@@ -29,6 +29,12 @@ public final class JournalReader implements AutoCloseable
     private boolean isUnread;
     private long fromMs = Long.MIN_VALUE;
 
+    /** Identifies the latest valid record that this reader has passed. The segment is -1 if there is none. */
+    private long passedSegment = -1;
+    private int passedOffset;
+    private int passedCrc;
+    private long passedMs;
+
     private JournalReader(final Path directory)
     {
         this.directory = directory;
@@ -62,6 +68,7 @@ public final class JournalReader implements AutoCloseable
         position = Math.max(0, Math.min(SegmentDescriptor.MAX_POSITION, newPosition));
         isAtRecord = false;
         fromMs = Long.MIN_VALUE;
+        passedSegment = -1;
     }
 
     /** Moves to a position at which a segment or record is known to start, without reading the preceding records. */
@@ -129,7 +136,8 @@ public final class JournalReader implements AutoCloseable
             target = file;
         }
 
-        seekToRecord(target == null ? 0 : skipOlderRecords(target, timeMs));
+        seekToRecord(0);
+        position = target == null ? 0 : skipOlderRecords(target, timeMs);
         fromMs = timeMs;
     }
 
@@ -143,6 +151,7 @@ public final class JournalReader implements AutoCloseable
             while (peekCursor.next() == RecordCursor.RECORD && peekCursor.timeMs() < timeMs)
             {
                 end = peekCursor.nextPosition();
+                onPassed(peekCursor);
             }
         }
         catch (final InvalidFileException | NoSuchFileException ignore)
@@ -169,6 +178,52 @@ public final class JournalReader implements AutoCloseable
         {
             return RecordCursor.OPEN;
         }
+    }
+
+    /**
+     * Continues after a restart of the writer. If the journal was deleted or truncated in the meantime, the writer
+     * reuses positions that this reader has passed. The reader then moves back to the first record that is newer than
+     * those it has read, and returns true.
+     */
+    boolean rewindIfReplaced() throws IOException
+    {
+        final TreeMap<Long, Path> files = files();
+        if (passedSegment < 0 ? position > SegmentDescriptor.HEADER_LENGTH && position > endPosition() :
+            !isPassedRecordIntact(files))
+        {
+            seekToTime(Math.max(fromMs, passedSegment < 0 ? Long.MIN_VALUE : passedMs + 1));
+            return true;
+        }
+        if (input != null && files.containsKey(input.segment.firstPosition()))
+        {
+            // The open file, and the bytes that have been read ahead, may be outdated.
+            isAtRecord = position == cursor.nextPosition();
+            close();
+        }
+        return false;
+    }
+
+    private boolean isPassedRecordIntact(final TreeMap<Long, Path> files) throws IOException
+    {
+        final Path path = directory.resolve(SegmentDescriptor.segmentName(passedSegment));
+        try (SegmentInput other = SegmentFile.read(path, passedSegment).open())
+        {
+            peekCursor.wrap(other, passedOffset);
+            return peekCursor.next() == RecordCursor.RECORD && peekCursor.crc() == passedCrc;
+        }
+        catch (final InvalidFileException | NoSuchFileException ignore)
+        {
+            // Retention removes segments too, but the journal then continues at a higher position.
+            return files.higherKey(passedSegment) != null;
+        }
+    }
+
+    private void onPassed(final RecordCursor record)
+    {
+        passedSegment = record.position() - record.offset();
+        passedOffset = record.offset();
+        passedCrc = record.crc();
+        passedMs = record.timeMs();
     }
 
     /** Returns the position of the next record to read, or the end position if all records have been read. */
@@ -242,8 +297,10 @@ public final class JournalReader implements AutoCloseable
         if (result == RecordCursor.CORRUPT)
         {
             handler.onSkip(cursor.position(), cursor.nextPosition(), SkipCause.CORRUPT);
+            return;
         }
-        else if (!cursor.isStreamPosition() && !cursor.isOptional() && cursor.timeMs() >= fromMs)
+        onPassed(cursor);
+        if (!cursor.isStreamPosition() && !cursor.isOptional() && cursor.timeMs() >= fromMs)
         {
             fromMs = Long.MIN_VALUE;
             if (cursor.kind() == RecordDescriptor.BATCH)
@@ -352,6 +409,10 @@ public final class JournalReader implements AutoCloseable
             {
                 cursor.moveTo(cursor.offset()); // The next poll finds out how the segment ends.
                 break;
+            }
+            if (result == RecordCursor.RECORD)
+            {
+                onPassed(cursor);
             }
         }
         position = cursor.nextPosition();

@@ -216,6 +216,12 @@ final class RecordCursor
         return length;
     }
 
+    /** Returns the checksum of the current record, which also depends on the header of its segment. */
+    int crc()
+    {
+        return record.getInt(RecordDescriptor.CRC_OFFSET);
+    }
+
     byte kind()
     {
         return record.getByte(RecordDescriptor.KIND_OFFSET);

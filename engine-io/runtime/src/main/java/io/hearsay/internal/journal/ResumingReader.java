@@ -64,6 +64,20 @@ public final class ResumingReader implements AutoCloseable
         return reader.hasNext();
     }
 
+    /** Works like {@link JournalReader#rewindIfReplaced}. */
+    public boolean rewindIfReplaced() throws IOException
+    {
+        if (!reader.rewindIfReplaced())
+        {
+            return false;
+        }
+        start = -1;
+        resumed.clear();
+        isRereading = false;
+        rereader.close();
+        return true;
+    }
+
     /** Works like {@link JournalReader#poll}. A poll that reads earlier records does not change the position. */
     public int poll(final JournalHandler target, final int limit) throws IOException
     {

@@ -119,6 +119,9 @@ record SilenceChecker(History history, Consumer<Violation> report)
                 .add(Excuse.WARNING_CLIENT_PAUSED_AT_CLOSE, warning.getMessage().contains("before a client has read") &&
                     node.hasJournal() && hasPausedClientAtClose(node, period.endNs()));
             case SYNC_INCOMPLETE -> excuses.add(Excuse.WARNING_SYNC_SOURCE_LOST, history.hasLastSourceCrashed(node));
+            case SOURCE_ABSENT -> excuses
+                .add(Excuse.WARNING_CATCH_UP_SOURCE_ABSENT, node.hasJournal() && memberOf(warning).filter(member ->
+                    member.stopNs() <= period.endNs() || isImpaired(node, member, period)).isPresent());
             case OLDER_CLUSTER -> excuses
                 .add(Excuse.WARNING_OLDER_CLUSTER, node.seed() == null &&
                     memberOf(warning).filter(member -> member.startNs() < node.startNs()).isPresent())

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,6 +15,7 @@ import io.hearsay.Gap;
 import io.hearsay.GapCause;
 import io.hearsay.Hearsay;
 import io.hearsay.SubscriptionOptions;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.sim.SimulatedDisk;
 import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.internal.simnet.LinkRate;
@@ -30,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests a node with a journal that loses its only source for longer than the gap timeout while it catches up. */
@@ -241,6 +244,25 @@ class InterruptedCatchUpTest extends SimulatedFixture
         source.process.transport().move(simulation.newAddress());
 
         await(() -> !gaps.isEmpty() && reader.node.health().notices().isEmpty(), "the gap");
+        assertEquals(GapCause.LOST, gaps.get(0).cause());
+    }
+
+    @Test
+    void shouldNameTheAbsentSourceEveryMinuteUntilTheGap()
+    {
+        beginCatchingUp();
+        final long sourceId = source.node.self().nodeId();
+        source.process.kill();
+        new Machine("replacement").build(reader.address).start();
+        simulation.run(ofSeconds(8));
+        assertFalse(hasWarning(Warning.Code.SOURCE_ABSENT));
+
+        simulation.run(ofSeconds(280));
+        assertEquals(List.of(), gaps);
+        assertEquals(Collections.nCopies(5, sourceId), errors.stream()
+            .filter(error -> error instanceof Warning warning && warning.code() == Warning.Code.SOURCE_ABSENT)
+            .map(error -> ((Warning)error).memberId()).toList());
+        simulation.run(ofSeconds(30));
         assertEquals(GapCause.LOST, gaps.get(0).cause());
     }
 

@@ -25,7 +25,6 @@ import io.hearsay.system.fixture.SimulatedFixture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -326,16 +325,18 @@ class DeploymentTest extends SimulatedFixture
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldDeliverToAFounderWhatLaterNodesConfirmedBeforeReachingIt(final boolean isPaused)
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void shouldDeliverToTheFirstNodeWhatLaterNodesConfirmedBeforeReachingIt(
+        final boolean isPaused, final boolean isReady)
     {
         final List<String> addresses = IntStream.range(0, 3).mapToObj(i -> simulation.newAddress()).toList();
         final SimulatedHost host = simulation.newHost("founder", addresses.get(0), addresses.get(0), Map.of());
         final Hearsay founder = host.call(() -> Hearsay.builder().errorHandler(errors::add).build());
         nodes.add(founder);
         founder.topic("orders").subscribe(message -> events.add(message.value()));
-        assertTrue(founder.start().awaitInitialSync(LONG));
-        simulation.run(ofSeconds(1));
+        founder.start();
+        simulation.run(ofMillis(isReady ? 4_000 : 500));
+        assertEquals(isReady ? Hearsay.State.RUNNING : Hearsay.State.SYNCING, founder.state());
         if (isPaused)
         {
             host.suspend(ofSeconds(8));
