@@ -20,6 +20,7 @@ import java.util.function.UnaryOperator;
 import io.hearsay.Codec;
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayFixture;
+import io.hearsay.internal.core.testing.Await;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,7 +30,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Checks that the optional libraries are optional, and that no static state retains an application's class loader. */
 @ResourceLock("the threads of real nodes")
@@ -167,12 +167,12 @@ class ClassLoaderTest extends HearsayFixture
 
     private static void assertReleased(final WeakReference<ClassLoader> loader)
     {
-        // Some references are released only after the collection that has found them unreachable.
-        for (int i = 0; i < 20 && !loader.refersTo(null); i++)
+        // The shared heartbeat thread refers to a closed client until its next cycle.
+        Await.until(() ->
         {
             System.gc();
-        }
-        assertTrue(loader.refersTo(null), "The class loader is still reachable");
+            return loader.refersTo(null);
+        }, "the class loader to be released");
     }
 
     @Test
