@@ -23,15 +23,17 @@ import org.agrona.collections.Int2ObjectHashMap;
 /**
  * Decides where this node starts a broadcast stream for which it has no position. The first applicable rule decides:
  * <ol>
- * <li>A stream that began after this node started has no history to exclude, so it starts at its first message. For a
- * node that resumes from a journal, that is every stream that the journal does not mention.</li>
+ * <li>A stream that began after this node joined or founded the cluster starts at its first message. So does one
+ * that began after this node started, if the publisher still has that message. For a node that resumes from a journal,
+ * this rule covers every stream that the journal does not mention.</li>
  * <li>The publisher assigns the position, which precedes its oldest unconfirmed message.</li>
  * <li>If peers advertise new messages but the publisher makes no contact for {@code peerTimeout}, the stream starts
  * after the messages that were first advertised by a peer in contact with the publisher, or else by any peer. A
  * joining node that has a position of the first kind stops waiting when the publisher has left.</li>
  * </ol>
- * An older stream that ended before this node joined matches no rule, and none of its messages are received. If a start
- * skips messages that may have been published while this node was a member, clients are notified of a gap.
+ * A stream that ended before this node joined matches no rule, and none of its messages are received. If a start skips
+ * messages that may have been published while this node was a member, clients are notified of a gap. A stream that
+ * began after this node started has no history to exclude, so it starts at its first message instead of with that gap.
  * <p>
  * A third node can falsify a status, but not the publication time of a signed batch. That time therefore limits how old
  * the messages can be until the publisher has verified the position.
@@ -100,12 +102,18 @@ public final class StartPositions implements OriginHandler
     /**
      * Applies the rules to a stream without a position, after {@link Origin#onStatus} has been called.
      *
+     * @param first the lowest sequence number that the peer retains.
      * @param start the position that the publisher assigned, another peer's position, or
      *     {@link StatusFlyweight#NO_START}.
      * @param latestNs the estimated publication time of the message {@code highest}.
      */
     public void onStatus(
-        final Origin origin, final long peerId, final long highest, final long start, final long latestNs)
+        final Origin origin,
+        final long peerId,
+        final long first,
+        final long highest,
+        final long start,
+        final long latestNs)
     {
         final boolean isFromPublisher = peerId == origin.publisher();
         origin.startAdvertiserId(peerId);
@@ -114,12 +122,14 @@ public final class StartPositions implements OriginHandler
         final long joinedNs = Math.max(tombstoneEvictedNs, isRestored ? Long.MIN_VALUE : peers.firstContactNs());
         Pending pending = pendingByIndex.get(origin.index());
         final long createdNs = origin.createdNs();
-        final long startedNs = Math.max(tombstoneEvictedNs, isRestored ? Long.MIN_VALUE : CycleClock.START_NS);
-        if (createdNs == Origin.UNKNOWN_TIME ? joinedNs == Long.MIN_VALUE : createdNs >= startedNs)
+        // Messages from before this node joined or founded the cluster are worth requesting, but not worth a gap.
+        final long sinceNs = Math.max(tombstoneEvictedNs,
+            Math.min(joinedNs, isFromPublisher && first <= 1 ? CycleClock.START_NS : readyNs.getAsLong()));
+        if (createdNs == Origin.UNKNOWN_TIME ? joinedNs == Long.MIN_VALUE : createdNs >= sinceNs)
         {
             // A status that waited in the socket during a pause makes its stream appear younger than it is. If that
             // could change the outcome, a later status decides.
-            if (createdNs - clock.receiveDelayNs() >= startedNs)
+            if (createdNs - clock.receiveDelayNs() >= sinceNs)
             {
                 start(origin, 0, 0);
             }
@@ -148,7 +158,8 @@ public final class StartPositions implements OriginHandler
                 pending.isCurrent = start != StatusFlyweight.NO_START;
                 pending.advance(peerId, highest);
             }
-            if (latestNs < Math.max(joinedNs, CycleClock.START_NS) && highest > pending.predating)
+            final long wantedSinceNs = hasBegunSinceStartup(origin) ? tombstoneEvictedNs : joinedNs;
+            if (latestNs < Math.max(wantedSinceNs, CycleClock.START_NS) && highest > pending.predating)
             {
                 pending.predating = highest;
                 pending.advance(peerId, highest);
@@ -218,11 +229,19 @@ public final class StartPositions implements OriginHandler
         }
     }
 
-    /** Starts a stream after {@code position}, and reports the messages above {@code predating} as a gap. */
+    /**
+     * Starts a stream after {@code position}, and reports the messages above {@code predating} as a gap, unless this
+     * node may request the whole stream instead.
+     */
     private void start(final Origin origin, final long position, final long predating)
     {
         // Message 1 is only the member entry, which applications never receive.
         final boolean isGap = position > Math.max(1, predating);
+        if (isGap && hasBegunSinceStartup(origin))
+        {
+            start(origin, 0, 0);
+            return;
+        }
         if (isGap && !store.appendReport(RecordDescriptor.ALL_CLIENTS, origin.publisher(), predating + 1,
             position, DeliveryDescriptor.GAP_CAUSE_LOST))
         {
