@@ -78,6 +78,7 @@ final class MembershipWiring
         members.presumed().readiness(readiness::isReady);
         push.streams.broadcast().isJoining(() -> !readiness.isReady() && memberSync.mayHaveUnreachedMember());
         pull.startPositions.readyNs(readiness::readyNs);
+        pull.startPositions.foundedNs(readiness::foundedNs);
         if (probes.security instanceof CertificatePolicy certificates)
         {
             certificates.bind(node.env, node.peers, probes, members);

@@ -23,9 +23,8 @@ import org.agrona.collections.Int2ObjectHashMap;
 /**
  * Decides where this node starts a broadcast stream for which it has no position. The first applicable rule decides:
  * <ol>
- * <li>A stream that began after this node joined or founded the cluster starts at its first message. So does one
- * that began after this node started, if the publisher still has that message. For a node that resumes from a journal,
- * this rule covers every stream that the journal does not mention.</li>
+ * <li>A stream that began after this node joined or founded the cluster starts at its first message. For a node that
+ * resumes from a journal, that is every stream that the journal does not mention.</li>
  * <li>The publisher assigns the position, which precedes its oldest unconfirmed message.</li>
  * <li>If peers advertise new messages but the publisher makes no contact for {@code peerTimeout}, the stream starts
  * after the messages that were first advertised by a peer in contact with the publisher, or else by any peer. A
@@ -53,6 +52,7 @@ public final class StartPositions implements OriginHandler
     private final Int2ObjectHashMap<Pending> pendingByIndex = new Int2ObjectHashMap<>();
     private LongPredicate hasLeft = (id) -> false;
     private LongSupplier readyNs = () -> CycleClock.NEVER;
+    private LongSupplier foundedNs = () -> CycleClock.NEVER;
     private boolean isRestored;
     private long journaledSinceMs = Long.MAX_VALUE;
 
@@ -86,6 +86,12 @@ public final class StartPositions implements OriginHandler
         readyNs = supplier;
     }
 
+    /** Sets the function that returns when this node founded a cluster alone, or {@link CycleClock#NEVER}. */
+    public void foundedNs(final LongSupplier supplier)
+    {
+        foundedNs = supplier;
+    }
+
     /** Records that this node has restored its positions from a journal that was in use at the given epoch time. */
     public void onRestored(final long sinceMs)
     {
@@ -102,18 +108,12 @@ public final class StartPositions implements OriginHandler
     /**
      * Applies the rules to a stream without a position, after {@link Origin#onStatus} has been called.
      *
-     * @param first the lowest sequence number that the peer retains.
      * @param start the position that the publisher assigned, another peer's position, or
      *     {@link StatusFlyweight#NO_START}.
      * @param latestNs the estimated publication time of the message {@code highest}.
      */
     public void onStatus(
-        final Origin origin,
-        final long peerId,
-        final long first,
-        final long highest,
-        final long start,
-        final long latestNs)
+        final Origin origin, final long peerId, final long highest, final long start, final long latestNs)
     {
         final boolean isFromPublisher = peerId == origin.publisher();
         origin.startAdvertiserId(peerId);
@@ -122,14 +122,13 @@ public final class StartPositions implements OriginHandler
         final long joinedNs = Math.max(tombstoneEvictedNs, isRestored ? Long.MIN_VALUE : peers.firstContactNs());
         Pending pending = pendingByIndex.get(origin.index());
         final long createdNs = origin.createdNs();
-        // Messages from before this node joined or founded the cluster are worth requesting, but not worth a gap.
-        final long sinceNs = Math.max(tombstoneEvictedNs,
-            Math.min(joinedNs, isFromPublisher && first <= 1 ? CycleClock.START_NS : readyNs.getAsLong()));
-        if (createdNs == Origin.UNKNOWN_TIME ? joinedNs == Long.MIN_VALUE : createdNs >= sinceNs)
+        // A node that has founded a cluster alone is a member before its first contact.
+        final long memberSinceNs = Math.max(tombstoneEvictedNs, Math.min(joinedNs, foundedNs.getAsLong()));
+        if (createdNs == Origin.UNKNOWN_TIME ? joinedNs == Long.MIN_VALUE : createdNs >= memberSinceNs)
         {
             // A status that waited in the socket during a pause makes its stream appear younger than it is. If that
             // could change the outcome, a later status decides.
-            if (createdNs - clock.receiveDelayNs() >= sinceNs)
+            if (createdNs - clock.receiveDelayNs() >= memberSinceNs)
             {
                 start(origin, 0, 0);
             }

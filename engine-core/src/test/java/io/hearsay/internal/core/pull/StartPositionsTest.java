@@ -21,8 +21,6 @@ import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.HOUR_NS;
@@ -57,27 +55,6 @@ class StartPositionsTest
         status(CycleClock.START_NS, 50, 40, fixture.nowNs());
 
         assertStart(0);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"1, 0", "2, 40"})
-    void shouldStartStreamThatBeganBeforeFirstContactAtFirstMessageOnlyIfRetained(final long first, final long base)
-    {
-        final ComponentFixture late = new ComponentFixture(new Settings(), new StartJournal());
-        final NodeComponents joiner = late.node;
-        final StartPositions lateStarts = new StartPositions(joiner.env, joiner.store, joiner.peers,
-            late.newAckSender(Integer.MAX_VALUE), new GapWarnings(joiner.env, false), false);
-        late.advance(MINUTE_NS);
-        joiner.clock.onPolled(true, false);
-        late.addPeer(9);
-        final Origin stream = joiner.store.origins().add(9, late.nowNs());
-
-        stream.onStatus(50, late.nowNs() - WAIT_NS, late.nowNs());
-        lateStarts.onStatus(stream, 9, first, 50, 40, late.nowNs());
-
-        assertTrue(stream.window.isStarted());
-        assertEquals(base, stream.window.contiguous());
-        assertEquals(List.of(), late.gaps());
     }
 
     @Test
@@ -305,13 +282,13 @@ class StartPositionsTest
     private void status(final long createdNs, final long highest, final long start, final long latestNs)
     {
         origin.onStatus(highest, createdNs, latestNs);
-        positions.onStatus(origin, start != NO_START ? origin.publisher() : 1, 1, highest, start, latestNs);
+        positions.onStatus(origin, start != NO_START ? origin.publisher() : 1, highest, start, latestNs);
     }
 
     private void suggest(final long highest, final long latestNs)
     {
         origin.onStatus(highest, BEFORE_NS, latestNs);
-        positions.onStatus(origin, 1, 1, highest, highest, latestNs);
+        positions.onStatus(origin, 1, highest, highest, latestNs);
     }
 
     private void assertStart(final long base, final String... gaps)

@@ -46,9 +46,6 @@ public enum Excuse
     NO_GAP_MESSAGE_NEVER_SENT,
     NO_GAP_ALL_HOLDERS_STOPPED,
 
-    // A subscriber started before its start position.
-    EARLY_START_WITHIN_NETWORK_DELAY,
-
     // A subscriber started after its start position.
     START_POSITION_NOT_ON_DISK,
 

@@ -9,9 +9,6 @@ import java.util.function.Consumer;
  */
 record StartPositionChecker(History history, Consumer<Violation> report)
 {
-    /** Covers the delay of a good link, and the rounding of a stream's age to milliseconds. */
-    private static final long MIN_AGE_ERROR_NS = 2_000_000;
-
     void check()
     {
         for (final Subscriber subscriber : history.subscribers())
@@ -35,20 +32,9 @@ record StartPositionChecker(History history, Consumer<Violation> report)
         final NodeHistory node = subscriber.node();
         subscriber.messages()
             .filter(message -> node.journalPredecessor() == null && message.isConfirmed() &&
-            message.endNs() < node.startNs() && !mayAppearYounger(message.node(), node))
+            message.endNs() < node.startNs())
             .forEach(message -> report.accept(new Violation(Rule.STARTED_TOO_EARLY, node, message,
                 "reached a process that started at " + History.format(node.startNs()))));
-    }
-
-    /** A status has aged in transit, so a stream that began just before a node started can appear to be younger. */
-    private boolean mayAppearYounger(final NodeHistory publisher, final NodeHistory node)
-    {
-        final long joinedNs = publisher.publications.stream().filter(Operation::isConfirmed)
-            .mapToLong(Operation::endNs).reduce(publisher.joinedNs(), Math::min);
-        final long delayNs = MIN_AGE_ERROR_NS + history.faults.delayNs(
-            fault -> fault.affects(node, publisher), new Interval(node.startNs(), node.readyNs()));
-        return history.excuses().add(Excuse.EARLY_START_WITHIN_NETWORK_DELAY, node.startNs() - joinedNs <= delayNs)
-            .accept();
     }
 
     /** Returns the time after which the subscriber must receive every message that the publisher sends. */
