@@ -233,14 +233,15 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
     private int onReplaced()
     {
         final long position = reader.position();
-        errorHandler.onError(new Warning(Warning.Code.REPLAY_FAILED,
-            "The journal was deleted or truncated while the engine was restarting. The replay had reached position " +
-            readPosition + ", and continues at " + position + ". Discard any position that was saved earlier."));
+        final long reachedPosition = readPosition;
         historyEnd = Math.min(historyEnd, position);
         pollPosition = position;
         readPosition = position;
         exhaustedEnd = -1;
         writeGap(position, 0, 1, 0, DeliveryDescriptor.GAP_CAUSE_NOT_IN_JOURNAL);
+        errorHandler.onError(new Warning(Warning.Code.REPLAY_FAILED,
+            "The journal was deleted or truncated while the engine was restarting. The replay had reached position " +
+            reachedPosition + ", and continues at " + position + ". Discard any position that was saved earlier."));
         return 1;
     }
 
