@@ -464,8 +464,11 @@ public interface GossipClient extends AutoCloseable
      * Returns the journal position from which {@link History#inJournalFrom} resumes with the next message, without
      * skipping or repeating any. Only the polling thread may call this method. Within a handler, the position does not
      * yet reflect the current poll.
+     * <p>
+     * The value is not a byte offset, because it includes a 14-bit checksum of the preceding record. It increases with
+     * the replay, except that it wraps around after 256 TiB. Store all 64 bits.
      *
-     * @return the journal position, or -1 if the client does not read a journal.
+     * @return the position, or -1 if the client does not read a journal.
      */
     long replayedPosition();
 

@@ -55,7 +55,8 @@ public final class History
     /**
      * Returns a history option that makes a client replay the engine's journal from the given position. Messages that
      * have already been deleted from the journal are reported to the client as a gap. The client fails to connect if
-     * the position is beyond the end of the journal.
+     * the position is beyond the end of the journal. It also fails if the position is from a client that had read other
+     * records, because the journal has since been replaced or has lost its end. {@link #inJournalSince} still works.
      *
      * @param position a position from {@link GossipClient#replayedPosition()} or <code>hearsay journal list</code>.
      * @return the history option.

@@ -16,15 +16,18 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.journal.JournalBuilder;
+import io.hearsay.internal.journal.ResumePosition;
 import io.hearsay.internal.journal.SyncPolicy;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -104,7 +107,8 @@ class ReplayResumeTest
 
         replay(History.inJournalFrom(position), 2);
 
-        assertTrue(position >= end, "An incomplete message must not hold the position back");
+        assertTrue(
+            ResumePosition.position(position, end) >= end, "An incomplete message must not hold the position back");
         assertEquals(List.of(0L), received);
         assertEquals(List.of(), gaps);
     }
@@ -200,8 +204,7 @@ class ReplayResumeTest
         final long position = journal.position();
         appendFragments(2, 4);
         launch();
-        try (FileChannel channel =
-            FileChannel.open(directory.resolve("journal/0000000000000000.journal"), StandardOpenOption.WRITE))
+        try (FileChannel channel = openFirstSegment())
         {
             channel.write(ByteBuffer.wrap(new byte[]{-1}), corrupt + Long.BYTES);
         }
@@ -210,6 +213,55 @@ class ReplayResumeTest
 
         assertEquals(List.of(1L), received);
         assertEquals(List.of(GapCause.NOT_IN_JOURNAL), gaps);
+    }
+
+    /** The position is within a record or after it, and the journal grows by less or more than it has lost. */
+    @ParameterizedTest
+    @CsvSource({"true, 1, 0", "true, 1, 9000", "true, 2, 9000", "false, 2, 0", "false, 1, 9000", "false, 2, 9000"})
+    void shouldRejectPositionIfTheJournalHasLostWhatWasRead(
+        final boolean isDeleted, final int count, final int addedLength) throws IOException
+    {
+        openJournal(Long.MAX_VALUE);
+        appendFragments(0, 3);
+        final long intactLength = journal.position();
+        appendFragments(3, 6);
+        appendFragments(9, 3);
+        launch();
+        final long intact = replay(History.inJournal(), 1);
+        final long lost = replay(History.inJournalFrom(intact), count);
+        try (GossipClient idle = engine.newClient(new ClientContext().history(History.inJournalFrom(lost))))
+        {
+            assertEquals(lost, idle.replayedPosition());
+        }
+        engine.close();
+        if (isDeleted)
+        {
+            IoUtil.delete(directory.resolve("journal").toFile(), false);
+        }
+        else
+        {
+            try (FileChannel channel = openFirstSegment())
+            {
+                channel.truncate(intactLength);
+            }
+        }
+        openJournal(Long.MAX_VALUE);
+        fill(addedLength);
+        appendFragments(30, 3);
+        launch();
+
+        final String message =
+            assertThrows(IllegalStateException.class, () -> replay(History.inJournalFrom(lost), 1)).getMessage();
+
+        assertTrue(message.contains("Position " + lost + " does not match the journal in "), message);
+        received.clear();
+        replay(isDeleted ? History.inJournal() : History.inJournalFrom(intact), 2);
+        assertEquals(List.of(10L), received);
+    }
+
+    private FileChannel openFirstSegment() throws IOException
+    {
+        return FileChannel.open(directory.resolve("journal/0000000000000000.journal"), StandardOpenOption.WRITE);
     }
 
     private long replay(final History history, final int limit)
@@ -245,7 +297,8 @@ class ReplayResumeTest
 
     private void openJournal(final long retainedLength) throws IOException
     {
-        journal = new JournalBuilder(directory.resolve("journal"))
+        // A fixed creation time makes the checksums repeatable.
+        journal = new JournalBuilder(directory.resolve("journal")).epochClock(() -> 0)
             .segmentLength(SEGMENT_LENGTH).retainedLength(retainedLength).syncPolicy(SyncPolicy.NONE).open();
     }
 

@@ -20,6 +20,7 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.journal.JournalBuilder;
+import io.hearsay.internal.journal.ResumePosition;
 import io.hearsay.internal.shm.Mappings;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -122,7 +123,7 @@ class ReplayTest
         final GossipClient first = connect(new ClientContext().history(History.inJournal()));
         receive(first, COUNT);
         Await.until(
-            () -> first.poll(this::onMessage, 1) == 0 && first.replayedPosition() == position(),
+            () -> first.poll(this::onMessage, 1) == 0 && isAtEnd(first),
             "the replay to catch up");
         final long position = first.replayedPosition();
         publish(COUNT);
@@ -138,7 +139,7 @@ class ReplayTest
         final GossipClient last = connect(
             new ClientContext().history(History.inJournalSince(Long.MAX_VALUE)));
         Await.until(
-            () -> last.poll(this::onMessage, 1) == 0 && last.replayedPosition() == position(),
+            () -> last.poll(this::onMessage, 1) == 0 && isAtEnd(last),
             "the replay to reach the end");
         assertEquals(2 * COUNT, received, "Every message precedes the start time");
     }
@@ -167,7 +168,7 @@ class ReplayTest
         Await.until(
             () -> client.poll(
                 (buffer, offset, length, header) -> sequences.add(header.sequence()), 1) == 0 &&
-                client.replayedPosition() == position(),
+                isAtEnd(client),
             "the replay to catch up");
         assertEquals(List.of(GapCause.NOT_IN_JOURNAL), gaps);
         assertTrue(sequences.get(0) > 1);
@@ -202,13 +203,16 @@ class ReplayTest
         awaitJournaled(COUNT);
         final GossipClient client = connect(new ClientContext().history(History.inJournal()));
         Await.until(() -> client.poll(this::onMessage, 100) == 0 && !client.isReplaying(), "the end of the history");
-        final long end = client.replayedPosition();
+        final long end = position();
         connect(new ClientContext().history(History.inJournalFrom(end)));
         final String message = assertThrows(
             IllegalStateException.class, () -> connect(new ClientContext().history(History.inJournalFrom(end + 8))))
             .getMessage();
         assertTrue(message.contains("Position " + (end + 8) + " is beyond the end of the journal in ") &&
             message.endsWith(", which ends at " + end + "."), message);
+        assertThrows(
+            IllegalStateException.class,
+            () -> connect(new ClientContext().history(History.inJournalFrom(Long.MAX_VALUE))));
     }
 
     /** Verifies that a client resuming from any reported replay position neither misses nor repeats a message. */
@@ -266,7 +270,7 @@ class ReplayTest
             awaitJournaled(COUNT + 1);
         }
         receive(client, published.get());
-        Await.until(() -> client.replayedPosition() == position(), "the replay to catch up");
+        Await.until(() -> isAtEnd(client), "the replay to catch up");
         client.poll(this::onMessage, 1);
         assertEquals(published.get(), received, "No message may be delivered twice");
         assertEquals(List.of(), gaps);
@@ -283,8 +287,15 @@ class ReplayTest
         awaitJournaled(COUNT);
         final long length = position();
         final List<Throwable> failures = new CopyOnWriteArrayList<>();
-        final GossipClient client =
-            connect(tailingContext().manualKeepAlive(true).gapHandler(this::onGap).errorHandler(failures::add));
+        final GossipClient client = connect(tailingContext().manualKeepAlive(true).gapHandler(this::onGap)
+            .errorHandler(error ->
+            {
+                failures.add(error);
+                if (error.getMessage().contains("deleted or truncated"))
+                {
+                    throw new UnsupportedOperationException("A failing error handler must not end the poll");
+                }
+            }));
         publish(COUNT);
         receive(client, 2 * COUNT);
         final long nodeId = client.nodeId();
@@ -417,6 +428,11 @@ class ReplayTest
         Await.until(client::isConnected, "the client to reattach");
         publish(COUNT);
         receive(client, 2 * COUNT);
+    }
+
+    private boolean isAtEnd(final GossipClient client)
+    {
+        return ResumePosition.position(client.replayedPosition(), position()) == position();
     }
 
     private void awaitJournaled(final int count)

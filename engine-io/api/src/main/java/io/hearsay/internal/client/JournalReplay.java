@@ -13,8 +13,10 @@ import io.hearsay.engine.MessageHandler;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.journal.JournalHandler;
 import io.hearsay.internal.journal.JournalReader;
+import io.hearsay.internal.journal.ResumePosition;
 import io.hearsay.internal.journal.ResumingReader;
 import io.hearsay.internal.journal.SkipCause;
 import io.hearsay.internal.shm.FileFailure;
@@ -70,6 +72,9 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
      */
     private final long[] ringEnds = new long[MAX_WRITTEN];
     private final long[] positions = new long[MAX_WRITTEN];
+    /** The checksums for resuming at each of these positions, and at a later entry of the same record. */
+    private final int[] checksumsBefore = new int[MAX_WRITTEN];
+    private final int[] checksumsWithin = new int[MAX_WRITTEN];
     private int writtenCount;
     /** The position at the start of the latest poll. During a poll, the ring does not show what has been consumed. */
     private long pollPosition;
@@ -164,18 +169,31 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
     }
 
     /** Returns the journal position of the first message or fragment that the client has not consumed. */
-    long position()
+    private long position()
+    {
+        final int i = firstUnconsumed();
+        return i == writtenCount ? reader.position() :
+            Math.max(pollPosition, positions[i] + (i < MAX_WRITTEN - 1 ? walker.consumedCount() : 0));
+    }
+
+    /** Returns {@link #position()} as a {@link ResumePosition}. */
+    long resumePosition()
+    {
+        final int i = firstUnconsumed();
+        final long position = position();
+        return ResumePosition.of(position, i == writtenCount ? reader.checksumBefore(position) :
+            position == positions[i] ? checksumsBefore[i] : checksumsWithin[i]);
+    }
+
+    private int firstUnconsumed()
     {
         final long delivered = ring.consumerPosition();
-        for (int i = 0; i < writtenCount; i++)
+        int i = 0;
+        while (i < writtenCount && ringEnds[i] <= delivered)
         {
-            if (ringEnds[i] > delivered)
-            {
-                return Math.max(pollPosition, positions[i] + (i < MAX_WRITTEN - 1 ? walker.consumedCount() : 0));
-            }
+            i++;
         }
-
-        return reader.position();
+        return i;
     }
 
     /** Returns true until the client has consumed the records that the journal had when it connected. */
@@ -233,15 +251,14 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
     private int onReplaced()
     {
         final long position = reader.position();
-        final long reachedPosition = readPosition;
         historyEnd = Math.min(historyEnd, position);
         pollPosition = position;
         readPosition = position;
         exhaustedEnd = -1;
         writeGap(position, 0, 1, 0, DeliveryDescriptor.GAP_CAUSE_NOT_IN_JOURNAL);
-        errorHandler.onError(new Warning(Warning.Code.REPLAY_FAILED,
-            "The journal was deleted or truncated while the engine was restarting. The replay had reached position " +
-            reachedPosition + ", and continues at " + position + ". Discard any position that was saved earlier."));
+        ErrorLogger.report(errorHandler, new Warning(Warning.Code.REPLAY_FAILED,
+            "The journal was deleted or truncated while the engine was restarting, so the replay continues with the " +
+            "newer records, at position " + position + ". Save the client's position again."));
         return 1;
     }
 
@@ -285,7 +302,7 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
         writeGap(Math.max(position, readPosition), 0, 1, 0, DeliveryDescriptor.GAP_CAUSE_NOT_IN_JOURNAL);
         if (cause != SkipCause.REMOVED)
         {
-            errorHandler.onError(new Warning(Warning.Code.REPLAY_FAILED,
+            ErrorLogger.report(errorHandler, new Warning(Warning.Code.REPLAY_FAILED,
                 "The journal is corrupt from position " + position + " to " +
                 nextPosition + ", so the replay skips that part. Check the disk, and run 'hearsay journal verify'."));
         }
@@ -321,6 +338,8 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
 
         ringEnds[writtenCount] = ring.producerPosition();
         positions[writtenCount] = position;
+        checksumsBefore[writtenCount] = reader.checksumBefore(position);
+        checksumsWithin[writtenCount] = reader.checksumBefore(position + 1);
         writtenCount++;
     }
 

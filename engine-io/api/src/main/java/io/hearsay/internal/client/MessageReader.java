@@ -83,10 +83,10 @@ final class MessageReader implements AutoCloseable
             connector.members.isRejoinOver(connector.host);
     }
 
-    /** Returns the read position in the journal, or -1 if the client does not read the journal. */
+    /** Returns the position for resuming the replay, or -1 if the client does not read the journal. */
     long replayedPosition()
     {
-        return replay == null ? -1 : replay.position();
+        return replay == null ? -1 : replay.resumePosition();
     }
 
     boolean isReplaying()

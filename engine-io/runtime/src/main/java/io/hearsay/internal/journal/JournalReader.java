@@ -35,6 +35,11 @@ public final class JournalReader implements AutoCloseable
     private int passedCrc;
     private long passedMs;
 
+    /** The start and the checksum of the latest valid record or segment header, and the checksum of the one before. */
+    private long checksumPosition = -1;
+    private int checksum;
+    private int previousChecksum;
+
     private JournalReader(final Path directory)
     {
         this.directory = directory;
@@ -69,6 +74,8 @@ public final class JournalReader implements AutoCloseable
         isAtRecord = false;
         fromMs = Long.MIN_VALUE;
         passedSegment = -1;
+        checksumPosition = -1;
+        checksum = ResumePosition.UNKNOWN_CHECKSUM;
     }
 
     /** Moves to a position at which a segment or record is known to start, without reading the preceding records. */
@@ -79,21 +86,68 @@ public final class JournalReader implements AutoCloseable
     }
 
     /**
-     * Moves to a position after checking that it is within the journal.
+     * Moves to a plain position or a {@link ResumePosition} after checking that it belongs to the journal.
      *
-     * @throws IOException if the position is beyond the end of the journal, or the journal cannot be read.
+     * @throws IOException if the position is beyond the end of the journal, was saved from other records, or the
+     *     journal cannot be read.
      */
-    public void seekWithin(final long newPosition) throws IOException
+    public void seekWithin(final long value) throws IOException
     {
         final long end = endPosition();
-        if (newPosition > end)
+        final long target = ResumePosition.position(value, end);
+        final int expected = ResumePosition.checksum(value);
+        if (target == value && target > end)
         {
             throw new IOException(
-                "Position " + newPosition + " is beyond the end of the journal in " + directory +
+                "Position " + value + " is beyond the end of the journal in " + directory +
                 ", which ends at " + end + ".");
         }
+        if (target < 0 || target > end || expected != ResumePosition.UNKNOWN_CHECKSUM && !mayFollow(target, expected))
+        {
+            throw new IOException(
+                "Position " + value + " does not match the journal in " + directory + ". It was saved from another " +
+                "journal, or this one has since been deleted, restored or truncated, as by a power failure. Discard " +
+                "the position, and replay from a time or from the beginning.");
+        }
 
-        seek(newPosition);
+        seek(target);
+        checksum = expected;
+    }
+
+    /** Returns false if another record precedes a position. A record that is missing or corrupt proves nothing. */
+    private boolean mayFollow(final long target, final int expected) throws IOException
+    {
+        final Map.Entry<Long, Path> file = files().lowerEntry(target);
+        if (file == null)
+        {
+            return true;
+        }
+        try (SegmentInput other = SegmentFile.read(file.getValue(), file.getKey()).open())
+        {
+            boolean isMatch = ResumePosition.shorten(other.segment.crc()) == expected;
+            peekCursor.wrap(other, SegmentDescriptor.HEADER_LENGTH);
+            while (peekCursor.nextPosition() < target)
+            {
+                final int result = peekCursor.next();
+                if (result != RecordCursor.RECORD && result != RecordCursor.CORRUPT)
+                {
+                    // A poll reports the rest of a damaged segment as skipped.
+                    return isMatch || result != RecordCursor.END || target > other.segment.nextPosition();
+                }
+                isMatch = result == RecordCursor.CORRUPT || ResumePosition.shorten(peekCursor.crc()) == expected;
+            }
+            return isMatch || target > other.segment.nextPosition();
+        }
+        catch (final InvalidFileException | NoSuchFileException ignore)
+        {
+            return true;
+        }
+    }
+
+    /** Returns the checksum for a {@link ResumePosition} that is at or after the start of the latest record. */
+    public int checksumBefore(final long atPosition)
+    {
+        return atPosition > checksumPosition ? checksum : previousChecksum;
     }
 
     /** Returns the position after the last record. */
@@ -224,6 +278,17 @@ public final class JournalReader implements AutoCloseable
         passedOffset = record.offset();
         passedCrc = record.crc();
         passedMs = record.timeMs();
+        onChecksum(record.position(), passedCrc);
+    }
+
+    private void onChecksum(final long start, final int crc)
+    {
+        if (start != checksumPosition)
+        {
+            checksumPosition = start;
+            previousChecksum = checksum;
+            checksum = ResumePosition.shorten(crc);
+        }
     }
 
     /** Returns the position of the next record to read, or the end position if all records have been read. */
@@ -396,9 +461,17 @@ public final class JournalReader implements AutoCloseable
         {
             cursor.moveTo((int)(position - found.firstPosition()));
         }
+        else
+        {
+            onChecksum(found.firstPosition(), found.crc());
+        }
         while (cursor.nextPosition() < position)
         {
             final int result = cursor.next();
+            if (result == RecordCursor.RECORD)
+            {
+                onPassed(cursor);
+            }
             if (result == RecordCursor.RECORD && cursor.hasEntry(position - cursor.position()) ||
                 result == RecordCursor.CORRUPT && cursor.nextPosition() > position)
             {
@@ -409,10 +482,6 @@ public final class JournalReader implements AutoCloseable
             {
                 cursor.moveTo(cursor.offset()); // The next poll finds out how the segment ends.
                 break;
-            }
-            if (result == RecordCursor.RECORD)
-            {
-                onPassed(cursor);
             }
         }
         position = cursor.nextPosition();

@@ -58,6 +58,12 @@ public final class ResumingReader implements AutoCloseable
         return reader.position();
     }
 
+    /** Works like {@link JournalReader#checksumBefore}. */
+    public int checksumBefore(final long position)
+    {
+        return reader.checksumBefore(position);
+    }
+
     /** Works like {@link JournalReader#hasNext}. */
     public boolean hasNext()
     {
