@@ -320,7 +320,7 @@ public final class MessageStore implements EvictionHandler
         }
         else
         {
-            origin.window.release(first, first + count - 1);
+            origin.release(first, first + count - 1);
         }
         if (origin.sendWindow() != null)
         {
@@ -359,7 +359,7 @@ public final class MessageStore implements EvictionHandler
         log.reappend(from, to, RecordDescriptor.HELD | RecordDescriptor.MOVED);
         onMove(to);
         budget.onReordered(-budget.footprint(to));
-        origin.window.release(RecordDescriptor.first(buffer, to), RecordDescriptor.last(buffer, to));
+        origin.release(RecordDescriptor.first(buffer, to), RecordDescriptor.last(buffer, to));
         if (origin.window.released() == origin.window.contiguous())
         {
             releasable.remove(origin.index());

@@ -358,6 +358,16 @@ public final class Origin
         sync.markChanged();
     }
 
+    /** Records that the next messages of the stream are available to clients. */
+    void release(final long first, final long last)
+    {
+        window.release(first, last);
+        if (!isPointToPoint())
+        {
+            sync.onReleased();
+        }
+    }
+
     /**
      * Resumes the stream at the position that the journal has recorded.
      *

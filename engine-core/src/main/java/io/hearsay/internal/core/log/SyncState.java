@@ -69,6 +69,12 @@ public final class SyncState
         reportedUpTo = highest < reportedUpTo ? 0 : reportedUpTo;
     }
 
+    /** Discards the report, because a client cannot relate it to a loss that follows a newly delivered message. */
+    void onReleased()
+    {
+        reportedUpTo = 0;
+    }
+
     /** Returns the log position after the oldest notification that may cover a missing message. */
     public long reportEnd()
     {

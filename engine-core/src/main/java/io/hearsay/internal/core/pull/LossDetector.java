@@ -31,7 +31,8 @@ import static io.hearsay.internal.core.options.ProtocolParameters.GAP_TIMEOUT_NS
  * <p>
  * If only another peer's status shows that the messages exist, the gap is reported but the receive window does not
  * move. A false status therefore cannot make this node discard real messages. If the messages are later proven to
- * exist and are declared lost, the window moves without a second notification.
+ * exist and are declared lost, the window moves. Clients are notified again only if the stream has delivered a message
+ * in the meantime.
  */
 final class LossDetector
 {

@@ -13,6 +13,8 @@ import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.peer.Peer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.HOUR_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -152,6 +154,29 @@ class LossDetectorTest
         assertEquals(1, origin.window.nextMissing(1));
         assertEquals(
             0, availability.advertisedUpTo(1, origin.sync.reportedUpTo()), "the messages are no longer requested");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReportUnverifiedMessagesAgainAfterLateMessage(final boolean isHeld)
+    {
+        availability.onPeerStatus(other, 1, 5, 1);
+        checkAfter(0);
+        assertTrue(checkAfter(TIMEOUT_NS));
+
+        fixture.append(origin, isHeld ? 2 : 1, 0, isHeld ? RecordDescriptor.HELD : 0);
+        if (isHeld)
+        {
+            checkAfter(0);
+            assertTrue(checkAfter(TIMEOUT_NS));
+            assertEquals(5, fixture.count(CounterDescriptor.GAPS_DECLARED), "The report still covers the first hole");
+            node.store.releaseNext(origin);
+        }
+        detector.restartTimeout();
+        checkAfter(0);
+
+        assertTrue(checkAfter(TIMEOUT_NS));
+        assertEquals(isHeld ? List.of("1-5", "1-1", "3-5") : List.of("1-5", "2-5"), fixture.gaps());
     }
 
     /** Applications have reacted to the false report before the messages were published. */

@@ -351,6 +351,29 @@ class InterruptedCatchUpTest extends SimulatedFixture
         assertEquals(List.of(GapCause.LOST), gaps.stream().map(Gap::cause).toList());
     }
 
+    /** The listener may have reloaded its state at the first gap, and has since applied older messages to it. */
+    @Test
+    void shouldReportAnotherGapIfOnlySomeOfTheReportedMessagesArriveAfterAll()
+    {
+        beginCatchingUp();
+        final SimulatedDisk original = source.disk;
+        source.process.kill();
+        simulation.run(ofSeconds(3));
+        reader.node.close();
+        source.disk = simulation.newDisk("replacement");
+        source.build().start();
+        startReader();
+        await(() -> gaps.size() == 1, "the first gap");
+
+        final int count = received.size();
+        restartSourceWith(original);
+        await(() -> received.size() > count + 10, "the late messages");
+        restartSourceWith(simulation.newDisk("second replacement"));
+
+        await(() -> gaps.size() > 1, "the second gap");
+        assertTrue(received.size() < COUNT, "The catch-up was not interrupted");
+    }
+
     @Test
     void shouldResumeWhenThePathCarriesLongDatagramsAgain()
     {
@@ -407,6 +430,13 @@ class InterruptedCatchUpTest extends SimulatedFixture
 
         await(() -> !gaps.isEmpty() && reader.node.health().notices().isEmpty(), "the gap");
         assertEquals(GapCause.LOST, gaps.get(0).cause());
+    }
+
+    private void restartSourceWith(final SimulatedDisk disk)
+    {
+        source.process.kill();
+        source.disk = disk;
+        source.build().start();
     }
 
     private void startBystander()
