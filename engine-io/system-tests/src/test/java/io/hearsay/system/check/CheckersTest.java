@@ -86,6 +86,25 @@ class CheckersTest
     }
 
     @ParameterizedTest
+    @CsvSource({ "true, 9, 14, 0", "false, 9, 14, 1", "true, 1, 14, 1", "true, 9, 20, 1" })
+    void shouldAcceptSlowListenerOfClientOnlyAfterItsPauseOnABusyMachine(
+        final boolean isBusy, final int pauseSeconds, final int warningSecond, final int violationCount)
+    {
+        final History real = new History(Duration.ofSeconds(5));
+        final NodeHistory engine =
+            real.addNode("engine", 0, new NodeHistory.Setup(null, false, null, NodeHistory.Sizes.DEFAULT));
+        final ClientHistory client = real.addClient(ClientHistory.Mode.TYPED, List.of(engine));
+        client.onPaused(new Interval((10 - pauseSeconds) * SECOND_NS, 10 * SECOND_NS));
+        client.add(warningSecond * SECOND_NS, Kind.ERROR, "SLOW_LISTENER: cannot keep up");
+        real.busyPeriods.add(new Interval(0, (isBusy ? 30 : 9) * SECOND_NS));
+
+        final List<Violation> violations = new ArrayList<>();
+        new ClientChecker(real, client, violations::add).check();
+        assertEquals(
+            violationCount, violations.stream().filter(found -> found.rule() == Rule.NEEDLESS_CLIENT_ERROR).count());
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "not attached, 15, 10, false", "not attached, 15, 9, true", "not attached, 15, 20, true",
         "not attached, 8, 10, true", "queue is full, 15, 10, true" })
