@@ -4,6 +4,7 @@ import io.hearsay.internal.core.congestion.NetworkPath;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterTable;
 import io.hearsay.internal.core.failuredetection.Liveness;
+import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.wire.RouteFlyweight;
 
 /**
@@ -201,6 +202,16 @@ public final class Peer extends Liveness<Peer>
     public boolean isAvoided(final long nowNs)
     {
         return nowNs < avoidedUntilNs;
+    }
+
+    /**
+     * Returns true if this peer is worth asking for a message that its publisher could supply. A request that gets no
+     * response delays the message by the timeout of its path, which stays long for a while after congestion.
+     */
+    public boolean respondsPromptly(final long nowNs)
+    {
+        return !MemberState.of(this, nowNs).isSilent() && !isAvoided(nowNs) &&
+            path.rtt().timeoutNs() < ProtocolParameters.ACK_TIMEOUT_NS;
     }
 
     /** Extends the time for which this peer is avoided, up to a limit. */

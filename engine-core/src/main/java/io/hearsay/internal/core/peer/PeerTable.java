@@ -605,7 +605,7 @@ public final class PeerTable
         return addresses.select(random, selected, count, excluded, excluded2);
     }
 
-    /** Returns a random responsive peer in this node's zone other than the given peer, or null if there is none. */
+    /** Returns a random peer in this node's zone that responds promptly and is not the given peer, or null. */
     public Peer selectLocal(final Peer excluded, final long nowNs)
     {
         final ArrayList<Peer> zone = ring.local();

@@ -159,7 +159,7 @@ final class RelayedRepair implements RepairPolicy
             }
 
             final Peer parent = zone.get((start + (rank - 1 >> DEGREE_BITS)) % zone.size());
-            if (!MemberState.of(parent, nowNs).isSilent() && !parent.isAvoided(nowNs))
+            if (parent.respondsPromptly(nowNs))
             {
                 return parent;
             }

@@ -161,6 +161,31 @@ class RelayScenarioTest
     }
 
     @Test
+    void shouldNotWaitForNeighborsThatWereSlowWhenTheyFailed()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(14).zones(2).start(6).awaitMembers();
+        final SimulatedNode member = cluster.node(1);
+        final List<SimulatedNode> neighbors = List.of(cluster.node(3), cluster.node(5));
+        final SimulatedLink slowLink = SimulatedLink.LAN.withDelay(800 * MS_NS, 800 * MS_NS);
+        neighbors.forEach((neighbor) -> cluster.network().link(neighbor.address(), member.address(), slowLink));
+        for (int i = 0; i < 50; i++)
+        {
+            neighbors.forEach((neighbor) -> member.client().offerTo(neighbor, "measures the RTT"));
+            cluster.run(100 * MS_NS);
+        }
+        cluster.run(2 * SECOND_NS);
+        cluster.crash(3);
+        cluster.crash(5);
+        cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE);
+        final long count = member.client().receivedCount();
+
+        cluster.node(0).client().offer("pulled");
+
+        final long elapsedNs = cluster.runUntil(() -> member.client().receivedCount() > count, 10 * SECOND_NS);
+        assertTrue(elapsedNs < 100 * MS_NS, "Elapsed time: " + elapsedNs + " ns");
+    }
+
+    @Test
     void shouldSpreadRelayingIfAllLinksAreSlow()
     {
         final SimulatedCluster cluster = start(new SimulatedCluster(13));
