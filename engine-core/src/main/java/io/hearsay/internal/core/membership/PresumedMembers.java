@@ -107,8 +107,8 @@ public final class PresumedMembers
     {
         final long id = member.id();
         final long firstMessageNs = clock.nowNs() - (origin.retainedCount() == 0 ? 0 : origin.ageNs(clock.nowNs()));
-        final boolean hasFailed = member.isRegistered() && !member.isCurrent() && !needsLookup(member) &&
-            origin.latestNs() + peerTimeoutNs <= clock.nowNs();
+        final boolean hasFailed =
+            member.isRegistered() && !member.isCurrent() && !needsLookup(member) && isSilent(origin);
         if (firstMessageNs + peerTimeoutNs > clock.nowNs() && id != localNode.id() && !hasFailed &&
             peers.find(id) == null && !list.hasLeft(id))
         {
@@ -175,9 +175,25 @@ public final class PresumedMembers
     {
         final long id = member.id();
         final boolean wasAliveSinceStart = member.isRegistered() && member.aliveNs() >= CycleClock.START_NS;
-        final boolean mayRespond =
-            id == localNode.id() || peers.expected().contains(id) || peers.isCandidate(peers.addressOf(id));
+        final boolean mayRespond = id == localNode.id() || peers.isCandidate(peers.addressOf(id)) ||
+            peers.expected().contains(id) && !isForgotten(member);
         return list.hasLeft(id) || isHistorical(id) && !wasAliveSinceStart || !mayRespond;
+    }
+
+    /**
+     * Returns true if a silent publisher's record has been discarded, here or at the source of its messages. Only the
+     * records of former members are discarded. A complete stream begins with a record, which may not be registered yet.
+     */
+    private boolean isForgotten(final KnownMember member)
+    {
+        final Origin origin = origins.find(member.id());
+        return !member.isRegistered() && origin != null && isSilent(origin) &&
+            (list.hasEntry(member) || !origin.isComplete());
+    }
+
+    private boolean isSilent(final Origin origin)
+    {
+        return origin.latestNs() + peerTimeoutNs <= clock.nowNs();
     }
 
     /** Ends the presumption that a member is live. */

@@ -10,6 +10,7 @@ import io.hearsay.system.check.Subscriber;
 
 import static java.time.Duration.ofDays;
 import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -40,6 +41,25 @@ final class MembershipScripts
         cluster.run(ofSeconds(3));
 
         assertEquals(cluster.node(0).hearsay().members(), cluster.node(2).hearsay().members());
+    }
+
+    /** The last messages of a crashed process arrive from its journal after its record has been discarded. */
+    static void messagesOutlastMemberRecord(final Cluster cluster)
+    {
+        cluster.useJournals(3).start(2).network().partition(ofSeconds(3), 1);
+        final Application joiner = cluster.scaleUp();
+        final Application crashed = cluster.node(1);
+        cluster.run(ofSeconds(1));
+        crashed.publish(5, 100);
+        cluster.run(ofSeconds(1));
+        cluster.kill(1);
+        cluster.run(ofSeconds(12));
+        Traffic.small(cluster, ofMillis(200));
+
+        cluster.restart(1);
+        cluster.run(ofSeconds(12));
+
+        assertEquals(1, joiner.node().presenceOf(crashed.node()).size(), "The messages must list their sender once.");
     }
 
     static void singleNode(final Cluster cluster)

@@ -24,6 +24,7 @@ enum Scenario
     PAUSE_OUTLASTS_CLIENT_TIMEOUT(DeliveryScripts::pauseOutlastsClientTimeout),
     RESTART_WITH_JOURNAL(DeliveryScripts::restartWithJournal),
     CATCH_UP_ON_REPLACED_MEMBER(MembershipScripts::catchUpOnReplacedMember),
+    MESSAGES_OUTLAST_MEMBER_RECORD(MembershipScripts::messagesOutlastMemberRecord),
     CLOCK_STEP_AFTER_ORIGIN_EXPIRES(DeliveryScripts::clockStepAfterOriginExpires),
     PUBLISH_AFTER_MTU_RECOVERS(DeliveryScripts::publishAfterMtuRecovers),
     SLOW_HOST(DeliveryScripts::slowHost),
