@@ -448,6 +448,12 @@ public final class PeerTable
         return isVerified || !probes.isVerificationDue(peer, nowNs) ? null : peer;
     }
 
+    /** Records that a peer has proved, without a probe, that it receives what is sent to its address. */
+    public void verify(final Peer peer)
+    {
+        registry.verify(peer, peer.address());
+    }
+
     /**
      * Records a sent probe, so that its ACK can be matched later.
      *
@@ -613,7 +619,7 @@ public final class PeerTable
         for (int i = 0; i < zone.size(); i++)
         {
             final Peer peer = zone.get((start + i) % zone.size());
-            if (peer != excluded && !MemberState.of(peer, nowNs).isSilent() && !peer.isAvoided(nowNs))
+            if (peer != excluded && peer.respondsPromptly(nowNs))
             {
                 return peer;
             }

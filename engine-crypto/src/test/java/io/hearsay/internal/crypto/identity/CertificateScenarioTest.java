@@ -81,6 +81,22 @@ class CertificateScenarioTest
     }
 
     @Test
+    void shouldConnectIfDiscoveryDropsTheAddressWhileItsNodeWaitsForCrls()
+    {
+        final SimulatedNode initiator = cluster.add(cluster.ca.issue("a"), cluster.ca);
+        cluster.nodes.run(2 * SECOND_NS);
+        cluster.add(cluster.ca.issue("b"), cluster.ca).discover(CertificateCluster.ATTACKER);
+        cluster.nodes.run(SECOND_NS);
+        initiator.discover();
+        cluster.nodes.run(6 * SECOND_NS);
+
+        initiator.client().offer("verified");
+
+        cluster.nodes.runUntil(() -> cluster.node(1).client().receivedCount() > 0, SECOND_NS);
+        assertEquals(List.of("verified"), cluster.node(1).client().texts());
+    }
+
+    @Test
     void shouldConfirmWhenNodeIsItsOnlySeed()
     {
         final SimulatedClient client = cluster.add(cluster.ca.issue("a"), cluster.ca).client();

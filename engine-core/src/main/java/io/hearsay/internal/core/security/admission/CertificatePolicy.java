@@ -123,6 +123,7 @@ public final class CertificatePolicy implements SecurityPolicy
     @Override
     public void onAdmitted(final Peer peer)
     {
+        keyExchange.onAdmitted(peer);
         EventLog.log(errorHandler, "Admitted " + identity(peer.id()) + " with the certificate serial number " +
             serial(peer.id()) + " as node " + HexFormat.of().toHexDigits(peer.id()) + " at " +
             transport.describe(peer.address()) + ".");

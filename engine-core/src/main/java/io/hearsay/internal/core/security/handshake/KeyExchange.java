@@ -124,6 +124,18 @@ public final class KeyExchange
         return peers.isDiscovered(address) || responder.hasResponded(address, nodeId);
     }
 
+    /**
+     * Verifies the address of a new peer that has received this node's handshake response there, as in RFC 9000,
+     * section 8.1. Two nodes that both relied on probes would lack the credit to acknowledge them.
+     */
+    public void onAdmitted(final Peer peer)
+    {
+        if (!peer.isVerified() && hasVerified(peer.address(), peer.id()))
+        {
+            peers.verify(peer);
+        }
+    }
+
     /** Starts or continues a handshake with an address in the peer table, at most four times per second. */
     public void connect(final int address)
     {
