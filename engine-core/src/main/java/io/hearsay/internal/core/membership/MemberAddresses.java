@@ -19,13 +19,13 @@ import io.hearsay.internal.core.spi.PacketTransport;
  * <p>
  * The addresses of <em>recent</em> members are treated like discovered addresses. The addresses of other failed members
  * are <em>remembered</em>. This node keeps probing a few of them at a time, so that a partition of any length heals,
- * but does not expect a response. Absent members never occupy the last eighth of the peer table.
+ * but does not expect a response. Absent members leave a few entries of the peer table free for new nodes.
  */
 public final class MemberAddresses
 {
     static final int MAX_REMEMBERED = 8;
     private static final int MAX_RECENTLY_FAILED = 256;
-    private static final int MIN_FREE_ADDRESSES = 4;
+    private static final int FREE_ADDRESSES = 4;
 
     /** How long a member is recent if only other nodes have been in contact with it. */
     private static final long UNCONFIRMED_NS = 60_000_000_000L;
@@ -58,7 +58,7 @@ public final class MemberAddresses
         this.transport = transport;
         this.registry = registry;
         this.hasLeft = hasLeft;
-        limit = maxPeers - Math.max(MIN_FREE_ADDRESSES, maxPeers / 8);
+        limit = maxPeers - FREE_ADDRESSES;
     }
 
     /** Records an event that may change the selection. */

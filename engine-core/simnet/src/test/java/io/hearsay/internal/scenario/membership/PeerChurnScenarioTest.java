@@ -2,9 +2,11 @@ package io.hearsay.internal.scenario.membership;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.testing.ScriptedPeer;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.scenario.support.ScriptedPeers;
@@ -55,6 +57,33 @@ class PeerChurnScenarioTest
 
         assertEquals(0, cluster.node(0).counter(CounterDescriptor.PUSHES_WITHOUT_MAJORITY));
         assertEquals(triggeredSyncs, cluster.sum(CounterDescriptor.TRIGGERED_SYNCS_SENT));
+    }
+
+    @Test
+    void shouldContactEveryMemberIfPeerTableIsNearlyFull()
+    {
+        final int size = 57;
+        final int crashedCount = 3;
+        final SimulatedCluster cluster = new SimulatedCluster(24).set(EngineOption.MAX_PEERS, 64);
+        cluster.withoutClients().start(size).run(100 * MS_NS);
+        final String seed = cluster.node(0).address();
+        final List<String> others = cluster.nodes().stream().skip(1).map(SimulatedNode::address).toList();
+        // The list then has members that were live, and members that only the seed has reached.
+        for (int i = 1; i <= crashedCount; i++)
+        {
+            final SimulatedNode brief = cluster.add();
+            cluster.network().partition(List.of(brief.address()), others);
+            brief.discover(seed);
+            cluster.run(50 * MS_NS);
+            cluster.crash(brief.index());
+            cluster.crash(i);
+        }
+        final SimulatedNode joining = cluster.add();
+
+        joining.discover(seed);
+        cluster.run(200 * MS_NS);
+
+        assertEquals(size - crashedCount, joining.counter(CounterDescriptor.PEERS_LIVE));
     }
 
     @Test
