@@ -176,7 +176,7 @@ public final class PresumedMembers
         final long id = member.id();
         final boolean wasAliveSinceStart = member.isRegistered() && member.aliveNs() >= CycleClock.START_NS;
         final boolean mayRespond = id == localNode.id() || peers.isCandidate(peers.addressOf(id)) ||
-            peers.expected().contains(id) && !isForgotten(member);
+            peers.expected().contains(id) && !isRecordDiscarded(member);
         return list.hasLeft(id) || isHistorical(id) && !wasAliveSinceStart || !mayRespond;
     }
 
@@ -184,7 +184,7 @@ public final class PresumedMembers
      * Returns true if a silent publisher's record has been discarded, here or at the source of its messages. Only the
      * records of former members are discarded. A complete stream begins with a record, which may not be registered yet.
      */
-    private boolean isForgotten(final KnownMember member)
+    private boolean isRecordDiscarded(final KnownMember member)
     {
         final Origin origin = origins.find(member.id());
         return !member.isRegistered() && origin != null && isSilent(origin) &&

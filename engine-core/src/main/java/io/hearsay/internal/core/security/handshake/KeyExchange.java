@@ -126,7 +126,7 @@ public final class KeyExchange
 
     /**
      * Verifies the address of a new peer that has received this node's handshake response there, as in RFC 9000,
-     * section 8.1. Two nodes that both relied on probes would lack the credit to acknowledge them.
+     * section 8.1. Two nodes that both relied on probes would have no credit left to acknowledge them.
      */
     public void onAdmitted(final Peer peer)
     {
