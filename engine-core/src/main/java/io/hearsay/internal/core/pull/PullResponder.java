@@ -172,7 +172,7 @@ public final class PullResponder
         {
             final long id = response.missingId();
             final long from = response.pollMissing(id);
-            sendStatus(peer, originOf(peer, id), from);
+            sendStatus(peer, id, from);
             return true;
         }
         final long id = response.id(range);
@@ -191,7 +191,7 @@ public final class PullResponder
             if (!isLocal && last < origin.window.highest() && response.lowest(id) < 0 && !response.hasMissing())
             {
                 // The peer may not be receiving pushes, so keep it pulling while there are newer messages.
-                sendStatus(peer, origin, 1);
+                sendStatus(peer, id, 1);
             }
         }
         return last > 0 || !response.isRejected;
@@ -288,16 +288,22 @@ public final class PullResponder
         return origin != null && origin.wireId() == id && origin.isPointToPoint() == (id == peer.id()) ? origin : null;
     }
 
-    private void sendStatus(final Peer peer, final Origin origin, final long from)
+    private void sendStatus(final Peer peer, final long id, final long from)
     {
-        if (origin == null || !sender.isReady(clock.nowNs()))
+        final Origin origin = originOf(peer, id);
+        if (origin == null && id == peer.id() || !sender.isReady(clock.nowNs()))
         {
             return;
         }
         writer.begin();
-        if (origin.isOutbound())
+        if (origin != null && origin.isOutbound())
         {
             writer.addPointToPoint(origin, peer);
+        }
+        else if (origin == null || SyncWriter.highest(origin) == 0)
+        {
+            // The peer would mistake silence for a journal read, and wait instead of asking another member.
+            writer.addEmpty(id);
         }
         else if (origin.sendWindow() != null)
         {
@@ -308,11 +314,8 @@ public final class PullResponder
         {
             writer.add(origin, from);
         }
-        if (writer.length() > 0)
-        {
-            writer.seal();
-            writer.sendTo(peer.address());
-        }
+        writer.seal();
+        writer.sendTo(peer.address());
     }
 
     private PendingResponse open(final Peer peer)

@@ -150,6 +150,14 @@ public final class SyncWriter
         return true;
     }
 
+    /** Adds the status of a broadcast stream of which this node knows no message. */
+    void addEmpty(final long originId)
+    {
+        StatusFlyweight.put(buffer, at, originId, 1, 0, StatusFlyweight.NO_START);
+        StatusFlyweight.putAges(buffer, at, StatusFlyweight.MAX_AGE_NS, 0);
+        at += StatusFlyweight.LENGTH;
+    }
+
     /**
      * Adds the status of the streams that this node publishes to a member. The start position is the member's last ACK
      * if there is one, so that a member that has evicted the stream resumes where it stopped. It is omitted

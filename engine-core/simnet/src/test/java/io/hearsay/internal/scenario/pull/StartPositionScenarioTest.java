@@ -7,8 +7,13 @@ import java.util.stream.LongStream;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.testing.ScriptedPeer;
 import io.hearsay.internal.core.testing.Sweep;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.StatusFlyweight;
 import io.hearsay.internal.scenario.support.QuiescenceCheck;
+import io.hearsay.internal.scenario.support.ScriptedPeers;
+import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.ReceivedGap;
 import io.hearsay.internal.simnet.cluster.ReceivedMessage;
@@ -60,6 +65,29 @@ class StartPositionScenarioTest
 
         assertReceived(expected, joiner);
         cluster.assertNoErrors();
+    }
+
+    @Test
+    void shouldNotStartStreamAtStatusWithoutMessages()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(6).start(2).awaitMembers();
+        final ScriptedPeer peer = ScriptedPeers.add(cluster, "10.9.9.9:7400", 99);
+        final String address = cluster.node(0).address();
+        final long oldStream = 77;
+        cluster.run(QUIET_NS);
+        ScriptedPeers.discover(cluster, List.of(peer));
+        cluster.run(MS_NS);
+        final WireTap tap = WireTap.on(cluster);
+
+        peer.send(address, peer.packet(PacketFlyweight.PULL_SYNC)
+            .status(oldStream, 1, 0, StatusFlyweight.NO_START, StatusFlyweight.MAX_AGE_NS, 0));
+        cluster.run(MS_NS);
+        peer.send(address, peer.packet(PacketFlyweight.PULL_SYNC)
+            .status(oldStream, 1, COUNT, StatusFlyweight.NO_START, 3 * QUIET_NS, 2 * QUIET_NS));
+        cluster.run(SECOND_NS);
+
+        assertEquals(List.of(), tap.ofType(PacketFlyweight.PULL_REQUEST).stream()
+            .filter((request) -> request.containsOrigin(oldStream)).toList());
     }
 
     @ParameterizedTest

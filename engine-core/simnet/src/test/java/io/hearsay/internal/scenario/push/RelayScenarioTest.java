@@ -186,6 +186,28 @@ class RelayScenarioTest
     }
 
     @Test
+    void shouldNotWaitForNeighborThatHasNoMessageOfTheStream()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(15).zones(2).start(3).awaitMembers();
+        final SimulatedNode publisher = cluster.node(0);
+        final SimulatedNode member = cluster.node(1);
+        final SimulatedNode neighbor = cluster.add();
+        cluster.network().partition(List.of(publisher.address()), List.of(neighbor.address()));
+        neighbor.discover(member.address());
+        cluster.run(SECOND_NS);
+        cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PUSH_MESSAGE);
+        final WireTap tap = WireTap.on(cluster);
+        final long count = member.client().receivedCount();
+
+        publisher.client().offer("pulled");
+
+        final long elapsedNs = cluster.runUntil(() -> member.client().receivedCount() > count, 10 * SECOND_NS);
+        assertEquals(neighbor.address(), tap.ofType(PacketFlyweight.PULL_REQUEST).stream()
+            .filter((request) -> request.from().equals(member.address())).findFirst().orElseThrow().to());
+        assertTrue(elapsedNs < 100 * MS_NS, "Elapsed time: " + elapsedNs + " ns");
+    }
+
+    @Test
     void shouldSpreadRelayingIfAllLinksAreSlow()
     {
         final SimulatedCluster cluster = start(new SimulatedCluster(13));
