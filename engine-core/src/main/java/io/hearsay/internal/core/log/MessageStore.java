@@ -220,6 +220,17 @@ public final class MessageStore implements EvictionHandler
      */
     public boolean appendGap(final Origin origin, final long last)
     {
+        if (last > Origin.MEMBER_RECORD && !appendGapRecord(origin, last))
+        {
+            return false;
+        }
+        origin.skipTo(last);
+        updateReleasable(origin);
+        return true;
+    }
+
+    private boolean appendGapRecord(final Origin origin, final long last)
+    {
         final boolean isNext = origin.window.released() == origin.window.contiguous();
         final int offset = isNext ? claim(GAP_RECORD_LENGTH, 0) : MessageLog.FULL;
         if (offset == MessageLog.FULL)
@@ -232,8 +243,6 @@ public final class MessageStore implements EvictionHandler
         final long reportEnd = last <= origin.sync.reportedUpTo() ? origin.sync.reportEnd() : 0;
         log.append(offset, GAP_RECORD_LENGTH, RecordDescriptor.GAP, 0, origin.index(), Origin.NONE, reportEnd);
         origin.onGapAppended();
-        origin.skipTo(last);
-        updateReleasable(origin);
         return true;
     }
 

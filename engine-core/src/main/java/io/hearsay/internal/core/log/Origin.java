@@ -22,6 +22,12 @@ public final class Origin
     public static final long UNKNOWN_TIME = Long.MAX_VALUE;
 
     /**
+     * The sequence number of the publisher's first member record. Applications never receive it, and member
+     * anti-entropy supplies it, so its loss alone is not a gap for them.
+     */
+    public static final long MEMBER_RECORD = 1;
+
+    /**
      * The highest valid sequence number of a broadcast. The limit keeps arithmetic on sequence numbers from
      * overflowing. At a million messages per second, it is reached after 146,000 years. Point-to-point streams use the
      * numbers above this limit.

@@ -271,7 +271,8 @@ final class LossDetector
     private boolean reportUnverified(final Origin origin, final long last)
     {
         final long first = Math.max(origin.window.contiguous(), origin.sync.reportedUpTo()) + 1;
-        if (first <= last && !store.appendReport(
+        final boolean isGap = last > Origin.MEMBER_RECORD;
+        if (isGap && first <= last && !store.appendReport(
             RecordDescriptor.ALL_CLIENTS, origin.publisher(), first, last, DeliveryDescriptor.GAP_CAUSE_LOST))
         {
             return false;
@@ -279,7 +280,10 @@ final class LossDetector
         counters.add(CounterDescriptor.GAPS_DECLARED, Math.max(0, last - first + 1));
         origin.sync.onGapReported(origin.window.contiguous(), last, store.log().head());
         restartTimeout();
-        gapWarnings.onUnverifiedGap(availability.highestAdvertiserId(), origin, first, last);
+        if (isGap)
+        {
+            gapWarnings.onUnverifiedGap(availability.highestAdvertiserId(), origin, first, last);
+        }
         return true;
     }
 }

@@ -133,7 +133,7 @@ public final class StartPositions implements OriginHandler
                 start(origin, 0, 0);
             }
         }
-        else if (createdNs == Origin.UNKNOWN_TIME && !isFromPublisher && pending == null &&
+        else if (createdNs == Origin.UNKNOWN_TIME && !isFromPublisher && pending == null && highest > 0 &&
             latestNs - clock.receiveDelayNs() - peerTimeoutNs > joinedNs)
         {
             // A journal does not record the age of a stream. This node would have learned of an older one when joining.
@@ -234,8 +234,7 @@ public final class StartPositions implements OriginHandler
      */
     private void start(final Origin origin, final long position, final long predating)
     {
-        // Message 1 is only the member entry, which applications never receive.
-        final boolean isGap = position > Math.max(1, predating);
+        final boolean isGap = position > Math.max(Origin.MEMBER_RECORD, predating);
         if (isGap && hasBegunSinceStartup(origin))
         {
             start(origin, 0, 0);

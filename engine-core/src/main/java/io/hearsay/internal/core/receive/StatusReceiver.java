@@ -74,7 +74,7 @@ public final class StatusReceiver
             {
                 leases.onStatus(peer);
             }
-            if (!origin.window.isStarted() && (highest > 0 || peer.id() == id))
+            if (!origin.window.isStarted())
             {
                 startPositions.onStatus(origin, peer.id(), highest, start, latestNs);
             }

@@ -164,7 +164,7 @@ class LossDetectorTest
         checkAfter(0);
         assertTrue(checkAfter(TIMEOUT_NS));
 
-        fixture.append(origin, isHeld ? 2 : 1, 0, isHeld ? RecordDescriptor.HELD : 0);
+        fixture.append(origin, isHeld ? 3 : 1, 0, isHeld ? RecordDescriptor.HELD : 0);
         if (isHeld)
         {
             checkAfter(0);
@@ -176,7 +176,7 @@ class LossDetectorTest
         checkAfter(0);
 
         assertTrue(checkAfter(TIMEOUT_NS));
-        assertEquals(isHeld ? List.of("1-5", "1-1", "3-5") : List.of("1-5", "2-5"), fixture.gaps());
+        assertEquals(isHeld ? List.of("1-5", "1-2", "4-5") : List.of("1-5", "2-5"), fixture.gaps());
     }
 
     /** Applications have reacted to the false report before the messages were published. */

@@ -6,6 +6,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.ScriptedPeer;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.core.wire.PacketFlyweight;
@@ -66,6 +67,37 @@ class GapDeclarationScenarioTest
             assertEquals(2, node.counter(CounterDescriptor.GAPS_DECLARED));
         }
         cluster.assertNoErrors();
+    }
+
+    @Test
+    void shouldNotReportLossOfOnlyTheMemberRecord()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(1).start(1);
+        cluster.ledger().onOfferedElsewhere(FAKE_ORIGIN, "stands for the record");
+        advertiseFromFakeOrigin(cluster, 0, 1, 2, 1);
+        cluster.run(2 * SECOND_NS);
+        assertEquals(1, cluster.node(0).counter(CounterDescriptor.GAPS_DECLARED));
+
+        pushFromFakeOrigin(cluster, 0, 2, 2);
+        cluster.run(SECOND_NS);
+
+        assertEquals("[]", ranges(cluster.node(0).client()));
+        assertEquals(1, cluster.node(0).client().receivedCount());
+    }
+
+    @Test
+    void shouldNotReportLossOfOnlyTheMemberRecordThatThirdNodeAdvertises()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(1).start(1);
+        ScriptedPeers.spoof(cluster, "10.8.0.2:1", FAKE_ORIGIN + 1, 1)
+            .advertise(cluster.node(0).address(), FAKE_ORIGIN, 2, 1);
+
+        cluster.runUntil(() -> cluster.node(0).counter(CounterDescriptor.GAPS_DECLARED) == 1, 15 * SECOND_NS);
+        cluster.run(SECOND_NS);
+
+        assertEquals("[]", ranges(cluster.node(0).client()));
+        assertTrue(cluster.node(0).errors().stream().noneMatch((error) ->
+            error instanceof Warning warning && warning.code() == Warning.Code.UNVERIFIED_GAP));
     }
 
     @Test
