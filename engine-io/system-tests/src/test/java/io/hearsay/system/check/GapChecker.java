@@ -180,7 +180,9 @@ record GapChecker(History history, Consumer<Violation> report)
      */
     private boolean isAtLateFirstContact(final NodeHistory node, final NodeHistory publisher, final long gapNs)
     {
-        final long contactNs = node.presenceOf(publisher).stream().mapToLong(Interval::startNs).min().orElse(gapNs);
+        // A node can list a member from another node's record, before the two have exchanged a packet.
+        final long contactNs = Stream.of(node.presenceOf(publisher), publisher.presenceOf(node))
+            .flatMap(periods -> periods.stream().limit(1)).mapToLong(Interval::startNs).max().orElse(gapNs);
         final Interval joining = new Interval(node.startNs(), contactNs);
         final long delayNs = history.faults.delayNs(fault -> fault.kind() == Fault.Kind.POOR_NETWORK, joining);
         return node.seed() != null && joining.lengthNs() > Timeouts.PEER_NS &&
