@@ -10,6 +10,7 @@ import org.agrona.DirectBuffer;
 public record PeerClocks(CycleClock clock, PeerTable peers)
 {
     private static final long MAX_DIFFERENCE_US = 1_000_000;
+    private static final long NO_READING = Long.MIN_VALUE;
 
     /**
      * Returns the current time of a batch's publisher in microseconds since the epoch. A publisher that is not a peer
@@ -17,24 +18,23 @@ public record PeerClocks(CycleClock clock, PeerTable peers)
      */
     long nowUs(final long publisherId, final DirectBuffer buffer, final int batch)
     {
-        final Peer peer = peers.find(publisherId);
-        final long nowUs = peer != null && peer.hasTimestamp() ? peer.clockUs(clock.nowNs()) :
-            peers.formerClocks().clockUs(publisherId, clock.nowNs(), clock.nowUs());
-        return Math.max(nowUs, BatchFlyweight.publishedMs(buffer, batch) * 1_000);
+        return Math.max(clockUs(publisherId, clock.nowUs()), BatchFlyweight.publishedMs(buffer, batch) * 1_000);
     }
 
     /**
-     * Returns true if a batch's publisher is not a peer, and its clock may differ from this node's clock. An old batch
-     * cannot be distinguished from a batch whose publisher's clock is behind.
+     * Returns true if this node has no reading of the clock of a batch's publisher, and that clock may differ from its
+     * own. An old batch cannot be distinguished from a batch whose publisher's clock is behind.
      */
     boolean isUnknown(final long publisherId, final DirectBuffer buffer, final int batch)
     {
-        if (Math.abs(BatchFlyweight.publishedMs(buffer, batch) * 1_000 - clock.nowUs()) <= MAX_DIFFERENCE_US)
-        {
-            return false;
-        }
+        return Math.abs(BatchFlyweight.publishedMs(buffer, batch) * 1_000 - clock.nowUs()) > MAX_DIFFERENCE_US &&
+            clockUs(publisherId, NO_READING) == NO_READING;
+    }
 
-        final Peer peer = peers.find(publisherId);
-        return peer == null || !peer.hasTimestamp();
+    private long clockUs(final long nodeId, final long defaultUs)
+    {
+        final Peer peer = peers.find(nodeId);
+        return peer != null && peer.hasTimestamp() ? peer.clockUs(clock.nowNs()) :
+            peers.formerClocks().clockUs(nodeId, clock.nowNs(), defaultUs);
     }
 }

@@ -53,6 +53,7 @@ class SwarmTest
         "1140366, later messages filled the reorder space and slowed the repair of the first hole",
         "1180135, a node founded a cluster because its seed had failed before sending a digest",
         "1180518, a message that was repeated two restarts after a power failure was not marked as redelivered",
+        "1211296, a member refused the late expiring writes of a removed peer although it remembered its clock",
         "895007, all nodes with a message of a client crashed before they met another node",
         "895180, an engine that woke late did not renew the lease of the caches",
         "920118, the checker rejected a receipt that waited for the disk of the only member",
