@@ -1,5 +1,6 @@
 package io.hearsay.internal.scenario.pull;
 
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -14,6 +15,7 @@ import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
@@ -26,6 +28,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class PullRepairScenarioTest
 {
+    private static final int BACKLOG = 2_000;
+
     @ParameterizedTest
     @ValueSource(doubles = {0.01, 0.05, 0.20})
     void shouldRepairLostMessages(final double loss)
@@ -74,6 +78,38 @@ class PullRepairScenarioTest
         cluster.runUntil(() -> cluster.node(2).agent().state().peers.livePeerCount() != 2, 10 * SECOND_NS);
 
         cluster.runUntil(() -> cluster.node(2).client().texts().contains("missed"), (isLeaving ? 50 : 500) * MS_NS);
+    }
+
+    /** The nodes with odd indexes miss the backlog. With two zones, they are a whole zone. */
+    @ParameterizedTest
+    @CsvSource({"3, 1, true", "3, 1, false", "6, 1, true", "3, 3, true", "4, 2, true"})
+    void shouldFetchBacklogFromOthersWhileSilentPublisherCountsAsLive(
+        final int nodeCount, final int zoneCount, final boolean isCrashed)
+    {
+        // The response to a small request arrives within one duty cycle, so nothing is outstanding afterward.
+        final SimulatedCluster cluster = new SimulatedCluster(16).link(SimulatedLink.LAN.withDelay(50_000, 50_000))
+            .busyCycle(200_000).zones(zoneCount).start(nodeCount).awaitMembers();
+        cluster.run(SECOND_NS);
+        final SimulatedNode publisher = cluster.node(0);
+        final List<String> behind =
+            cluster.nodes().stream().filter((node) -> node.index() % 2 == 1).map(SimulatedNode::address).toList();
+        cluster.network().filter((from, to, packet) -> !behind.contains(to));
+        while (publisher.client().offeredCount() < BACKLOG)
+        {
+            publisher.client().offer("x".repeat(300) + publisher.client().offeredCount());
+            cluster.run(20_000);
+        }
+        cluster.runUntil(() -> cluster.node(2).client().receivedCount() == BACKLOG, 500 * MS_NS);
+
+        if (isCrashed)
+        {
+            cluster.crash(0);
+        }
+        cluster.network().filter((from, to, packet) -> !from.equals(publisher.address()) || !behind.contains(to));
+
+        final long elapsedNs =
+            cluster.runUntil(() -> cluster.node(1).client().receivedCount() == BACKLOG, 20 * SECOND_NS);
+        assertTrue(elapsedNs < 500 * MS_NS, "Elapsed time: " + elapsedNs + " ns");
     }
 
     @Test
