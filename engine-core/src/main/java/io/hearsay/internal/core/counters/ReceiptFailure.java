@@ -3,7 +3,7 @@ package io.hearsay.internal.core.counters;
 /** The values of {@link CounterDescriptor#RECEIPT_FAILURE_CAUSE}, which are the ordinals. */
 public enum ReceiptFailure
 {
-    NONE("the engine has not recorded a cause"),
+    NONE("the engine stopped before this node could read the cause. Check the engine's error log"),
     NO_MEMBER("no other member was reachable. Check that the other members are running and reachable"),
     TIMEOUT("member %s did not acknowledge the message in time. Check its load and its network connection"),
     LOSS("member %s has lost this message or one that was pending with it. Its log has the gap"),

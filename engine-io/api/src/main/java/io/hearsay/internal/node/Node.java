@@ -121,7 +121,7 @@ public final class Node implements Hearsay
         monitor = new HealthMonitor(
             client, engine, callbacks, host.nanoTime(), lifecycle, gaps, states, this::isReady, durables::notices);
         final TopicRates rates = new TopicRates(host, client, errors);
-        final Diagnosis diagnosis = new Diagnosis(client, memberMap, rates);
+        final Diagnosis diagnosis = new Diagnosis(client, engine::counter, memberMap, rates);
         gaps.explainer(diagnosis::explainGap);
         operations = new Operations(
             host, options.maxBlockNs(), settings.get(EngineOption.DELIVERY_TIMEOUT), client.rings(), completions,

@@ -82,6 +82,21 @@ class IsolationTest extends SimulatedFixture
     }
 
     @Test
+    void shouldNameCauseOfReceiptThatFailsWhileClosing()
+    {
+        final Hearsay a = start("a", bothSeeds, Map.of("hearsay.deliveryTimeout", "2s"));
+        start("b", bothSeeds, Map.of());
+        simulation.run(ofSeconds(3));
+        simulation.network().partition(List.of(addressA), List.of(addressB));
+        final var receipt = a.topic("orders").publish("order");
+
+        a.close();
+
+        final String message = assertFails(NotConfirmedException.class, receipt).getMessage();
+        assertTrue(message.contains("member b") || message.contains("no other member"), message);
+    }
+
+    @Test
     void shouldBypassCachesAndNameSilentAddressesBehindAFirewall()
     {
         simulation.network().partition(List.of(addressA), List.of(addressB));

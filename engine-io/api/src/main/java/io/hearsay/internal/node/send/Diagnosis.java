@@ -3,6 +3,7 @@ package io.hearsay.internal.node.send;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 
 import io.hearsay.Gap;
 import io.hearsay.GapCause;
@@ -27,6 +28,7 @@ public final class Diagnosis
     private static final long REPORT_AFTER_NS = TimeUnit.SECONDS.toNanos(3);
 
     private final NodeClient client;
+    private final ToLongFunction<CounterDescriptor> counters;
     private final MemberMap members;
     private final TopicRates rates;
     private volatile Map.Entry<Long, String> lastAbsent;
@@ -40,9 +42,14 @@ public final class Diagnosis
         }
     }
 
-    public Diagnosis(final NodeClient client, final MemberMap members, final TopicRates rates)
+    public Diagnosis(
+        final NodeClient client,
+        final ToLongFunction<CounterDescriptor> counters,
+        final MemberMap members,
+        final TopicRates rates)
     {
         this.client = client;
+        this.counters = counters;
         this.members = members;
         this.rates = rates;
     }
@@ -64,7 +71,7 @@ public final class Diagnosis
     /** Returns a gap whose text names the publisher, and <code>maxLag</code> if this node is out of sync. */
     public Gap explainGap(final MessageGap gap)
     {
-        final boolean isLagging = gap.cause() == GapCause.LOST && client.counter(CounterDescriptor.LAGGING) != 0;
+        final boolean isLagging = gap.cause() == GapCause.LOST && counters.applyAsLong(CounterDescriptor.LAGGING) != 0;
         return gap.nodeId() == 0 && !isLagging ? gap : new ExplainedGap(
             gap.nodeId(), gap.count(), gap.cause(), gap.topics(), gap.describe("member " + describe(gap.nodeId())) +
             (isLagging ? ". The node has exceeded hearsay.maxLag, so publishers do not wait for it" : ""));
@@ -108,8 +115,8 @@ public final class Diagnosis
         }
         return "Delivery was not confirmed: " + (outcome == ReceiptOutcome.UNKNOWN ?
             "the node was disconnected from its engine" :
-            ReceiptFailure.of(client.counter(CounterDescriptor.RECEIPT_FAILURE_CAUSE))
-                .explain(describe(client.counter(CounterDescriptor.RECEIPT_FAILURE_MEMBER)))) + ".";
+            ReceiptFailure.of(counters.applyAsLong(CounterDescriptor.RECEIPT_FAILURE_CAUSE))
+                .explain(describe(counters.applyAsLong(CounterDescriptor.RECEIPT_FAILURE_MEMBER)))) + ".";
     }
 
     /** Ends a sentence, and adds the cause that limits the broadcasts if the engine knows it. */
