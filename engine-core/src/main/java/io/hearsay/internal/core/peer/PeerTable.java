@@ -369,6 +369,12 @@ public final class PeerTable
         return peer;
     }
 
+    /** Returns false if an address lies beyond <code>maxPeers</code>, so that no peer can be created there. */
+    public boolean hasSpaceFor(final int address)
+    {
+        return address < maxPeers;
+    }
+
     private Peer onFirstContact(final int address, final long sender, final int length)
     {
         final Peer before = at(address);
@@ -381,7 +387,7 @@ public final class PeerTable
             counters.increment(CounterDescriptor.PEERS_CONTESTED);
             return null;
         }
-        if (address >= maxPeers)
+        if (!hasSpaceFor(address))
         {
             counters.increment(CounterDescriptor.REJECTED_OVER_LIMIT);
             return null;

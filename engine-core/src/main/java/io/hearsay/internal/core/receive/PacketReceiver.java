@@ -132,6 +132,10 @@ public final class PacketReceiver implements PacketHandler
             {
                 onHeader(packet.peer, PacketFlyweight.isNew(buffer, offset));
             }
+            else if (!peers.hasSpaceFor(address))
+            {
+                rejections.onPeerTableFull(address);
+            }
             counters.histogram(LatencyDescriptor.HOP).record(clock.nowUs() - packet.sentAtUs);
             dispatcher.onPacket(packet);
             if (packet.peer == null && security.usesSessions() && peers.find(packet.sender) != null)

@@ -31,6 +31,7 @@ public final class Rejections
     private static final int VERSION = 0;
     private static final int FLAGS = (1 << CAUSE_BITS) - 1;
     private static final int CERTIFICATES = FLAGS - 1;
+    private static final int PEER_TABLE = FLAGS - 2;
 
     /**
      * Number of packets from an address that must be rejected for the same cause before an error is logged. One
@@ -119,6 +120,16 @@ public final class Rejections
         {
             report(
                 address, "the sender uses a protocol feature that this release does not support. Upgrade this node.");
+        }
+    }
+
+    /** Records an authentic packet of a node that cannot become a peer. The peer table has already counted it. */
+    void onPeerTableFull(final int address)
+    {
+        if (shouldReport(address, PEER_TABLE))
+        {
+            report(address, "the peer table is full, so the sender cannot join this node. Increase hearsay.maxPeers. " +
+                "Every seed address and every recently failed member also takes an entry.");
         }
     }
 

@@ -142,7 +142,9 @@ record SilenceChecker(History history, Consumer<Violation> report)
                     .anyMatch(fault -> fault.period().extend(0, Math.abs(fault.amountNs())).overlaps(period)));
             case REJECTED_PACKET, REJECTED_HANDSHAKE -> excuses
                 .add(Excuse.WARNING_EXCESSIVE_SKEW, faults.any(Fault.Kind.EXCESSIVE_SKEW, period))
-                .add(Excuse.WARNING_SENDER_TABLE_FULL, faults.any(Fault.Kind.FULL_SENDER_TABLE, period));
+                .add(Excuse.WARNING_SENDER_TABLE_FULL, faults.any(Fault.Kind.FULL_SENDER_TABLE, period))
+                .add(Excuse.WARNING_PEER_TABLE_FULL,
+                    warning.getMessage().contains("maxPeers") && faults.any(Fault.Kind.FULL_PEER_TABLE, period));
             case UNAUTHORIZED_PUBLISHER -> excuses
                 .add(Excuse.WARNING_UNAUTHORIZED_PUBLISHER, warning.topic() == RESTRICTED_TOPIC &&
                     faults.any(Fault.Kind.UNAUTHORIZED_PUBLISHER, new Interval(0, period.endNs())));

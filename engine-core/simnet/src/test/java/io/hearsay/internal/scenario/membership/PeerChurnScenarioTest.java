@@ -87,6 +87,20 @@ class PeerChurnScenarioTest
     }
 
     @Test
+    void shouldReportOnceThatPeerTableIsFull()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(25).set(EngineOption.MAX_PEERS, 3).start(3);
+        cluster.awaitMembers().assertNoErrors();
+        final SimulatedNode seed = cluster.node(0);
+
+        cluster.add().discover(seed.address());
+        cluster.run(10 * SECOND_NS);
+
+        assertEquals(
+            1, seed.errors().stream().filter((error) -> error.getMessage().contains("hearsay.maxPeers")).count());
+    }
+
+    @Test
     void shouldOnlyProbePeerThatNeverStarted()
     {
         final SimulatedCluster cluster = new SimulatedCluster(2).start(3);
