@@ -226,6 +226,9 @@ class ToolProcessTest
         assertTrue(alive.lines().limit(2).anyMatch(line -> line.contains("pid " + engine.pid() + ", up ")), alive);
         assertTrue(alive.contains("  clients                                      1 clients"), alive);
         assertTrue(processes.run(0, "clients", "--dir", node()).contains("pid " + engine.pid()), "clients");
+        Await.until(
+            () -> call(0, "origins", "--json", "--dir", node()).contains("{\"origin\":"),
+            "the engine to publish the row of its stream");
 
         engine.destroyForcibly().waitFor();
         Await.until(
