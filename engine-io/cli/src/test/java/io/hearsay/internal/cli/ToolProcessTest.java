@@ -238,8 +238,9 @@ class ToolProcessTest
         {
             assertTrue(call(0, tool, "--dir", node()).startsWith("pid " + engine.pid() + " died"), tool);
         }
-        final Process json = processes.start("origins", "--json", "--dir", node());
-        assertTrue(json.inputReader(UTF_8).readLine().startsWith("{\"origin\":"), "json");
+        // A kill during the update of a row leaves that row unreadable, so this check uses a plain counter.
+        final Process json = processes.start("stat", "--json", "--dir", node(), "duty-cycles");
+        assertTrue(json.inputReader(UTF_8).readLine().startsWith("{\""), "json");
         assertTrue(json.errorReader(UTF_8).readLine().startsWith("hearsay: pid " + engine.pid() + " died"), "json");
         assertTrue(call(1, "stat", "--dir", directory.toString()).contains("No engine found in " + directory));
         assertTrue(call(2, "stat", "fish", "--dir", node()).contains("fish"), "fish");
