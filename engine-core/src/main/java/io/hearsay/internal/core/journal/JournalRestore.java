@@ -89,8 +89,16 @@ public final class JournalRestore
         origin.restore(position, Math.max(1, journal.storedFrom(position.origin())));
 
         // Without its age, an old stream would look new to recent members, which would report its messages as a gap.
-        final long appendedMs = Math.max(0, Math.min(nowMs, position.lastAppendMs()));
-        final long ageNs = Math.min(StatusFlyweight.MAX_AGE_NS, TimeUnit.MILLISECONDS.toNanos(nowMs - appendedMs));
-        origin.onStatus(origin.window.highest(), Origin.UNKNOWN_TIME, CycleClock.START_NS - ageNs);
+        final long latestNs = toCycleTime(Math.min(nowMs, position.lastAppendMs()), nowMs);
+        // A beginning in the future means that the clock was set back, so the stream may be of any age.
+        final long createdNs =
+            position.beganMs() > nowMs ? Origin.UNKNOWN_TIME : toCycleTime(position.beganMs(), nowMs);
+        origin.onStatus(origin.window.highest(), createdNs, latestNs);
+    }
+
+    private static long toCycleTime(final long pastMs, final long nowMs)
+    {
+        final long ageNs = TimeUnit.MILLISECONDS.toNanos(nowMs - Math.max(0, pastMs));
+        return CycleClock.START_NS - Math.min(StatusFlyweight.MAX_AGE_NS, ageNs);
     }
 }

@@ -133,12 +133,6 @@ public final class StartPositions implements OriginHandler
                 start(origin, 0, 0);
             }
         }
-        else if (createdNs == Origin.UNKNOWN_TIME && !isFromPublisher && pending == null && highest > 0 &&
-            latestNs - clock.receiveDelayNs() - peerTimeoutNs > joinedNs)
-        {
-            // A journal does not record the age of a stream. This node would have learned of an older one when joining.
-            start(origin, 0, 0);
-        }
         else if (isFromPublisher && start != StatusFlyweight.NO_START)
         {
             final boolean wasOutOfContact = nowNs - peers.firstContactNs() > peerTimeoutNs && latestNs > joinedNs;

@@ -161,12 +161,14 @@ public interface MessageJournal
      * @param incompleteFrom the sequence number of the first fragment of a message whose last fragment has not been
      *     appended, or 0. A stream has at most one such message, because the next first fragment abandons it.
      * @param skipped the highest sequence number that preceded the start position or was finally lost, or 0.
+     * @param beganMs the time in epoch milliseconds before which the stream had no message for applications, or
+     *     {@link Long#MAX_VALUE} if the journal did not get the beginning of the stream.
      * @param lastAppendMs an upper bound on the time of the last batch in epoch milliseconds, or
      *     {@link Long#MAX_VALUE} if the stream has had no batch.
      * @param reported the end of the losses that were reported after the last batch but are not final, or 0.
      */
     record StreamPosition(
-        long origin, long delivered, long incompleteFrom, long skipped, long lastAppendMs, long reported)
+        long origin, long delivered, long incompleteFrom, long skipped, long beganMs, long lastAppendMs, long reported)
     {
     }
 

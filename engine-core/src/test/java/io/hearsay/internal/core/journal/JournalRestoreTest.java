@@ -13,6 +13,7 @@ import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.MessageJournal;
 import io.hearsay.internal.core.testing.AcceptingJournal;
+import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -32,8 +33,8 @@ class JournalRestoreTest
     @Test
     void shouldRestoreAgeOfNewestMessageUnlessItIsUnknownOrInTheFuture()
     {
-        positions.add(new MessageJournal.StreamPosition(7, 5, 0, 0, NOW_MS - 60_000, 0));
-        positions.add(new MessageJournal.StreamPosition(8, 5, 0, 0, NOW_MS + 60_000, 0));
+        positions.add(new MessageJournal.StreamPosition(7, 5, 0, 0, Long.MAX_VALUE, NOW_MS - 60_000, 0));
+        positions.add(new MessageJournal.StreamPosition(8, 5, 0, 0, Long.MAX_VALUE, NOW_MS + 60_000, 0));
         add(9, 5);
 
         final OriginTable origins = restore().store.origins();
@@ -44,9 +45,25 @@ class JournalRestoreTest
     }
 
     @Test
+    void shouldRestoreAgeOfStreamUnlessItIsUnknownOrInTheFuture()
+    {
+        positions.add(new MessageJournal.StreamPosition(7, 5, 0, 0, NOW_MS - 60_000, NOW_MS, 0));
+        positions.add(new MessageJournal.StreamPosition(8, 5, 0, 0, NOW_MS + 60_000, NOW_MS, 0));
+        add(9, 5);
+        positions.add(new MessageJournal.StreamPosition(10, 5, 0, 0, Long.MIN_VALUE, NOW_MS, 0));
+
+        final OriginTable origins = restore().store.origins();
+
+        assertEquals(CycleClock.START_NS - 60_000 * CycleClock.MS_NS, origins.find(7).createdNs());
+        assertEquals(Origin.UNKNOWN_TIME, origins.find(8).createdNs());
+        assertEquals(Origin.UNKNOWN_TIME, origins.find(9).createdNs());
+        assertEquals(CycleClock.START_NS - StatusFlyweight.MAX_AGE_NS, origins.find(10).createdNs());
+    }
+
+    @Test
     void shouldResumeAfterTheDeliveredMessagesAndServeThem()
     {
-        positions.add(new MessageJournal.StreamPosition(7, 40, 35, 10, NOW_MS, 0));
+        positions.add(new MessageJournal.StreamPosition(7, 40, 35, 10, Long.MAX_VALUE, NOW_MS, 0));
 
         final NodeComponents node = restore();
 
@@ -103,8 +120,8 @@ class JournalRestoreTest
         add(7, 60);
         add(8, Long.MAX_VALUE);
         add(NodeFixture.NODE_ID, 5);
-        positions.add(new MessageJournal.StreamPosition(9, 5, 6, 0, NOW_MS, 0));
-        positions.add(new MessageJournal.StreamPosition(10, 5, 0, 6, NOW_MS, 0));
+        positions.add(new MessageJournal.StreamPosition(9, 5, 6, 0, Long.MAX_VALUE, NOW_MS, 0));
+        positions.add(new MessageJournal.StreamPosition(10, 5, 0, 6, Long.MAX_VALUE, NOW_MS, 0));
 
         final NodeComponents node = restore();
 
@@ -116,7 +133,7 @@ class JournalRestoreTest
 
     private void add(final long origin, final long delivered)
     {
-        positions.add(new MessageJournal.StreamPosition(origin, delivered, 0, 0, Long.MAX_VALUE, 0));
+        positions.add(new MessageJournal.StreamPosition(origin, delivered, 0, 0, Long.MAX_VALUE, Long.MAX_VALUE, 0));
     }
 
     private NodeComponents restore()

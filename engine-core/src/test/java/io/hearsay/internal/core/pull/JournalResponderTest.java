@@ -416,7 +416,7 @@ class JournalResponderTest
         @Override
         public List<StreamPosition> restore()
         {
-            return List.of(new StreamPosition(ORIGIN, 1_000, 0, 0, Long.MAX_VALUE, 0));
+            return List.of(new StreamPosition(ORIGIN, 1_000, 0, 0, Long.MAX_VALUE, Long.MAX_VALUE, 0));
         }
 
         @Override

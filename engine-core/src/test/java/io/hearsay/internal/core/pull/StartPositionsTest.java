@@ -274,7 +274,8 @@ class StartPositionsTest
     @ValueSource(booleans = {false, true})
     void shouldTrustRestoredPositionOnlyIfJournalHasHadBatch(final boolean hasBatch)
     {
-        origin.restore(new MessageJournal.StreamPosition(9, 1, 0, 0, hasBatch ? 1 : Long.MAX_VALUE, 0), 1);
+        origin.restore(
+            new MessageJournal.StreamPosition(9, 1, 0, 0, Long.MAX_VALUE, hasBatch ? 1 : Long.MAX_VALUE, 0), 1);
 
         assertEquals(!hasBatch, positions.isReplay(origin, 0));
     }

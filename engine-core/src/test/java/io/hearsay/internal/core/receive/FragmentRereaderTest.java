@@ -205,7 +205,8 @@ class FragmentRereaderTest
     {
         final int count = 500;
         IntStream.range(0, count - 1).forEach(i -> journal.batches.add(fragment(PEER, i + 1, i, count)));
-        journal.positions.add(new AcceptingJournal.StreamPosition(PEER, count - 1, 1, 0, Long.MAX_VALUE, 0));
+        journal.positions.add(
+            new AcceptingJournal.StreamPosition(PEER, count - 1, 1, 0, Long.MAX_VALUE, Long.MAX_VALUE, 0));
         start();
         isPolling = false;
         push(PEER, fragment(PEER, count, count - 1, count));
@@ -279,7 +280,7 @@ class FragmentRereaderTest
             fragment(origin, 2, 1, FRAGMENT_COUNT),
             small(origin, 3),
             fragment(origin, 4, 2, FRAGMENT_COUNT)));
-        journal.positions.add(new AcceptingJournal.StreamPosition(origin, 4, 1, 0, Long.MAX_VALUE, 0));
+        journal.positions.add(new AcceptingJournal.StreamPosition(origin, 4, 1, 0, Long.MAX_VALUE, Long.MAX_VALUE, 0));
     }
 
     private void start()

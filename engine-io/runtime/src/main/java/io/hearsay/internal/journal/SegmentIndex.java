@@ -102,7 +102,7 @@ final class SegmentIndex
             final List<StoredRange> ranges = segment.ranges().byAge();
             final List<StreamState> streams = history.byAge();
             ranges.sort(Comparator.comparingLong(range -> range.origin));
-            disk.beforeWrite(temporary, 0, fileLength(ranges.size(), streams.size()));
+            disk.beforeWrite(temporary, 0, extendedFileLength(ranges.size(), streams.size()));
             final CheckedOutputStream checked = new CheckedOutputStream(
                 new BufferedOutputStream(Channels.newOutputStream(channel)), new CRC32C());
             final DataOutputStream out = new DataOutputStream(checked);
@@ -127,6 +127,10 @@ final class SegmentIndex
                 out.writeLong(stream.origin);
                 stream.write(out);
             }
+            for (final StreamState stream : streams)
+            {
+                stream.writeExtension(out);
+            }
             out.writeInt((int)checked.getChecksum().getValue());
             out.flush();
             if (isForced)
@@ -148,6 +152,11 @@ final class SegmentIndex
     {
         return HEADER_LENGTH + (long)storedCount * RangeFlyweight.LENGTH + (long)historyCount * STATE_LENGTH +
             Integer.BYTES;
+    }
+
+    private static long extendedFileLength(final int storedCount, final int historyCount)
+    {
+        return fileLength(storedCount, historyCount) + (long)historyCount * StreamState.EXTENSION_LENGTH;
     }
 
     /**
@@ -208,7 +217,7 @@ final class SegmentIndex
         {
             isValid &= new StreamState(in.readLong()).read(in);
         }
-        in.skipNBytes(channel.size() - fileLength(storedCount, historyCount)); // Skip a later release's extensions.
+        in.skipNBytes(channel.size() - fileLength(storedCount, historyCount)); // Any extension is valid.
 
         if ((int)checked.getChecksum().getValue() != in.readInt())
         {
@@ -347,9 +356,18 @@ final class SegmentIndex
         {
             channel.position(HEADER_LENGTH + (long)storedCount * RangeFlyweight.LENGTH);
             final DataInputStream in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(channel)));
+            final StreamState[] streams = new StreamState[historyCount];
             for (int i = 0; i < historyCount; i++)
             {
-                history.touch(in.readLong()).read(in);
+                streams[i] = history.touch(in.readLong());
+                streams[i].read(in);
+            }
+            if (channel.size() >= extendedFileLength(storedCount, historyCount))
+            {
+                for (final StreamState stream : streams)
+                {
+                    stream.readExtension(in);
+                }
             }
         }
     }

@@ -17,17 +17,24 @@ import org.agrona.DirectBuffer;
  */
 final class StreamState
 {
-    /** The length of the state in an index, excluding the origin. */
+    /** The length of the state in an index, excluding the origin and the extension. */
     static final int LENGTH = 7 * Long.BYTES;
+
+    /** The length of the state's entry in the first extension of an index. */
+    static final int EXTENSION_LENGTH = Long.BYTES;
 
     /** The number of messages after its latest fragment at which an incomplete message counts as abandoned. */
     static final int MAX_FRAGMENT_DISTANCE = 65_536;
+
+    /** The lowest sequence number that an application can receive, because message 1 is a member record. */
+    private static final long FIRST_APPLICATION_SEQUENCE = 2;
 
     final long origin;
 
     /** The end of the last batch, final loss or skipped range, or 0 if the stream has only a start position. */
     private long last;
     private long skipped;
+    private long beganMs = Long.MAX_VALUE;
     private long lastMs = Long.MAX_VALUE;
     private long incompleteFrom;
     private long incompletePosition;
@@ -41,7 +48,8 @@ final class StreamState
 
     StreamPosition position()
     {
-        return new StreamPosition(origin, last > 0 ? last : skipped, incompleteFrom, skipped, lastMs, reported);
+        return new StreamPosition(
+            origin, last > 0 ? last : skipped, incompleteFrom, skipped, beganMs, lastMs, reported);
     }
 
     /** Returns the sequence number of the first fragment of the incomplete message, or 0 if there is none. */
@@ -106,6 +114,11 @@ final class StreamState
         {
             onFragments(cursor);
         }
+        if (cursor.firstSequence() <= FIRST_APPLICATION_SEQUENCE)
+        {
+            // The append time limits the error if the publisher's clock is ahead.
+            beganMs = Math.min(cursor.timeMs(), BatchFlyweight.publishedMs(cursor.buffer(), cursor.bodyOffset()));
+        }
         // A provisional start position is not replaced if the stream starts at its first message.
         skipped = Math.min(skipped, cursor.firstSequence() - 1);
         last = cursor.lastSequence();
@@ -147,6 +160,16 @@ final class StreamState
         out.writeLong(incompletePosition);
         out.writeLong(latestFragment);
         out.writeLong(reported);
+    }
+
+    void writeExtension(final DataOutput out) throws IOException
+    {
+        out.writeLong(beganMs);
+    }
+
+    void readExtension(final DataInput in) throws IOException
+    {
+        beganMs = in.readLong();
     }
 
     /** Reads the state from an index, and returns false if it is inconsistent. */

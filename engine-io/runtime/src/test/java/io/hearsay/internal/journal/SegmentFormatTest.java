@@ -113,7 +113,11 @@ class SegmentFormatTest
         final String state = "0000000000000007" + "0000000000000001" + "0000000000000006" +
             "0000000000000004" + "0000000000100040" + "0000000000000005" + "0000000000000008";
         final StreamTable<StreamState> history = new StreamTable<>(3, StreamState::new);
-        history.touch(2).read(new DataInputStream(new ByteArrayInputStream(HexFormat.of().parseHex(state))));
+        final String extension = "0000000000000003";
+        final DataInputStream in =
+            new DataInputStream(new ByteArrayInputStream(HexFormat.of().parseHex(state + extension)));
+        history.touch(2).read(in);
+        history.touch(2).readExtension(in);
         SegmentIndex.write(Disk.REAL, segment, history, true);
 
         final byte[] bytes = Files.readAllBytes(directory.resolve("0000000000100000.index"));
@@ -123,18 +127,42 @@ class SegmentFormatTest
             "00000002" + "00000001" +
             "0000000000000001" + "0000000000000009" + "0000000000000009" +
             "0000000000000002" + "0000000000000004" + "0000000000000005" +
-            "0000000000000002" + state;
+            "0000000000000002" + state + extension;
         assertEquals(expected, hex(bytes, 0, bytes.length - 4));
         final StoredSegment read = SegmentIndex.read(directory.resolve("0000000000100000.index"), 1 << 20);
         assertEquals(7, read.recordCount());
         assertEquals(2, read.originCount());
         final StreamTable<StreamState> known = new StreamTable<>(3, StreamState::new);
         read.index().readHistory(known);
-        assertEquals(new MessageJournal.StreamPosition(2, 7, 4, 1, 6, 8), known.get(2).position());
+        assertEquals(new MessageJournal.StreamPosition(2, 7, 4, 1, 3, 6, 8), known.get(2).position());
         for (int i = 0; i < bytes.length; i++)
         {
             assertRejected(bytes, i);
         }
+    }
+
+    @Test
+    void shouldReadIndexWithoutExtension() throws IOException
+    {
+        final Path file = directory.resolve("0000000000100000.index");
+        final StreamTable<StreamState> history = new StreamTable<>(1, StreamState::new);
+        final byte[] state = ByteBuffer.allocate(StreamState.LENGTH + StreamState.EXTENSION_LENGTH).putLong(7).array();
+        final DataInputStream in = new DataInputStream(new ByteArrayInputStream(state));
+        history.touch(2).read(in);
+        history.touch(2).readExtension(in);
+        SegmentIndex.write(
+            Disk.REAL, new StoredSegment(directory.resolve("0000000000100000.journal"), 1 << 20, 1 << 20, 1), history,
+            false);
+        final byte[] bytes = Files.readAllBytes(file);
+        final int length = bytes.length - Integer.BYTES - StreamState.EXTENSION_LENGTH;
+        Files.write(
+            file,
+            ByteBuffer.allocate(length + Integer.BYTES).put(bytes, 0, length).putInt(crcOf(bytes, 0, length)).array());
+
+        final StreamTable<StreamState> known = new StreamTable<>(1, StreamState::new);
+        SegmentIndex.read(file, 1 << 20).index().readHistory(known);
+
+        assertEquals(new MessageJournal.StreamPosition(2, 7, 0, 0, Long.MAX_VALUE, 0, 0), known.get(2).position());
     }
 
     private void assertRejected(final byte[] bytes, final int offset) throws IOException

@@ -105,6 +105,23 @@ class StreamPositionTest
         assertEquals("2:1-3", fixture.restored());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldRestoreTimeOfFirstMessageAfterTheMemberRecord(final boolean isIndexed)
+    {
+        fixture.append(2, 1, 1, 1);
+        final long beganMs = fixture.nowMs += 1_000;
+        fixture.append(2, 2, 1, 1);
+        fixture.nowMs += 1_000;
+        fixture.append(2, 3, 1, 1);
+        fixture.append(4, 3, 1, 1);
+        fixture.fill(3, 1, isIndexed ? 200 : 1);
+        fixture.reopen();
+
+        assertEquals(beganMs, fixture.restored(2).beganMs());
+        assertEquals(Long.MAX_VALUE, fixture.restored(4).beganMs());
+    }
+
     private long incompleteAfterRestart()
     {
         fixture.reopen();

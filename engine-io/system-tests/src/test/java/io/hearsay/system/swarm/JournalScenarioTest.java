@@ -90,6 +90,53 @@ class JournalScenarioTest
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 0", "false, 0", "true, 15"})
+    void shouldServeWholeRestoredStreamThatBeganAfterTheMemberJoined(final boolean isPaused, final int memberSeconds)
+    {
+        verify(1, cluster ->
+        {
+            cluster.useJournals(1).start(2).kill(0);
+            cluster.run(ofSeconds(memberSeconds).plusMillis(100));
+            if (isPaused)
+            {
+                cluster.pause(1, ofSeconds(4));
+            }
+            else
+            {
+                cluster.network().partition(ofSeconds(4), 1);
+            }
+            cluster.restart(0).publishBulk(100, LENGTH);
+            cluster.run(ofSeconds(2));
+            cluster.kill(0);
+            cluster.restart(0);
+
+            assertReceives(cluster, cluster.node(1), 100);
+        });
+    }
+
+    @Test
+    void shouldNotServeHistoryOfRestoredStreamThatBeganBeforeTheMemberJoined()
+    {
+        verify(1, cluster ->
+        {
+            cluster.useJournals(1).start(2);
+            publish(cluster, 0, 100);
+            final Runnable heal = cluster.network().isolate(0);
+            cluster.kill(1);
+            final Application joined = cluster.scaleUp(cluster.restart(1));
+            cluster.run(ofSeconds(15));
+            cluster.node(0).publishBulk(1, LENGTH);
+            cluster.run(ofSeconds(2));
+            cluster.kill(0);
+            cluster.restart(0);
+            heal.run();
+
+            assertTrue(cluster.runUntil(() -> received(joined) > 0 || !joined.node().listener().gaps().isEmpty()));
+            assertEquals(0, received(joined));
+        });
+    }
+
     @Test
     void shouldServeNodeWithoutJournal()
     {
