@@ -1,8 +1,11 @@
 package io.hearsay.internal.cli;
 
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 
+import io.hearsay.internal.status.EngineHeadline;
+import io.hearsay.internal.status.EngineStatus;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
@@ -30,6 +33,17 @@ final class EngineTarget
     Path running() throws IOException
     {
         return EngineLocator.fromSystemProperties().chooseRunning(directory, nodeName);
+    }
+
+    /** Works like {@link #running()} for a command that only reads files, and warns if their engine has stopped. */
+    Path forReading(final PrintWriter err) throws IOException
+    {
+        final Path path = running();
+        try (EngineStatus status = EngineStatus.open(path))
+        {
+            Terminal.reportUnlessRunning(err, EngineHeadline.of(status, System.currentTimeMillis()));
+        }
+        return path;
     }
 
     /**

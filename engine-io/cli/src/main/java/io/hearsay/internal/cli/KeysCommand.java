@@ -52,7 +52,8 @@ final class KeysCommand implements Callable<Integer>
     public Integer call() throws IOException
     {
         final PrintWriter out = spec.commandLine().getOut();
-        lines(KeyTable.read(target.running()), isJson, System.currentTimeMillis()).forEach(out::println);
+        final Path directory = target.forReading(spec.commandLine().getErr());
+        lines(KeyTable.read(directory), isJson, System.currentTimeMillis()).forEach(out::println);
         out.flush();
         return 0;
     }

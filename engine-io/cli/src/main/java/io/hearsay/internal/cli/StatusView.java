@@ -155,10 +155,7 @@ final class StatusView
                 heading.addAll(lines);
                 return heading;
             }
-            if (!headline.isRunning())
-            {
-                Terminal.report(spec.commandLine().getErr(), headline.text().replace("\n", ", "));
-            }
+            Terminal.reportUnlessRunning(spec.commandLine().getErr(), headline);
             return lines;
         }
         catch (final NoSuchFileException ex)

@@ -177,7 +177,7 @@ final class TableCommand implements Runnable
 
     private int listTables(final boolean isJson) throws IOException
     {
-        final TableSizes sizes = TableSizes.read(target.running(), MAX_LISTED_TABLES);
+        final TableSizes sizes = TableSizes.read(target.forReading(spec.commandLine().getErr()), MAX_LISTED_TABLES);
         reportIfIncomplete(sizes.isComplete());
         if (sizes.unlistedKeyCount() > 0)
         {

@@ -8,6 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
+import io.hearsay.internal.status.EngineHeadline;
+
 /**
  * Writes diagnostics to standard error and detects whether standard output is a terminal.
  */
@@ -29,6 +31,14 @@ final class Terminal
     {
         err.println("hearsay: " + SafeText.line(message));
         err.flush();
+    }
+
+    static void reportUnlessRunning(final PrintWriter err, final EngineHeadline headline)
+    {
+        if (!headline.isRunning())
+        {
+            report(err, headline.text().replace("\n", ", "));
+        }
     }
 
     static boolean isStandardOutput()

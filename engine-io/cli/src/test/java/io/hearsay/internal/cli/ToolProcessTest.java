@@ -238,6 +238,12 @@ class ToolProcessTest
         {
             assertTrue(call(0, tool, "--dir", node()).startsWith("pid " + engine.pid() + " died"), tool);
         }
+        for (final Process tool :
+            List.of(processes.start("keys", "--dir", node()), processes.start("table", "list", "--dir", node())))
+        {
+            final String warning = tool.errorReader(UTF_8).readLine();
+            assertTrue(warning.startsWith("hearsay: pid " + engine.pid() + " died"), warning);
+        }
         // A kill during the update of a row leaves that row unreadable, so this check uses a plain counter.
         final Process json = processes.start("stat", "--json", "--dir", node(), "duty-cycles");
         assertTrue(json.inputReader(UTF_8).readLine().startsWith("{\""), "json");
