@@ -223,7 +223,8 @@ public interface GossipClient extends AutoCloseable
      * @param position a position returned by an offer, claim or table write of this client.
      * @param timeoutNs the maximum time to wait, in nanoseconds.
      * @return true if the message {@linkplain #isConfirmed is confirmed}. The result is false if confirmation has
-     *     failed, on timeout or interrupt, or if the client is closed or permanently disconnected.
+     *     failed, on timeout or interrupt, or if the client is closed or permanently disconnected. A wait continues
+     *     while the engine closes gracefully, because that engine still confirms messages.
      */
     boolean awaitConfirmed(long position, long timeoutNs);
 

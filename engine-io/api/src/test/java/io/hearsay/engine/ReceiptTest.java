@@ -10,14 +10,20 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.testing.Await;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -125,6 +131,36 @@ class ReceiptTest
         assertFalse(isConfirmed.join());
         assertEquals(CloseReason.ENGINE_CLOSED, client.closeReason());
         assertEquals(1, errors.size(), "The engine must report the unconfirmed message");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldAwaitConfirmationThatArrivesWhileTheEngineCloses(final boolean isAttached)
+    {
+        final GossipEngine peer =
+            opened(GossipEngine.launch(TestEngines.context(parent.resolve("peer")).externalAgent(true)));
+        final GossipEngine engine = opened(GossipEngine.launch(TestEngines.context(parent.resolve("closing"))
+            .discovery(peer.localAddress()).externalAgent(true)
+            .option(EngineOption.PEER_TIMEOUT.key(), "30s").option(EngineOption.CLOSE_TIMEOUT.key(), "30s")));
+        final AgentInvoker both = opened(new AgentInvoker(
+            errors::add, null, new CompositeAgent(engine.agent(), peer.agent())));
+        both.start();
+        final ClientContext context = new ClientContext().engineInvoker(both).errorHandler(error -> {});
+        final GossipClient client =
+            opened(isAttached ? GossipClient.attach(engine.directory(), context) : engine.newClient(context));
+        assertTrue(client.awaitMembers(2, LONG_TIMEOUT_NS));
+
+        final long position = offer(client, 10);
+        engine.requestClose();
+        while (!client.isClosed())
+        {
+            assertDoesNotThrow(engine.agent()::doWork);
+        }
+        assertFalse(client.isConfirmed(position), "The peer has not run yet");
+
+        assertTrue(client.awaitConfirmed(position, LONG_TIMEOUT_NS));
+        assertEquals(2, client.memberCount(position));
+        assertFalse(client.awaitConfirmed(position + 1, LONG_TIMEOUT_NS), "The wait must end with the engine");
     }
 
     @Test

@@ -524,6 +524,12 @@ public final class Attachment implements AutoCloseable
         return isClosed() || reconnector == null && current.isOver();
     }
 
+    /** Returns true if the client has terminated, and no closing engine can still deliver or confirm a message. */
+    boolean isExhausted()
+    {
+        return isTerminated() && !current.isDraining();
+    }
+
     /** Closes the current and the previous connection. Repeated calls have no effect. */
     @Override
     public void close()

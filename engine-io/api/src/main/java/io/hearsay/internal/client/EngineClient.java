@@ -200,7 +200,7 @@ public final class EngineClient implements GossipClient
     private long settledPosition()
     {
         attachment().keepAlive();
-        return attachment().isTerminated() ? Wait.CLOSED : Math.max(confirmedPosition(), unconfirmedPosition());
+        return attachment().isExhausted() ? Wait.CLOSED : Math.max(confirmedPosition(), unconfirmedPosition());
     }
 
     @Override
@@ -368,7 +368,7 @@ public final class EngineClient implements GossipClient
         while (!attachment().hasDeliveries() && attachment().requests().idleNs() > 0)
         {
             final long elapsedNs = deliveryWait.host().nanoTime() - startNs;
-            if (token == Wait.EXPIRED || attachment().isTerminated() && !attachment().current().isDraining())
+            if (token == Wait.EXPIRED || attachment().isExhausted())
             {
                 return attachment().hasDeliveries(); // The engine may have delivered more just before it closed.
             }

@@ -120,6 +120,10 @@ final class ClientConsole
         {
             // Wait in short intervals so that a signal or disconnection is noticed.
         }
+        if (!isStopped && client.closeReason() == CloseReason.ENGINE_CLOSED)
+        {
+            client.awaitConfirmed(position, Long.MAX_VALUE); // The engine's closeTimeout limits this wait.
+        }
         if (client.confirmedPosition() >= position && client.unconfirmedPosition() == 0)
         {
             final int memberCount = client.memberCount(1, position);

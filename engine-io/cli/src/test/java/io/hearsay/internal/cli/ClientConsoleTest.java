@@ -23,6 +23,7 @@ import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.member.MemberSnapshot;
 import org.agrona.concurrent.AgentInvoker;
+import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -221,6 +222,33 @@ class ClientConsoleTest
             assertEquals(1, new ClientConsole(new PrintStream(out), err).awaitConfirmed(client, publisher.position()));
             assertTrue(
                 errors.toString().contains("(1 including this node, but hearsay.minMembers is 2)"), errors.toString());
+        }
+    }
+
+    @Test
+    void shouldWaitForConfirmationWhileTheEngineCloses() throws Exception
+    {
+        try (GossipEngine a = GossipEngine.launch(context("a").externalAgent(true));
+            GossipEngine b = GossipEngine.launch(context("b", a.localAddress()).externalAgent(true)
+                .option(EngineOption.PEER_TIMEOUT.key(), "30s").option(EngineOption.CLOSE_TIMEOUT.key(), "30s"));
+            AgentInvoker both =
+                new AgentInvoker(Throwable::printStackTrace, null, new CompositeAgent(b.agent(), a.agent())))
+        {
+            both.start();
+            try (GossipClient client = b.newClient(new ClientContext().publishOnly(true).engineInvoker(both)))
+            {
+                assertTrue(client.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
+                final LinePublisher publisher = publisher(client, "last", false);
+                publisher.run();
+                b.requestClose();
+                while (!client.isClosed())
+                {
+                    b.agent().doWork();
+                }
+
+                assertEquals(
+                    0, new ClientConsole(new PrintStream(out), err).awaitConfirmed(client, publisher.position()));
+            }
         }
     }
 
