@@ -9,7 +9,7 @@ import io.hearsay.internal.core.peer.PeerProgress;
 /**
  * Limits the broadcasts that the log admits beside a slow member. Every receipt waits for that member's backlog, so it
  * is limited to one window plus what the member acknowledges in a short time. While the backlog is longer, publishing
- * continues at half of the member's rate, or at a fifth if receipts would take over a second.
+ * continues at half of the member's rate.
  * <p>
  * A member that makes no progress may be paused, so the limit then keeps growing at the member's previous rate. If the
  * member had been keeping up, that rate says nothing about its capacity, so a longer silence lifts the limit.
@@ -17,7 +17,6 @@ import io.hearsay.internal.core.peer.PeerProgress;
 final class BacklogLimit
 {
     private static final long BACKLOG_NS = 150 * CycleClock.MS_NS;
-    private static final long URGENT_NS = 1_000 * CycleClock.MS_NS;
     private static final long BURST_NS = 10 * CycleClock.MS_NS;
     private static final long MAX_TRAILING_WINDOW = 64 * 1024;
     private static final long SLOW_TIMEOUT_NS = 20 * CycleClock.MS_NS;
@@ -25,11 +24,8 @@ final class BacklogLimit
     /** A link that has just become slow also begins with a silence, so a shorter one does not count as a pause. */
     private static final long PAUSE_NS = 100 * CycleClock.MS_NS;
 
-    /** A member that has received nothing for this long is not merely slow, and publishing less would not help it. */
-    private static final long MAX_STALL_NS = 2_000 * CycleClock.MS_NS;
-
-    /** The time for which the limit remains after a member has caught up, because it is probably still slow. */
-    private static final long LINGER_NS = 1_000 * CycleClock.MS_NS;
+    /** The time for which a member's report that it is short of CPU time applies. */
+    private static final long OVERLOAD_NS = 1_000 * CycleClock.MS_NS;
 
     /** The bytes per nanosecond that any member is assumed to manage, so that light traffic is not delayed. */
     private static final double MIN_RATE = 32e3 / 1e9;
@@ -39,19 +35,14 @@ final class BacklogLimit
     private long intervalLength;
     private long previousIntervalNs = BACKLOG_NS;
     private double previousRate;
-    private long slowNs;
-    private long trailedNs;
     private long updatedNs;
     private double limit = Double.POSITIVE_INFINITY;
 
     /** The reason why the slowest member trails. */
     private enum Pace
     {
-        /** The member keeps up, is paused, or receives nothing at all, so publishing less would not help it. */
+        /** The member keeps up, is paused, or is blocked by its path MTU, so publishing less would not help it. */
         UNLIMITED,
-
-        /** The member's link has a queue, so its rate is the link's capacity, and even light traffic must slow down. */
-        CONGESTED,
 
         /** The member is short of CPU time. It is mostly silent, and receives one window whenever it runs. */
         STARVED,
@@ -65,10 +56,9 @@ final class BacklogLimit
      *
      * @param slowest the member for which the log retains the most, or null if no member limits the backlog.
      * @param retained the bytes that the log retains.
-     * @param held the part of those bytes that the member has received out of order.
      * @param released the bytes that the log has released since the previous call, minus those retained again.
      */
-    long update(final Peer slowest, final long retained, final long held, final long released, final long nowNs)
+    long update(final Peer slowest, final long retained, final long released, final long nowNs)
     {
         if (released > 0 && nowNs - intervalStartNs >= BACKLOG_NS)
         {
@@ -78,11 +68,6 @@ final class BacklogLimit
             intervalLength = 0;
         }
         intervalLength += Math.max(0, released);
-        if (slowest != null && isSlow(slowest))
-        {
-            slowNs = nowNs;
-            trailedNs = slowest.broadcastProgress().isTrailing() ? nowNs : trailedNs;
-        }
 
         final Pace pace = paceOf(slowest, nowNs);
         if (pace == Pace.UNLIMITED)
@@ -91,28 +76,25 @@ final class BacklogLimit
         }
         else
         {
-            final double measured = rateOf(slowest, pace, nowNs);
-            final double rate = Math.max(MIN_RATE, measured);
-            final double draining =
-                limit - released + drainRate(slowest, pace, measured, retained) * (nowNs - updatedNs);
-            limit = Math.max(held + target(slowest, pace, rate, nowNs), Math.min(draining, retained + rate * BURST_NS));
+            final double rate = Math.max(MIN_RATE, rateOf(slowest, pace, nowNs));
+            final double draining = limit - released + rate / 2 * (nowNs - updatedNs);
+            limit = Math.max(target(slowest, pace, rate, nowNs), Math.min(draining, retained + rate * BURST_NS));
         }
         updatedNs = nowNs;
         return (long)limit;
     }
 
-    private Pace paceOf(final Peer member, final long nowNs)
+    private static Pace paceOf(final Peer member, final long nowNs)
     {
-        if (member == null || nowNs - slowNs >= LINGER_NS || member.isBelowMinimumMtu() ||
-            nowNs - member.broadcastProgress().stalledSinceNs() >= MAX_STALL_NS + 2 * member.path().rtt().recentNs())
+        if (member == null || !isSlow(member) || member.isBelowMinimumMtu())
         {
             return Pace.UNLIMITED;
         }
-        if (member.path().isPeerOverloaded() && nowNs - member.path().ackedNs() < LINGER_NS)
+        if (member.path().isPeerOverloaded() && nowNs - member.path().ackedNs() < OVERLOAD_NS)
         {
             return Pace.STARVED;
         }
-        return isPaused(member, nowNs) ? Pace.UNLIMITED : member.path().isCongested() ? Pace.CONGESTED : Pace.TRAILING;
+        return isPaused(member, nowNs) ? Pace.UNLIMITED : Pace.TRAILING;
     }
 
     private static boolean isPaused(final Peer member, final long nowNs)
@@ -150,21 +132,13 @@ final class BacklogLimit
         return Math.min(windowRate, Math.max(previousRate, currentRate));
     }
 
-    /** Returns the rate at which publishing continues while the backlog is above its target. */
-    private static double drainRate(final Peer member, final Pace pace, final double measured, final long retained)
-    {
-        final double rate = Math.max(MIN_RATE, measured);
-        final boolean isUrgent = member.broadcastProgress().isInSync() && retained > rate * URGENT_NS;
-        return Math.max(pace == Pace.CONGESTED ? 0 : MIN_RATE / 2, isUrgent ? measured / 5 : rate / 2);
-    }
-
-    private double target(final Peer member, final Pace pace, final double rate, final long nowNs)
+    private static double target(final Peer member, final Pace pace, final double rate, final long nowNs)
     {
         final long waitingNs = nowNs - member.broadcastProgress().stalledSinceNs();
         final long backlogNs = BACKLOG_NS + 2 * member.rttNs();
-        // The window may be outdated, or belong to a fast member while the slow one has briefly caught up.
-        final long window = Math.min(
-            member.path().congestionWindow(), nowNs - trailedNs < LINGER_NS ? MAX_TRAILING_WINDOW : Long.MAX_VALUE);
+        // The window of a member that trails may be outdated.
+        final long window = Math.min(member.path().congestionWindow(),
+            member.broadcastProgress().isTrailing() ? MAX_TRAILING_WINDOW : Long.MAX_VALUE);
         return pace == Pace.STARVED ? Math.max(window, rate * backlogNs) : window + rate * (backlogNs + waitingNs);
     }
 }
