@@ -8,6 +8,8 @@ public final class SyncState
     private long reportedUpTo;
     private long reportEnd;
     private long lagEndNs;
+    private long doubtStartNs;
+    private long doubtEndNs;
 
     void reset()
     {
@@ -15,6 +17,7 @@ public final class SyncState
         isRepairing = false;
         reportedUpTo = 0;
         lagEndNs = 0;
+        doubtEndNs = 0;
     }
 
     /** Returns true if the stream has received messages since a periodic sync last advertised it. */
@@ -95,5 +98,26 @@ public final class SyncState
     public boolean isLagging(final long nowNs)
     {
         return nowNs < lagEndNs;
+    }
+
+    /** Records that the publisher may confirm messages of which this node knows nothing, until the given time. */
+    public void onDoubt(final long nowNs, final long endNs)
+    {
+        if (!isInDoubt(nowNs))
+        {
+            doubtStartNs = nowNs;
+        }
+        doubtEndNs = endNs;
+    }
+
+    public boolean isInDoubt(final long nowNs)
+    {
+        return nowNs < doubtEndNs;
+    }
+
+    /** Returns the time for which the stream has been in doubt without interruption, or 0. */
+    public long doubtDurationNs(final long nowNs)
+    {
+        return isInDoubt(nowNs) ? nowNs - doubtStartNs : 0;
     }
 }

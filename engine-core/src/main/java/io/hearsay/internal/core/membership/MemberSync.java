@@ -3,6 +3,7 @@ package io.hearsay.internal.core.membership;
 import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -134,6 +135,12 @@ public final class MemberSync
     public boolean mayHaveUnreachedMember()
     {
         return !hasMatched || members.hasUnreachedMember() || !members.presumed().isEmpty();
+    }
+
+    /** Returns true if two nodes have proven the same identity, or if neither has proven one. */
+    public boolean haveSameIdentity(final long firstId, final long secondId)
+    {
+        return Objects.equals(security.identity(firstId), security.identity(secondId));
     }
 
     /** Returns true if the latest member digest from any peer is equal to the local digest. */

@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.receive;
 
-import java.util.function.Consumer;
-
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.reliability.AckSender;
 
@@ -10,15 +8,17 @@ public final class MessageReceiver
 {
     private final PeerTable peers;
     private final AckSender ackSender;
-    /** Authenticates the batches first if broadcasts are signed. */
-    private final Consumer<Packet> acceptor;
+    private final RelayingAcceptor acceptor;
+    /** Is null unless broadcasts are signed. */
+    private final OriginGate originGate;
 
     public MessageReceiver(
         final PeerTable peers, final AckSender ackSender, final RelayingAcceptor acceptor, final OriginGate originGate)
     {
         this.peers = peers;
         this.ackSender = ackSender;
-        this.acceptor = originGate == null ? acceptor::accept : originGate::accept;
+        this.acceptor = acceptor;
+        this.originGate = originGate;
     }
 
     void onMessages(final Packet packet)
@@ -33,6 +33,14 @@ public final class MessageReceiver
         {
             ackSender.onData(packet.isRouted() ? peers.find(publisher) : packet.peer, packet.bodyLength);
         }
-        acceptor.accept(packet);
+        if (originGate == null)
+        {
+            packet.trustSender();
+            acceptor.accept(packet);
+        }
+        else
+        {
+            originGate.accept(packet);
+        }
     }
 }

@@ -141,37 +141,56 @@ public final class OriginGate
         counters.add(CounterDescriptor.MESSAGES_REJECTED, packet.messageCount);
     }
 
-    /** Marks the batches that must be rejected, and returns false if a result is still pending. */
+    /** Marks the batches that are authentic or must be rejected, and returns false if a result is still pending. */
     private boolean authenticate(final Packet packet)
     {
         boolean isComplete = true;
         for (int i = 0, batch = packet.firstBatch(); i < packet.batchCount; batch = packet.batchEnd(i++))
         {
-            final BurstVerifier.Verdict verdict = needsSignature(packet, batch) ?
-                verifier.check(packet.buffer, batch, packet.batchEnd(i)) : BurstVerifier.Verdict.VALID;
-            isComplete &= verdict != BurstVerifier.Verdict.PENDING;
-            if (verdict == BurstVerifier.Verdict.INVALID)
+            if (BatchFlyweight.origin(packet.buffer, batch) == packet.sender ||
+                BatchFlyweight.isPointToPoint(packet.buffer, batch))
             {
-                packet.reject(i, CounterDescriptor.REJECTED_SIGNATURE);
+                packet.onAuthenticated(i);
             }
-            else if (verdict == BurstVerifier.Verdict.UNKNOWN_ORIGIN)
+            else if (isWanted(packet, batch))
             {
-                packet.reject(i, CounterDescriptor.MESSAGES_REJECTED);
-                if (packet.peer != null)
-                {
-                    credentialRequester.accept(packet.peer, BatchFlyweight.origin(packet.buffer, batch));
-                }
+                isComplete &= verify(packet, i, batch);
             }
         }
-
         return isComplete;
     }
 
-    /** Batches that are neither stored nor relayed, such as most duplicates, pass without the cost of verification. */
-    private boolean needsSignature(final Packet packet, final int batch)
+    /** Applies the verdict on a batch's signature, and returns false if it is still pending. */
+    private boolean verify(final Packet packet, final int index, final int batch)
+    {
+        final BurstVerifier.Verdict verdict = verifier.check(packet.buffer, batch, packet.batchEnd(index));
+        if (verdict == BurstVerifier.Verdict.VALID)
+        {
+            packet.onAuthenticated(index);
+        }
+        else if (verdict == BurstVerifier.Verdict.INVALID)
+        {
+            packet.reject(index, CounterDescriptor.REJECTED_SIGNATURE);
+        }
+        else if (verdict == BurstVerifier.Verdict.UNKNOWN_ORIGIN)
+        {
+            packet.reject(index, CounterDescriptor.MESSAGES_REJECTED);
+            if (packet.peer != null)
+            {
+                credentialRequester.accept(packet.peer, BatchFlyweight.origin(packet.buffer, batch));
+            }
+        }
+        return verdict != BurstVerifier.Verdict.PENDING;
+    }
+
+    /**
+     * Returns true if a batch may be stored or relayed, and so is worth the cost of verification. Messages that are
+     * held back count as wanted, because an earlier batch of the same packet can displace them.
+     */
+    private boolean isWanted(final Packet packet, final int batch)
     {
         final long id = BatchFlyweight.origin(packet.buffer, batch);
-        if (id == packet.sender || id == localNode.id() || BatchFlyweight.isPointToPoint(packet.buffer, batch))
+        if (id == localNode.id())
         {
             return false;
         }
@@ -179,6 +198,6 @@ public final class OriginGate
         final Origin origin = origins.find(id);
         final long first = BatchFlyweight.firstSequence(packet.buffer, batch);
         return origin == null || !origin.window.isStarted() || acceptor.relays(packet) ||
-            origin.window.nextMissing(first) < first + BatchFlyweight.count(packet.buffer, batch);
+            first + BatchFlyweight.count(packet.buffer, batch) - 1 > origin.window.contiguous();
     }
 }

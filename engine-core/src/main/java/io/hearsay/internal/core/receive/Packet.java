@@ -1,5 +1,7 @@
 package io.hearsay.internal.core.receive;
 
+import java.util.Arrays;
+
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.wire.BatchFlyweight;
@@ -46,6 +48,7 @@ final class Packet
 
     private final int[] batchEnds = new int[PacketFlyweight.MAX_PACKET_LENGTH / BatchFlyweight.HEADER_LENGTH];
     private final CounterDescriptor[] rejections = new CounterDescriptor[batchEnds.length];
+    private final boolean[] isAuthentic = new boolean[batchEnds.length];
 
     /**
      * Decodes the header of a packet that has been authenticated and decrypted.
@@ -138,29 +141,46 @@ final class Packet
         return batchEnds[index];
     }
 
-    /** Marks a batch as not authentic. */
+    /** Marks a batch as rejected. */
     void reject(final int index, final CounterDescriptor cause)
     {
         rejections[index] = cause;
     }
 
-    /** Returns the cause for which a batch was marked as not authentic, or null. */
+    /** Returns the cause for which a batch was rejected, or null. */
     CounterDescriptor rejection(final int index)
     {
         return rejections[index];
     }
 
-    /** Returns true if any batch was marked as not authentic. */
-    boolean hasRejection()
+    /** Records that a batch is proven to come from its publisher. No other batch may be stored or relayed. */
+    void onAuthenticated(final int index)
+    {
+        isAuthentic[index] = true;
+    }
+
+    /** Authenticates all batches, because the cluster does not sign broadcasts and trusts every member. */
+    void trustSender()
+    {
+        Arrays.fill(isAuthentic, 0, batchCount, true);
+    }
+
+    boolean isAuthentic(final int index)
+    {
+        return isAuthentic[index];
+    }
+
+    /** Returns true if all batches are authentic, and none has been rejected. */
+    boolean isRelayable()
     {
         for (int i = 0; i < batchCount; i++)
         {
-            if (rejections[i] != null)
+            if (!isAuthentic[i] || rejections[i] != null)
             {
-                return true;
+                return false;
             }
         }
-        return false;
+        return true;
     }
 
     private Validity readBatches()
@@ -176,6 +196,7 @@ final class Packet
             }
             messageCount += BatchFlyweight.count(buffer, at);
             rejections[batchCount] = null;
+            isAuthentic[batchCount] = false;
             batchEnds[batchCount++] = batchEnd;
             at = batchEnd;
         }

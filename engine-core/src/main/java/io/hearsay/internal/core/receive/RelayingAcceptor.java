@@ -18,7 +18,7 @@ public record RelayingAcceptor(LocalNode localNode, Relay relay, Acceptor accept
         {
             relay.onRoute(packet.buffer, packet.body);
         }
-        if (relays(packet) && !packet.hasRejection())
+        if (relays(packet) && packet.isRelayable())
         {
             relay.forward(packet.buffer, packet.body, packet.bodyLength);
         }

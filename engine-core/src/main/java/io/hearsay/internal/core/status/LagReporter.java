@@ -34,22 +34,26 @@ public final class LagReporter
     private final ErrorHandler errorHandler;
     private final PeerTable peers;
     private final LongSupplier outrunningPublisher;
+    private final LongSupplier insistingPublisher;
     private final LongFunction<String> describer;
     private final long maxLagNs;
     private final Long2LongHashMap reportedNsByMember = new Long2LongHashMap(NOT_REPORTED);
     private long selfReportedNs = NOT_REPORTED;
     private long selfLaggedNs;
+    private long reportedInsistingId;
     private long dueNs;
 
     /**
      * Creates a reporter.
      *
      * @param outrunningPublisher returns the ID of a publisher that does not wait for this node, or 0.
+     * @param insistingPublisher returns the ID of a publisher that keeps sending lag notices, or 0.
      */
     public LagReporter(
         final Env env,
         final PeerTable peers,
         final LongSupplier outrunningPublisher,
+        final LongSupplier insistingPublisher,
         final LongFunction<String> describer)
     {
         clock = env.clock();
@@ -57,6 +61,7 @@ public final class LagReporter
         errorHandler = env.errorHandler();
         this.peers = peers;
         this.outrunningPublisher = outrunningPublisher;
+        this.insistingPublisher = insistingPublisher;
         this.describer = describer;
         maxLagNs = env.settings().get(EngineOption.MAX_LAG);
         counters.set(EngineField.MAX_LAG, maxLagNs);
@@ -71,6 +76,7 @@ public final class LagReporter
     void onCycle()
     {
         reportSelf(); // Only the publisher may have the option.
+        reportInsisting();
         renewCacheLease();
         if (clock.nowNs() >= dueNs)
         {
@@ -109,6 +115,20 @@ public final class LagReporter
             selfReportedNs = NOT_REPORTED;
             EventLog.log(errorHandler, "This node is in sync again.");
         }
+    }
+
+    /** Any member can send lag notices, so one that keeps caches out of use is named even if this node is in sync. */
+    private void reportInsisting()
+    {
+        final long publisherId = insistingPublisher.getAsLong();
+        if (publisherId != 0 && publisherId != reportedInsistingId && selfReportedNs == NOT_REPORTED)
+        {
+            errorHandler.onError(new Warning(Warning.Code.NODE_LAGGING, publisherId,
+                "Member " + describer.apply(publisherId) + " keeps reporting that this node trails its messages, so " +
+                "this node bypasses the caches that the member may invalidate. If that member has hearsay.maxLag, " +
+                "check this node's network link, CPU and readers. Otherwise, investigate that member."));
+        }
+        reportedInsistingId = publisherId;
     }
 
     private void reportLagging()

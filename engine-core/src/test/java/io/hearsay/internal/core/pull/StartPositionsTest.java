@@ -21,6 +21,7 @@ import io.hearsay.internal.core.wire.StatusFlyweight;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.HOUR_NS;
@@ -136,42 +137,33 @@ class StartPositionsTest
     }
 
     @Test
-    void shouldStartAtFirstSuggestionIfPublisherMakesNoContact()
+    void shouldStartAtEndWithGapIfPublisherMakesNoContact()
     {
-        suggest(50, BEFORE_NS);
-        fixture.advance(MINUTE_NS);
-        suggest(51, fixture.nowNs());
+        positions.readyNs(() -> CycleClock.START_NS);
+        suggest(45, fixture.nowNs());
         fixture.advance(WAIT_NS - 1);
-        suggest(60, fixture.nowNs());
+        suggest(50, fixture.nowNs());
         assertFalse(origin.window.isStarted());
 
         fixture.advance(1);
         suggest(60, fixture.nowNs());
 
-        assertStart(50);
+        assertStart(60, "1-60");
+        assertEquals(List.of(45L, 60L), journaled);
     }
 
-    @Test
-    void shouldNotStartAtPositionOfPeerThatHasLostContactWithPublisher()
+    @ParameterizedTest
+    @CsvSource({"-1, false", "0, true"})
+    void shouldReportGapOnlyIfMessageWasPublishedSinceNodeBecameReady(final long offsetNs, final boolean isGap)
     {
-        status(BEFORE_NS, 50, NO_START, BEFORE_NS);
-        suggest(80, fixture.nowNs());
-        fixture.advance(WAIT_NS);
+        final long readyNs = fixture.nowNs() + WAIT_NS / 5;
+        positions.readyNs(() -> readyNs);
+        fixture.advance(WAIT_NS / 2);
 
-        suggest(90, fixture.nowNs());
+        status(BEFORE_NS, 50, 50, readyNs + offsetNs);
 
-        assertStart(80, "51-80");
-    }
-
-    @Test
-    void shouldReportGapIfJoinerSkipsNewMessagesWithoutAssignedStart()
-    {
-        suggest(45, fixture.nowNs());
-        fixture.advance(WAIT_NS);
-
-        suggest(45, fixture.nowNs() - WAIT_NS);
-
-        assertStart(45, "1-45");
+        assertEquals(50, origin.window.base());
+        assertEquals(isGap ? List.of("1-50") : List.of(), fixture.gaps());
     }
 
     @Test
@@ -195,8 +187,8 @@ class StartPositionsTest
 
         status(BEFORE_NS, 90, 80, fixture.nowNs());
 
-        assertStart(80, "51-80");
-        assertEquals(30, fixture.count(CounterDescriptor.GAPS_DECLARED));
+        assertStart(80, "1-80");
+        assertEquals(80, fixture.count(CounterDescriptor.GAPS_DECLARED));
     }
 
     @Test
@@ -211,19 +203,7 @@ class StartPositionsTest
         node.store.log().remove(cursor);
         status(BEFORE_NS, 90, 80, fixture.nowNs());
 
-        assertStart(80, "51-80");
-    }
-
-    @Test
-    void shouldDiscardPendingPositionWhenIndexIsReused()
-    {
-        status(BEFORE_NS, 50, NO_START, fixture.nowNs());
-        fixture.advance(WAIT_NS);
-
-        positions.onReset(origin.index());
-        status(BEFORE_NS, 5, NO_START, fixture.nowNs());
-
-        assertFalse(origin.window.isStarted());
+        assertStart(80, "1-80");
     }
 
     @Test

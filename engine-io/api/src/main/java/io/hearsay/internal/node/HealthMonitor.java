@@ -159,8 +159,7 @@ final class HealthMonitor implements Component
         final long cycleCount = engine.owned() != null || client.isConnected() ?
             engine.counter(CounterDescriptor.DUTY_CYCLES) : nowNs;
         isEngineStuck = !engineProgress.isAlive(cycleCount, nowNs);
-        isReceiving = !isPollFailing && !isEngineStuck && !mailboxes.pool.isSaturated() &&
-            engine.field(EngineField.CATCHING_UP) == 0;
+        isReceiving = !isPollFailing && !isEngineStuck && !mailboxes.pool.isSaturated();
 
         final List<String> callbackProblems = mailboxes.problems();
         final List<String> problems = deliveryProblems(callbackProblems);

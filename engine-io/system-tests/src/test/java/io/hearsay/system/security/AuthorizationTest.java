@@ -1,8 +1,8 @@
 package io.hearsay.system.security;
 
-import java.lang.reflect.Field;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,10 +19,12 @@ import io.hearsay.cache.NearCache;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.MessageClaim;
-import io.hearsay.internal.client.NodeClient;
-import io.hearsay.internal.core.agent.GossipAgent;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.TestCa;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
+import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.core.wire.RangeFlyweight;
+import io.hearsay.system.fixture.CompromisedMember;
 import io.hearsay.system.fixture.SimulatedFixture;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
@@ -226,7 +228,7 @@ class AuthorizationTest extends SimulatedFixture
 
     @ParameterizedTest
     @CsvSource({"reader, abandon", "reader, overlap", "reader, fail", "writer, abandon", "writer, fail"})
-    void shouldClearOnlyCachesThatTheMissedMemberMayInvalidate(final String name, final String action) throws Exception
+    void shouldClearOnlyCachesThatTheMissedMemberMayInvalidate(final String name, final String action)
     {
         final Hearsay node = start("observer");
         final Hearsay member = start(name);
@@ -239,7 +241,7 @@ class AuthorizationTest extends SimulatedFixture
 
         if (action.equals("abandon"))
         {
-            ((NodeClient)field(member, "client")).rings().announceAbandoned(1);
+            new CompromisedMember(member).client().rings().announceAbandoned(1);
             take(events);
         }
         else if (action.equals("overlap"))
@@ -256,6 +258,72 @@ class AuthorizationTest extends SimulatedFixture
 
         assertEquals(name.equals("writer") ? null : "cached", users.getIfPresent("key"));
         assertEquals("cached", orders.getIfPresent("key"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"reader, 0, false", "reader, 1, false", "writer, 0, true", "writer, 1, true"})
+    void shouldApplyLagNoticesOnlyToCachesThatTheirSenderMayInvalidate(
+        final String name, final int flag, final boolean isBypassed)
+    {
+        install(RULES + "reader invalidate sessions\nwriter invalidate sessions\n");
+        final Hearsay node = start("observer");
+        final Hearsay member = start(name);
+        final NearCache<String, String> users = filledCache(node, "users");
+        final NearCache<String, String> sessions = filledCache(node, "sessions");
+
+        for (int i = 0; i < 24; i++)
+        {
+            sendLagNotice(member, node, flag);
+            simulation.run(Duration.ofMillis(500));
+            assertEquals(isBypassed, users.getIfPresent("key") == null);
+        }
+
+        assertNull(sessions.getIfPresent("key"));
+        assertEquals(
+            List.of(member.self().nodeId()),
+            errors.stream().map(Warning.class::cast).map(Warning::memberId).toList());
+        await(() -> users.getIfPresent("key") != null && sessions.getIfPresent("key") != null, "the bypass to end");
+    }
+
+    @Test
+    void shouldNotLetLagNoticesHideOrProlongThoseOfAnotherMember()
+    {
+        final Hearsay node = start("observer");
+        final Hearsay reader = start("reader");
+        final Hearsay writer = start("writer");
+        final NearCache<String, String> users = filledCache(node, "users");
+
+        final List<Boolean> hits = new ArrayList<>();
+        for (int i = 0; i < 6; i++)
+        {
+            sendLagNotice(reader, node, 0);
+            if (i == 1)
+            {
+                sendLagNotice(writer, node, 0);
+            }
+            simulation.run(Duration.ofMillis(700));
+            node.topic("audit").publish("wakes the node");
+            simulation.run(Duration.ofMillis(100));
+            hits.add(users.getIfPresent("key") != null);
+        }
+
+        assertEquals(List.of(true, false, true, true, true, true), hits);
+    }
+
+    private NearCache<String, String> filledCache(final Hearsay node, final String name)
+    {
+        final NearCache<String, String> cache = NearCache.create(node, name, Caffeine.newBuilder());
+        await(() -> cache.get("key", key -> "value") != null && cache.getIfPresent("key") != null, "a cache hit");
+        return cache;
+    }
+
+    private static void sendLagNotice(final Hearsay from, final Hearsay to, final int flag)
+    {
+        final long id = to.self().nodeId();
+        final UnsafeBuffer body = new UnsafeBuffer(new byte[1 + RangeFlyweight.LENGTH]);
+        body.putByte(0, (byte)1);
+        RangeFlyweight.put(body, 1, id << 1 | flag, RangeFlyweight.LAG, RangeFlyweight.LAG);
+        new CompromisedMember(from).send(id, PacketFlyweight.PULL_SYNC, body.byteArray());
     }
 
     @Test
@@ -276,14 +344,13 @@ class AuthorizationTest extends SimulatedFixture
     }
 
     /** Changes the offset of a second fragment in the publisher's log, from which it is then retransmitted. */
-    private void publishOverlappingFragments(final Hearsay member, final String name) throws Exception
+    private void publishOverlappingFragments(final Hearsay member, final String name)
     {
         simulation.network().partition(List.of(host("observer").address()), List.of(host(name).address()));
         member.topic("audit").publish("x".repeat(1_200));
         simulation.run(Duration.ofMillis(5));
 
-        final GossipAgent agent = (GossipAgent)field(member, "engine", "owned", "agent", "protocol", "agent");
-        final UnsafeBuffer log = agent.state().store.log().buffer();
+        final UnsafeBuffer log = CompromisedMember.engineOf(member).store.log().buffer();
         int at = 0;
         while (FragmentFlyweight.distance(log, at) != 1 ||
             FragmentFlyweight.offsetInMessage(log, at) != FragmentFlyweight.BYTES_LENGTH)
@@ -292,18 +359,6 @@ class AuthorizationTest extends SimulatedFixture
         }
         FragmentFlyweight.putHeader(log, at, 1, 1, FragmentFlyweight.messageLength(log, at));
         simulation.network().heal();
-    }
-
-    private static Object field(final Object root, final String... path) throws ReflectiveOperationException
-    {
-        Object value = root;
-        for (final String name : path)
-        {
-            final Field field = value.getClass().getDeclaredField(name);
-            field.setAccessible(true);
-            value = field.get(value);
-        }
-        return value;
     }
 
     private static void assertDenied(final String text, final Executable operation)

@@ -2,6 +2,7 @@ package io.hearsay.system.swarm;
 
 import java.time.Duration;
 
+import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.system.check.Fault;
 import io.hearsay.system.check.Subscriber;
 
@@ -73,6 +74,19 @@ final class CertificateScripts
         cluster.run(ofSeconds(5));
         assertTrue(cluster.counter("unauthorized") >= 2 * 2 * 20);
         assertEquals(0, cluster.counter("rejected-signature"));
+    }
+
+    /** A member alters the batches that it passes on to a node whose reorder space is full. */
+    static void memberForgesBatches(final Cluster cluster, final double loss)
+    {
+        cluster.useCertificates();
+        cluster.option("logLength", 1 << 20).start(3).network().link(SimulatedLink.LAN.withLoss(loss));
+        for (int i = 0; i < 3; i++)
+        {
+            assertTrue(Forger.attack(cluster, 2, 0, 1), "The reorder space should be full");
+            cluster.run(ofSeconds(3));
+        }
+        assertTrue(cluster.counter("rejected-signature") > 0);
     }
 
     static void violateRules(final Cluster cluster, final int slot)

@@ -32,6 +32,7 @@ final class RandomScenario
     private final Dice dice;
     /** Chooses how the cluster is used, without changing the faults that the seed selects. */
     private final Dice usage;
+    private final Dice forgery;
     private final List<PollingSubscriber> subscribers = new ArrayList<>();
     private final long seed;
     private Certificates certificates;
@@ -43,6 +44,7 @@ final class RandomScenario
         this.seed = seed;
         dice = new Dice(~seed);
         usage = new Dice(seed * 37);
+        forgery = new Dice(seed * 41);
     }
 
     void run(final int size)
@@ -79,6 +81,7 @@ final class RandomScenario
                 dice.oneOf(faults).accept(slot);
             }
             durability.inject();
+            forgeBatches();
             generateTraffic();
             cluster.run(dice.duration(1, 5_000));
         }
@@ -166,6 +169,21 @@ final class RandomScenario
             this::bulkLoad,
             this::churnKeys,
             this::hibernate);
+    }
+
+    /** Lets the member that violates the rules forge the broadcasts of another member. */
+    private void forgeBatches()
+    {
+        final int slot = cluster.size() - 1;
+        if (hasViolator && slot >= 2 && forgery.chance(0.1))
+        {
+            final int publisher = forgery.below(slot);
+            final int victim = (publisher + 1 + forgery.below(slot - 1)) % slot;
+            if (IntStream.of(slot, publisher, victim).allMatch(each -> cluster.node(each).node().isRunning()))
+            {
+                Forger.attack(cluster, slot, publisher, victim);
+            }
+        }
     }
 
     private void generateTraffic()

@@ -34,6 +34,8 @@ enum Scenario
     CERTIFICATES_WITH_JOURNAL(CertificateScripts::restartWithJournal),
     CERTIFICATES_WITH_ONE_IDENTITY(CertificateScripts::sharedIdentity),
     MEMBER_VIOLATES_RULES(CertificateScripts::memberViolatesRules),
+    MEMBER_FORGES_BATCHES(cluster -> CertificateScripts.memberForgesBatches(cluster, 0)),
+    MEMBER_FORGES_BATCHES_WITH_LOSS(cluster -> CertificateScripts.memberForgesBatches(cluster, 0.05)),
     LATE_JOINER(DeliveryScripts::lateJoiner),
     PUBLISHER_STARTS_DURING_PARTITION(DeliveryScripts::publisherStartsDuringPartition),
     INDIRECT_MEMBER_PAUSES(DeliveryScripts::indirectMemberPauses),

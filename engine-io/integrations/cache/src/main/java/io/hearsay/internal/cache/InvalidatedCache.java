@@ -455,7 +455,7 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
 
     private boolean isUsable()
     {
-        final boolean isUsable = node.isUsable() && !fence.isClosed();
+        final boolean isUsable = node.isUsable(receiver) && !fence.isClosed();
         receiver.applyReceived();
         return isUsable;
     }
