@@ -4,6 +4,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.simnet.LinkRate;
 import io.hearsay.internal.simnet.NetworkEvent;
+import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.system.check.Responder;
 
 import static java.time.Duration.ofMillis;
@@ -92,6 +93,30 @@ final class DeliveryScripts
     {
         cluster.start(3).kill(2);
         cluster.replace(2);
+    }
+
+    /**
+     * Two members receive a publisher's packets, but cannot reach it. The younger member has the end of the older
+     * member's hole, and advertises those messages only until it reports a gap of its own.
+     */
+    static void memberHasEndOfHole(final Cluster cluster)
+    {
+        cluster.start(3).network().partition(ofSeconds(4), 1);
+        cluster.node(0).publish(3_000, 200);
+        cluster.run(ofMillis(1_500));
+        cluster.awaitListing(cluster.node(0), cluster.scaleUp());
+        cluster.run(ofMillis(100));
+        cluster.node(0).publish(300, 200);
+        cluster.kill(2);
+        cluster.run(ofMillis(100));
+
+        cluster.network().partitionOutbound(ofSeconds(25), 1, 3);
+        cluster.network().breakPath(0, 3, ofMillis(10));
+        cluster.node(0).publish(1, 200);
+        cluster.run(ofMillis(20));
+        cluster.node(0).publish(1, 200);
+        cluster.run(ofMillis(20));
+        cluster.network().link(SimulatedLink.LAN.withDelay(30_000_000, 31_000_000).withLoss(0.2));
     }
 
     static void publisherStartsDuringPartition(final Cluster cluster)

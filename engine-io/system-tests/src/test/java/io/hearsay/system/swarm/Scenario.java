@@ -37,6 +37,7 @@ enum Scenario
     MEMBER_FORGES_BATCHES(cluster -> CertificateScripts.memberForgesBatches(cluster, 0)),
     MEMBER_FORGES_BATCHES_WITH_LOSS(cluster -> CertificateScripts.memberForgesBatches(cluster, 0.05)),
     LATE_JOINER(DeliveryScripts::lateJoiner),
+    MEMBER_HAS_END_OF_HOLE(DeliveryScripts::memberHasEndOfHole),
     PUBLISHER_STARTS_DURING_PARTITION(DeliveryScripts::publisherStartsDuringPartition),
     INDIRECT_MEMBER_PAUSES(DeliveryScripts::indirectMemberPauses),
     UNREACHABLE_MEMBER_OF_2(cluster -> DeliveryScripts.unreachableMember(cluster, 2)),
