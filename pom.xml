@@ -84,7 +84,6 @@
         <h2.version>2.3.232</h2.version>
         <hibernate.version>7.4.15.Final</hibernate.version>
         <hazelcast.version>5.7.0</hazelcast.version>
-        <jackson-jr.version>2.21.2</jackson-jr.version>
         <jnats.version>2.26.4</jnats.version>
         <jgroups.version>5.5.7.Final</jgroups.version>
 
@@ -203,7 +202,7 @@
             <dependency>
                 <groupId>com.fasterxml.jackson.jr</groupId>
                 <artifactId>jackson-jr-objects</artifactId>
-                <version>${jackson-jr.version}</version>
+                <version>${jackson2.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.jgroups</groupId>
