@@ -1,6 +1,7 @@
 package io.hearsay.engine;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -91,6 +92,34 @@ class DiagnosticsTest
         assertTrue(
             logged.stream().anyMatch(text -> text.startsWith("Ignoring invalid discovery address \"limits\": ")),
             logged::toString);
+    }
+
+    @Test
+    void shouldKeepSecretsOfDiscoverySourcesOutOfErrorSummaries() throws IOException
+    {
+        final List<Throwable> reported = new CopyOnWriteArrayList<>();
+        final GossipEngine.Context context = TestEngines.context(directory.resolve("engine"))
+            .discovery("file:" + Files.writeString(directory.resolve("peers"), "password=secret"))
+            .discovery(() -> List.of("https://app:secret@registry")).errorHandler(reported::add);
+        for (final Exception failure :
+            List.of(new IOException("secret"), new Exception("secret"), new RuntimeException("secret")))
+        {
+            context.discovery(() ->
+            {
+                throw failure;
+            });
+        }
+
+        try (GossipEngine engine = GossipEngine.launch(context);
+            EngineStatus status = EngineStatus.open(engine.directory()))
+        {
+            Await.until(() -> status.errors().size() == 5, "an error from each source");
+            status.errors().forEach(error -> assertFalse(error.summary().contains("secret"), error::summary));
+            Await.until(
+                () -> reported.stream().map(Throwable::getMessage).distinct()
+                    .filter(text -> text.contains("secret")).count() == 4,
+                "the details");
+        }
     }
 
     @Test

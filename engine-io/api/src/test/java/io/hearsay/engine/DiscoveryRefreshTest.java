@@ -91,7 +91,7 @@ class DiscoveryRefreshTest
         launch();
         final Error error = new NoClassDefFoundError("missing/Library");
         failure.set(error);
-        Await.until(() -> errors.contains(error), "the error");
+        Await.until(() -> errors.stream().anyMatch(reported -> reported.getCause() == error), "the error");
         Await.until(() -> engine.counter("discovery-failures") > 0, "the failure to be counted");
         failure.set(null);
         final int count = lookupCount.get();

@@ -12,8 +12,6 @@ import org.agrona.ErrorHandler;
  */
 final class CustomAddressSource implements AddressSource
 {
-    private static final String FAILED = "Custom discovery failed, so the previous addresses remain in use: ";
-
     private final Discovery registry;
 
     CustomAddressSource(final Discovery registry)
@@ -34,11 +32,11 @@ final class CustomAddressSource implements AddressSource
         }
         catch (final IOException ex)
         {
-            throw new UncheckedIOException(FAILED + ex, ex); // A network condition is logged without a stack trace.
+            throw new UncheckedIOException(ex);
         }
         catch (final Exception ex)
         {
-            throw new IllegalStateException(FAILED + ex, ex);
+            throw new IllegalStateException(ex);
         }
     }
 

@@ -86,14 +86,37 @@ final class JdbcDiscovery implements AddressSource
         {
             return withConnection(connection -> lookUp(connection, errorHandler));
         }
-        catch (final SQLException ex)
+        catch (final Exception ex) // A pool can report a wrong URL with an unchecked exception.
         {
             previousS = 0;
-            // Drivers quote their URL, which can contain a password, and the status page is not authenticated.
-            final String reason = String.valueOf(ex.getMessage()).replaceAll("jdbc:.*", "jdbc:...");
-            throw new Warning(Warning.Code.DISCOVERY_FAILED, "JDBC discovery cannot use the table " + TABLE + " (" +
-                reason.replaceAll("\\s+", " ") + "), and keeps retrying. " + remedy(ex));
+            throw describe(ex);
         }
+    }
+
+    /** Describes a failure. The status page shows only the first line, which therefore has no text from the driver. */
+    private Warning describe(final Exception failure)
+    {
+        String kind = failure.getClass().getName();
+        String remedy =
+            "Running members are unaffected, but new nodes cannot join. Check the database and the connection pool.";
+        // A URL can contain a password, which does not belong in the log either.
+        String details = String.valueOf(failure.getMessage()).replaceAll("(jdbc:|://).*", "$1...");
+        if (failure instanceof SQLException sql && String.valueOf(sql.getSQLState()).matches("[0-9A-Z]{5}"))
+        {
+            kind += ", SQL state " + sql.getSQLState();
+            // Databases may hide a table from a user without permissions, so both faults have the same remedy. The
+            // standard class for both faults is 42. H2 reports a missing permission as 90096.
+            if (sql.getSQLState().matches("42...|90096"))
+            {
+                remedy = "The table or a permission is missing. The log has the statements to run.";
+                details += " If the table is missing, run: " + CREATE + " If a permission is missing, run: " +
+                    "GRANT SELECT, INSERT, UPDATE, DELETE ON " + TABLE + " TO " +
+                    String.valueOf(user).replaceFirst("@[^@]*$", "") + ";";
+            }
+        }
+
+        return new Warning(Warning.Code.DISCOVERY_FAILED, "JDBC discovery cannot use the table " + TABLE + " (" + kind +
+            "), and keeps retrying. " + remedy + "\nThe driver reported: " + details.replaceAll("\\s+", " "));
     }
 
     @Override
@@ -181,17 +204,6 @@ final class JdbcDiscovery implements AddressSource
                 return isMySql ? result.getLong(1) : result.getTimestamp(1, utc).toInstant().getEpochSecond();
             }
         });
-    }
-
-    /** Databases may hide a table from a user without permissions, so both faults have the same remedy. */
-    private String remedy(final SQLException failure)
-    {
-        // The standard class for both faults is 42. H2 reports a missing permission as 90096.
-        return String.valueOf(failure.getSQLState()).matches("42...|90096") ?
-            "If the table is missing, run: " + CREATE + " If a permission is missing, run: " +
-            "GRANT SELECT, INSERT, UPDATE, DELETE ON " + TABLE + " TO " +
-            String.valueOf(user).replaceFirst("@[^@]*$", "") + ";" :
-            "Running members are unaffected, but new nodes cannot join. Check the database and the connection pool.";
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.discovery.AddressSource;
+import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Service;
 import io.hearsay.internal.host.ServiceTask;
@@ -166,7 +167,7 @@ final class SourcePoller implements Service
         }
         catch (final RuntimeException | Error ex)
         {
-            report(ex);
+            report(describe(ex));
         }
         firstLookup.countDown();
 
@@ -177,6 +178,31 @@ final class SourcePoller implements Service
         }
         nextLookupNs = host.nanoTime() + delayNs;
         return delayNs > 0;
+    }
+
+    /**
+     * Describes an exception that a source has thrown. Its text can contain credentials, so that text is kept out of
+     * the first line, which the unauthenticated status page shows.
+     */
+    private Warning describe(final Throwable failure)
+    {
+        if (failure instanceof Warning warning)
+        {
+            return warning;
+        }
+
+        final boolean isIo = failure instanceof UncheckedIOException;
+        final Throwable shown = isIo ? failure.getCause() : failure;
+        final String text = "Lookup of " + source + " has failed (" + shown.getClass().getName() + "), so the " +
+            "previous addresses remain in use. Correct the cause in the log.\n" + ErrorLogger.describe(shown);
+        // A network condition is logged without a stack trace.
+        return new Warning(Warning.Code.DISCOVERY_FAILED, text, isIo ? null : failure);
+    }
+
+    /** Replaces a URL, which can contain credentials, because the engine quotes an invalid address in an error. */
+    private static String hideUrl(final String address)
+    {
+        return address.contains("://") || address.contains("@") ? "<URL>" : address;
     }
 
     /**
@@ -195,7 +221,8 @@ final class SourcePoller implements Service
         try
         {
             final String[] addresses = source.addresses(this::onLookupError, this::onPartialResult);
-            state = new State(Arrays.stream(addresses).toList(), !hasLookupFailed);
+            state = new State(
+                Arrays.stream(addresses).map(String::valueOf).map(SourcePoller::hideUrl).toList(), !hasLookupFailed);
         }
         catch (final RuntimeException | Error ex)
         {
@@ -248,8 +275,7 @@ final class SourcePoller implements Service
     {
         if (!isClosed) // Closing interrupts the lookup, and the resulting exception is not a real failure.
         {
-            final boolean isIo = error instanceof IOException || error instanceof UncheckedIOException;
-            errorHandler.onError(isIo ? new Warning(Warning.Code.DISCOVERY_FAILED,
+            errorHandler.onError(error instanceof IOException ? new Warning(Warning.Code.DISCOVERY_FAILED,
                 Objects.requireNonNullElse(error.getMessage(), error.toString())) : error);
         }
     }

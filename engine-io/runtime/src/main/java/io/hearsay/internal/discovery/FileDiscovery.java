@@ -125,9 +125,10 @@ final class FileDiscovery implements AddressSource
             }
             else if (!rawAddress.isEmpty() && ++invalidCount <= MAX_REPORTED)
             {
+                // The wrong file can contain secrets, and the status page shows the first line of an error.
                 final String shown = rawAddress.substring(0, Math.min(MAX_SHOWN, rawAddress.length()));
                 errorHandler.onError(new Warning(Warning.Code.DISCOVERY_FAILED,
-                    path + ":" + number + " is skipped because it is not a valid host:port address: " + shown));
+                    path + ":" + number + " is skipped because it is not a valid host:port address.\nIt is: " + shown));
             }
         }
         if (invalidCount > MAX_REPORTED)

@@ -6,7 +6,10 @@ package io.hearsay.internal.status;
  */
 public record ErrorEntry(int count, long firstMs, long lastMs, String text)
 {
-    /** Returns the first line of the error, which contains the exception type and message. */
+    /**
+     * Returns the first line of the error, which contains the exception type and message. The unauthenticated status
+     * page shows this line, so text that can contain secrets belongs in the later lines.
+     */
     public String summary()
     {
         return text.lines().findFirst().orElse("");

@@ -53,7 +53,7 @@ class FileDiscoveryTest
         assertTrue(errors.get(1).getMessage().startsWith(file + ":4 is skipped"), errors.get(1).getMessage());
         assertTrue(
             errors.get(2).getMessage().contains(
-                ":6 is skipped because it is not a valid host:port address: 10.0.0.9:0"));
+                ":6 is skipped because it is not a valid host:port address.\nIt is: 10.0.0.9:0"));
         assertAddresses("10.0.0.6:7400", "10.0.0.8:7400");
         assertEquals(3, errors.size(), "An unchanged file must not be reported again.");
     }

@@ -1,6 +1,7 @@
 package io.hearsay.system.membership;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.ServiceConfigurationError;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,6 +32,7 @@ import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.metrics.StatusPage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -37,6 +40,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -195,6 +200,33 @@ class JdbcDiscoveryTest
         start();
         final String error = awaitError();
         assertTrue(error.contains("Connection refused") && !error.contains("secret"), error);
+    }
+
+    static Stream<Throwable> failures()
+    {
+        return Stream.of(
+            new SQLException("No suitable driver found for postgres://app:secret@db/x", "08001"),
+            new SQLException("Invalid property password=secret", "secret"),
+            new RuntimeException("Failed to get driver instance for jdbcUrl=jdbc:mysql://app:secret@db/x"),
+            new UncheckedIOException(new IOException("secret")),
+            new ServiceConfigurationError("secret"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("failures")
+    void shouldShowOnlyTheClassOfAFailureOnTheStatusPage(final Throwable failure)
+    {
+        final DataSource database = proxy(DataSource.class, (self, method, arguments) ->
+        {
+            throw failure;
+        });
+        final Path engine = directory.resolve("node");
+        nodes.add(TestEngines.builder(engine).errorHandler(errors::add).jdbcDiscovery(database).build().start());
+
+        final String error = awaitError();
+        final String status = new StatusPage(engine, System::currentTimeMillis).status().text();
+        assertTrue(status.contains(failure.getClass().getName()) && !status.contains("secret"), status);
+        assertTrue(error.contains(failure.getMessage().substring(0, 6)) && !error.contains("app:secret"), error);
     }
 
     private void assertRecoversWith(final String keyword)
