@@ -717,6 +717,33 @@ class DurableSubscriptionTest extends SimulatedFixture
     }
 
     @Test
+    void shouldStopAtAnUndecodableMessageUntilMaxAttemptsIsSet()
+    {
+        final Hearsay publisher = startPublisher();
+        final Codec<Integer> codec = Codec.of(
+            number -> number.toString().getBytes(StandardCharsets.UTF_8),
+            bytes -> Integer.valueOf(new String(bytes, StandardCharsets.UTF_8)));
+        final Consumer<SubscriptionOptions> restart = options -> startReady(created ->
+            created.topic(TOPIC, codec).subscribe(message -> events.add("value " + message.value()), options));
+        restart.accept(DURABLE);
+        get(publisher.topic(TOPIC).publish("not a number"));
+        publish(publisher, 1, 2);
+        publisher.close();
+        node.close();
+        seedAddress = "";
+
+        restart.accept(DURABLE);
+        await(() -> node.durableSubscriptions().get(0).retryCount() > 5, "the retries");
+        node.close();
+        assertEquals(List.of(), List.copyOf(events));
+
+        restart.accept(DURABLE.maxAttempts(3).gapHandler(gap -> events.add(gap.cause() + " " + gap.count())));
+        await(() -> events.size() == 2, "the next message");
+        node.close();
+        assertEquals(List.of("LISTENER_FAILED 1", "value 1"), List.copyOf(events));
+    }
+
+    @Test
     void shouldReportAFailureThatCannotDescribeItself()
     {
         startReady(created -> created.topic(TOPIC).subscribe(message ->
