@@ -343,6 +343,33 @@ class ReplayTest
         assertEquals(List.of(), gaps);
     }
 
+    @Test
+    void shouldNotReadTheJournalOfAnotherClusterUntilAnEngineHasAcceptedIt() throws IOException
+    {
+        final Path journal = directory.resolve("journal");
+        writeSegments(journal);
+        launch();
+        final GossipClient client = connect(tailingContext().gapHandler(this::onGap));
+        engine.close();
+        Files.move(journal.resolve("cluster="), journal.resolve("cluster=other"));
+
+        final List<Long> sequences = new ArrayList<>();
+        final MessageHandler handler = (buffer, offset, length, header) -> sequences.add(header.sequence());
+        for (int i = 0; i < 10; i++)
+        {
+            client.poll(handler, 100);
+        }
+        assertEquals(List.of(), sequences);
+
+        open.add(GossipEngine.launch(context().cluster("other").journal(journal)));
+        Await.until(() ->
+        {
+            client.poll(handler, 100);
+            return sequences.size() == COUNT;
+        }, "all segments");
+        assertEquals(List.of(), gaps);
+    }
+
     /** Verifies that appended records are delivered without a heartbeat. */
     @Test
     void shouldTailJournalAcrossSegments() throws IOException

@@ -56,6 +56,7 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
     private final OneToOneRingBuffer ring = new OneToOneRingBuffer(new UnsafeBuffer(BufferUtil.allocateDirectAligned(
         RING_LENGTH + RingBufferDescriptor.TRAILER_LENGTH, BitUtil.CACHE_LINE_LENGTH)));
     final DeliveryWalker walker;
+    private final JournalReader files;
     private final ResumingReader reader;
     private final ErrorHandler errorHandler;
     /**
@@ -97,14 +98,18 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
             DeliveryWalker.newAssembler(gaps, new ReassemblyBudget(), clock), null);
         walker.filterTopics(context.topicFilter());
         errorHandler = context.errorHandler();
-        final JournalReader files = JournalReader.open(journal);
+        files = JournalReader.open(journal);
         reader = new ResumingReader(files);
         try
         {
+            if (end == Long.MAX_VALUE)
+            {
+                files.pinCluster(); // Such a replay can outlive the engine that has accepted the journal.
+            }
             historyEnd = end == Long.MAX_VALUE ? files.endPosition() : end;
             switch (context.history().kind())
             {
-                case FROM_POSITION -> seek(files, context.history().start());
+                case FROM_POSITION -> seek(context.history().start());
                 case SINCE_TIME -> files.seekToTime(context.history().start());
                 default -> files.seekToBeginning();
             }
@@ -132,7 +137,7 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
         return replay;
     }
 
-    private void seek(final JournalReader files, final long position) throws IOException
+    private void seek(final long position) throws IOException
     {
         if (endPosition == Long.MAX_VALUE)
         {
@@ -238,8 +243,14 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
         try
         {
             final int count = reattachCount;
-            final boolean isReplaced = checkedCount != count && reader.rewindIfReplaced();
-            checkedCount = count;
+            boolean isReplaced = false;
+            if (checkedCount != count)
+            {
+                files.pinCluster(); // The new engine has accepted the journal, possibly after a rename.
+                exhaustedEnd = -1;
+                isReplaced = reader.rewindIfReplaced();
+                checkedCount = count;
+            }
             return isReplaced ? onReplaced() : reader.poll(this, RECORDS_PER_READ);
         }
         catch (final IOException ex)

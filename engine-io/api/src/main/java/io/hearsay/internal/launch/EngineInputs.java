@@ -480,6 +480,7 @@ public final class EngineInputs
         final long ageNs = settings.get(EngineOption.JOURNAL_AGE);
         journal = new JournalContext(
             Path.of(path),
+            get(EngineProperty.CLUSTER),
             new JournalContext.Limits(
                 host.disk(Path.of(path)).segmentLength(),
                 settings.get(EngineOption.JOURNAL_LENGTH),

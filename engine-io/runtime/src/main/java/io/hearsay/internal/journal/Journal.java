@@ -123,12 +123,13 @@ public final class Journal implements MessageJournal, AutoCloseable
      * Opens a journal, recovers its contents and reports any corruption. For a new journal, this method also creates
      * the first segment, unless the disk is full or {@link JournalContext#isManualMaintenance} is set.
      *
-     * @throws IOException if the directory is in use, a file operation fails, or Chronicle Bytes is missing.
+     * @throws IOException if the directory is in use or belongs to another cluster, a file operation fails, or
+     *     Chronicle Bytes is missing.
      */
     public static Journal open(final JournalContext context) throws IOException
     {
         ByteWindow.requireLibrary();
-        final DirectoryLock directory = JournalDirectory.claim(context.directory());
+        final DirectoryLock directory = JournalDirectory.claim(context.directory(), context.cluster(), context.disk());
         try
         {
             final Journal journal = new Journal(context, directory);

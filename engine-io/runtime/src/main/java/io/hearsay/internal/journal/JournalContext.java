@@ -14,6 +14,7 @@ import org.agrona.concurrent.NanoClock;
  * The journal's validated configuration.
  *
  * @param directory           a directory that is used only for this journal. It is created if it does not exist.
+ * @param cluster             the name of the cluster that the journal must belong to, which may be empty.
  * @param host                the real or simulated machine that runs the background maintenance.
  * @param errorHandler        the thread-safe handler for I/O errors.
  * @param disk                the device that holds the directory.
@@ -21,6 +22,7 @@ import org.agrona.concurrent.NanoClock;
  */
 public record JournalContext(
     Path directory,
+    String cluster,
     Limits limits,
     Timing timing,
     Host host,
@@ -77,20 +79,21 @@ public record JournalContext(
     }
 
     /** Creates a configuration with background maintenance, which prints errors to standard error. */
-    public JournalContext(final Path directory, final Limits limits, final Timing timing, final Host host)
+    public JournalContext(
+        final Path directory, final String cluster, final Limits limits, final Timing timing, final Host host)
     {
-        this(directory, limits, timing, host, ErrorLogger.INSTANCE, host.disk(directory), false);
+        this(directory, cluster, limits, timing, host, ErrorLogger.INSTANCE, host.disk(directory), false);
     }
 
     public JournalContext withErrorHandler(final ErrorHandler handler)
     {
-        return new JournalContext(directory, limits, timing, host, handler, disk, isManualMaintenance);
+        return new JournalContext(directory, cluster, limits, timing, host, handler, disk, isManualMaintenance);
     }
 
     JournalContext withSegmentLength(final int length)
     {
         final Limits changed = new Limits(length, limits.retainedLength, limits.retainedMs, limits.maxOrigins);
-        return new JournalContext(directory, changed, timing, host, errorHandler, disk, isManualMaintenance);
+        return new JournalContext(directory, cluster, changed, timing, host, errorHandler, disk, isManualMaintenance);
     }
 
     /** Returns true if a segment must be synced to disk before it is indexed. */

@@ -11,6 +11,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -31,6 +32,9 @@ final class JournalDirectory
 {
     static final String LOCK_NAME = "lock";
 
+    private static final List<String> STATE_FILE_NAMES = List.of(
+        RememberedMembers.FILE_NAME, StoredOffers.FILE_NAME, StoredPosition.FILE_NAME, TableCheckpoints.FILE_NAME);
+
     /** The mode for opening a file to sync it. Linux and macOS allow fsync on a read-only descriptor. */
     private static final OpenOption SYNC_MODE = Platform.hasPosixFiles() ? READ : WRITE;
 
@@ -38,10 +42,14 @@ final class JournalDirectory
     {
     }
 
-    /** Creates the journal directory if necessary, locks it, and deletes leftover temporary files. */
-    static DirectoryLock claim(final Path path) throws IOException
+    /**
+     * Creates the journal directory if necessary, locks it, records its cluster, and deletes leftover temporary files.
+     * The directory of another cluster is refused before any file changes.
+     */
+    static DirectoryLock claim(final Path path, final String cluster, final Disk disk) throws IOException
     {
         PathCheck.ofProcess().createDirectory(path);
+        ClusterMarker.verify(path, cluster);
         requireNoForeignFiles(path);
         final DirectoryLock lock = DirectoryLock.tryAcquire(path, LOCK_NAME);
         if (lock == null)
@@ -53,6 +61,11 @@ final class JournalDirectory
 
         try
         {
+            // Another node may have used the directory before this node acquired the lock.
+            if (!ClusterMarker.verify(path, cluster))
+            {
+                ClusterMarker.create(path, cluster, disk);
+            }
             removeTemporaryFiles(path);
             return lock;
         }
@@ -66,8 +79,7 @@ final class JournalDirectory
     /** Protects the files that recovery would delete. Only a directory with a lock file can have incomplete files. */
     private static void requireNoForeignFiles(final Path path) throws IOException
     {
-        for (final String name : List.of(
-            RememberedMembers.FILE_NAME, StoredOffers.FILE_NAME, StoredPosition.FILE_NAME, TableCheckpoints.FILE_NAME))
+        for (final String name : STATE_FILE_NAMES)
         {
             final Path file = temporaryOf(path.resolve(name));
             if (Files.notExists(path.resolve(LOCK_NAME)) && !FileSignature.of(file).isDisposable())
@@ -91,25 +103,41 @@ final class JournalDirectory
     /** Returns the journal files that have the given suffix, keyed by the start position encoded in each file name. */
     static TreeMap<Long, Path> list(final Path directory, final String suffix) throws IOException
     {
-        PathCheck.ofProcess().requireDirectory(directory);
         final TreeMap<Long, Path> files = new TreeMap<>();
-        try (DirectoryStream<Path> stream = Files.newDirectoryStream(directory, "*" + suffix))
+        for (final String name : names(directory))
         {
-            for (final Path file : stream)
+            final long first = SegmentDescriptor.firstPosition(name, suffix);
+            if (first >= 0)
             {
-                final long first = SegmentDescriptor.firstPosition(file.getFileName().toString(), suffix);
-                if (first >= 0)
-                {
-                    files.put(first, file);
-                }
+                files.put(first, directory.resolve(name));
             }
+        }
+
+        return files;
+    }
+
+    static List<String> names(final Path directory) throws IOException
+    {
+        PathCheck.ofProcess().requireDirectory(directory);
+        final List<String> names = new ArrayList<>();
+        try (DirectoryStream<Path> stream = Files.newDirectoryStream(directory))
+        {
+            stream.forEach(file -> names.add(file.getFileName().toString()));
         }
         catch (final DirectoryIteratorException ex)
         {
             throw ex.getCause();
         }
 
-        return files;
+        return names;
+    }
+
+    /** Returns true if a node restores messages or state from the file with the given name. */
+    static boolean isDataFile(final String name)
+    {
+        return STATE_FILE_NAMES.contains(name) ||
+            SegmentDescriptor.firstPosition(name, SegmentDescriptor.SEGMENT_SUFFIX) >= 0 ||
+            SegmentDescriptor.firstPosition(name, SegmentDescriptor.INDEX_SUFFIX) >= 0;
     }
 
     /** Syncs a file through a channel of its own, which an interrupt may close without harm. */

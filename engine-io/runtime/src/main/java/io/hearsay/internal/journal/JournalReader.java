@@ -3,6 +3,7 @@ package io.hearsay.internal.journal;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -28,6 +29,9 @@ public final class JournalReader implements AutoCloseable
     private boolean isAtRecord;
     private boolean isUnread;
     private long fromMs = Long.MIN_VALUE;
+
+    /** The cluster markers that the directory must have when a segment is opened, or null for any markers. */
+    private List<String> pinnedMarkers;
 
     /** Identifies the latest valid record that this reader has passed. The segment is -1 if there is none. */
     private long passedSegment = -1;
@@ -58,6 +62,15 @@ public final class JournalReader implements AutoCloseable
     JournalReader newReader()
     {
         return new JournalReader(directory);
+    }
+
+    /**
+     * Restricts the reader to the cluster that the journal belongs to now. The reader opens no segment while the
+     * directory has the journal of another cluster, which can happen while no engine owns the directory.
+     */
+    public void pinCluster() throws IOException
+    {
+        pinnedMarkers = ClusterMarker.list(directory);
     }
 
     public void seekToBeginning() throws IOException
@@ -421,6 +434,11 @@ public final class JournalReader implements AutoCloseable
     /** Opens the first segment that ends after the current position, and returns false if there is none. */
     private boolean enter(final JournalHandler handler) throws IOException
     {
+        if (pinnedMarkers != null && !pinnedMarkers.equals(ClusterMarker.list(directory)))
+        {
+            return false;
+        }
+
         for (final Map.Entry<Long, Path> file : candidates().entrySet())
         {
             try

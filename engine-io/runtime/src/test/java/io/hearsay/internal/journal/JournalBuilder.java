@@ -16,6 +16,7 @@ import org.agrona.concurrent.SystemNanoClock;
 public final class JournalBuilder
 {
     private final Path directory;
+    private String cluster = "";
     private int segmentLength = Disk.REAL.segmentLength();
     private SyncPolicy syncPolicy = SyncPolicy.INTERVAL;
     private long syncIntervalNs = JournalContext.Timing.DEFAULT_SYNC_INTERVAL_NS;
@@ -38,12 +39,19 @@ public final class JournalBuilder
     {
         return Journal.open(new JournalContext(
             directory,
+            cluster,
             new JournalContext.Limits(segmentLength, retainedLength, retainedMs, maxOrigins),
             new JournalContext.Timing(syncPolicy, syncIntervalNs, retryIntervalNs, epochClock, nanoClock),
             Host.REAL,
             errorHandler,
             disk,
             manualMaintenance));
+    }
+
+    public JournalBuilder cluster(final String value)
+    {
+        cluster = value;
+        return this;
     }
 
     public JournalBuilder segmentLength(final int value)

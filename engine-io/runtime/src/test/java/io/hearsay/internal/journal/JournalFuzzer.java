@@ -102,6 +102,7 @@ class JournalFuzzer
         final Path directory = PARENT.resolve("corrupt");
         IoUtil.delete(directory.toFile(), true);
         Files.createDirectory(directory);
+        Files.createFile(directory.resolve(ClusterMarker.fileName("")));
         isForged = false;
         final TreeMap<String, byte[]> files = new TreeMap<>(FILES);
         final FuzzBytes bytes = new FuzzBytes(input);
