@@ -9,11 +9,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.hearsay.BackPressureException;
 import io.hearsay.GapCause;
 import io.hearsay.Member;
+import io.hearsay.NotConfirmedException;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.system.check.ClientHistory.Kind;
 import org.junit.jupiter.api.Test;
@@ -105,18 +108,16 @@ class CheckersTest
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "not attached, 15, 10, false", "not attached, 15, 9, true", "not attached, 15, 20, true",
-        "not attached, 8, 10, true", "queue is full, 15, 10, true" })
+    @CsvSource({"15, 10, false", "15, 9, true", "15, 20, true", "8, 10, true"})
     void shouldAcceptRejectionByClientOnlyIfItsEngineIsAbsentForMaxBlockTime(
-        final String cause, final int downtimeSeconds, final int errorSecond, final boolean isNeedless)
+        final int downtimeSeconds, final int errorSecond, final boolean isNeedless)
     {
         final NodeHistory engine = join("c", 3, 0, null);
         engine.onKilled(nowNs);
         final NodeHistory successor = finish(join("d", 4, nowNs + downtimeSeconds * SECOND_NS, null));
         successor.onStarted(successor.startNs());
         history.addClient(ClientHistory.Mode.TYPED, List.of(engine, successor))
-            .add(nowNs + errorSecond * SECOND_NS, Kind.ERROR, "io.hearsay.BackPressureException: " + cause);
+            .add(nowNs + errorSecond * SECOND_NS, Kind.ERROR, new BackPressureException("").toString());
 
         assertEquals(isNeedless, brokenRules().contains(Rule.NEEDLESS_CLIENT_ERROR));
     }
@@ -139,7 +140,7 @@ class CheckersTest
         fault(Fault.Kind.PARTITION, c, 20);
         nowNs += 10 * SECOND_NS;
         gap(1);
-        request().fail(nowNs + 3 * SECOND_NS, "timed out");
+        request().fail(nowNs + 3 * SECOND_NS, new TimeoutException());
         c.onKilled(nowNs + 50 * SECOND_NS);
 
         assertEquals(Set.of(Rule.NEEDLESS_GAP, Rule.NEEDLESS_FAILURE), brokenRules());
@@ -150,7 +151,7 @@ class CheckersTest
     {
         blockPollingClient();
         history.begin(a, Operation.Type.PUBLISH, Subscriber.EVENTS, (int)b.sizes().logLength(), nowNs);
-        request().fail(nowNs + 3 * SECOND_NS, "timed out");
+        request().fail(nowNs + 3 * SECOND_NS, new TimeoutException());
         assertFalse(brokenRules().contains(Rule.NEEDLESS_FAILURE));
 
         b.errors.add(new NodeHistory.ErrorReport(2 * SECOND_NS, new Warning(Warning.Code.CLIENT_STALLED, "stalled")));
@@ -161,7 +162,7 @@ class CheckersTest
     void shouldRejectRequestTimeoutBesideBlockedClientIfLogHasSpace()
     {
         blockPollingClient();
-        request().fail(nowNs + 3 * SECOND_NS, "timed out");
+        request().fail(nowNs + 3 * SECOND_NS, new TimeoutException());
 
         assertEquals(Set.of(Rule.NEEDLESS_FAILURE), brokenRules());
     }
@@ -170,7 +171,7 @@ class CheckersTest
     void shouldRejectReceiptThatFailsBeforeItsTimeout()
     {
         fault(Fault.Kind.PARTITION, b, 20);
-        write(Operation.Type.INVALIDATE).fail(nowNs + 2 * SECOND_NS, "not confirmed");
+        write(Operation.Type.INVALIDATE).fail(nowNs + 2 * SECOND_NS, new NotConfirmedException(""));
 
         assertEquals(Set.of(Rule.NEEDLESS_FAILURE), brokenRules());
     }
@@ -240,7 +241,7 @@ class CheckersTest
         final Operation request = request();
         request.onAddressed(null);
         request.onFailedAt(b);
-        request.fail(nowNs + 3 * SECOND_NS, "timed out");
+        request.fail(nowNs + 3 * SECOND_NS, new TimeoutException());
 
         assertEquals(Set.of(Rule.NEEDLESS_FAILURE), brokenRules());
     }
@@ -475,8 +476,8 @@ class CheckersTest
             case NEVER_READY -> () -> finish(start("c", 3, 0, null));
             case LIMIT_NOT_REPORTED -> this::limitPublisherSilently;
             case FALSE_RECEIPT -> this::confirmDuringPartition;
-            case LATE_COMPLETION -> () -> request().fail(nowNs + 5 * SECOND_NS, "timed out");
-            case NEEDLESS_FAILURE -> () -> request().fail(nowNs, "rejected");
+            case LATE_COMPLETION -> () -> request().fail(nowNs + 5 * SECOND_NS, new TimeoutException());
+            case NEEDLESS_FAILURE -> () -> request().fail(nowNs, new BackPressureException(""));
             case WRONG_RESPONSE -> () -> request().succeed(nowNs, "another payload");
             case REPEATED_REQUEST -> () ->
             {
@@ -534,8 +535,8 @@ class CheckersTest
         deliver(b, publish());
         nowNs += SECOND_NS;
         fault(Fault.Kind.PARTITION, b, 12);
-        publish().fail(nowNs + 10 * SECOND_NS, "not confirmed");
-        publish().fail(nowNs + 10 * SECOND_NS, "not confirmed");
+        publish().fail(nowNs + 10 * SECOND_NS, new NotConfirmedException(""));
+        publish().fail(nowNs + 10 * SECOND_NS, new NotConfirmedException(""));
         nowNs += 10 * SECOND_NS;
     }
 
@@ -543,7 +544,7 @@ class CheckersTest
     {
         deliver(b, publish());
         fault(Fault.Kind.PARTITION, b, 2);
-        publish().fail(nowNs, "not confirmed");
+        publish().fail(nowNs, new NotConfirmedException(""));
         gap(1);
     }
 

@@ -50,6 +50,12 @@ public final class ClientHistory
 
     public record Event(long timeNs, Kind kind, String text)
     {
+        /** Returns the cause of a gap, or the code or class of an error. The error's message follows a colon. */
+        String cause()
+        {
+            return text.split(":", 2)[0];
+        }
+
         @Override
         public String toString()
         {

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
 import io.hearsay.BackPressureException;
@@ -34,7 +35,7 @@ public final class Operation
     private final long startNs;
     private long endNs = History.NEVER;
     private long nodeId;
-    private String failure;
+    private Throwable failure;
     private String response;
     private Operation replaced;
     private NodeHistory server;
@@ -59,10 +60,10 @@ public final class Operation
         response = result;
     }
 
-    public void fail(final long nowNs, final String reason)
+    public void fail(final long nowNs, final Throwable error)
     {
         endNs = nowNs;
-        failure = reason;
+        failure = error instanceof CompletionException ? error.getCause() : error;
     }
 
     /** Records the member to which this request is addressed, or null if it may be sent to any server. */
@@ -197,7 +198,7 @@ public final class Operation
     /** Returns true if the operation was not accepted because of back pressure. */
     boolean isRejected()
     {
-        return failure != null && failure.contains(BackPressureException.class.getName());
+        return failure instanceof BackPressureException;
     }
 
     boolean isWrite()
@@ -235,8 +236,8 @@ public final class Operation
         return Stream.iterate(replaced, Objects::nonNull, write -> write.replaced).anyMatch(write -> write == other);
     }
 
-    /** Returns the text of the exception with which the future failed, or null. */
-    public String failure()
+    /** Returns the exception with which the future failed, or null. */
+    public Throwable failure()
     {
         return failure;
     }

@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import io.hearsay.internal.core.spi.Warning;
+
 /** Checks that exactly the running clients have their ephemeral entries and endpoints at the end of a run. */
 record OwnershipChecker(History history, Consumer<Violation> report)
 {
@@ -40,7 +42,7 @@ record OwnershipChecker(History history, Consumer<Violation> report)
         return history.clients.stream().filter(ClientHistory::isRunning)
             .filter(client -> key.equals(ClientTraces.SHARED_KEY) || key.equals(client.toString()))
             .allMatch(client -> client.events(ClientHistory.Kind.ERROR)
-            .anyMatch(event -> event.text().startsWith("EPHEMERAL_ENTRIES_LOST")));
+            .anyMatch(event -> event.cause().equals(Warning.Code.EPHEMERAL_ENTRIES_LOST.name())));
     }
 
     /** A client repeats its first write until it is confirmed, which a full table can prevent until the end. */

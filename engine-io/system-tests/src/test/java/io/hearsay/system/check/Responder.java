@@ -1,29 +1,52 @@
 package io.hearsay.system.check;
 
-/** The request topics, and the text that a failed request on each topic must report. */
+import java.util.Arrays;
+import java.util.function.Function;
+
+import io.hearsay.NoResponderException;
+import io.hearsay.RemoteFailureException;
+
+/** The request topics, and the exception with which a request on each topic must fail. */
 public enum Responder
 {
     ECHO(null),
-    THROWING("injected failure"),
-    RETURNING_NOTHING("null"),
-    UNREGISTERED("no responder");
+    THROWING(RemoteFailureException.class),
+    RETURNING_NOTHING(RemoteFailureException.class),
+    UNREGISTERED(NoResponderException.class);
 
-    private final String reason;
+    private final Class<? extends Throwable> failure;
 
-    Responder(final String reason)
+    Responder(final Class<? extends Throwable> failure)
     {
-        this.reason = reason;
+        this.failure = failure;
     }
 
-    /** Returns the expected failure text in lower case, or null if requests on this topic should succeed. */
-    public String reason()
+    /** Returns true if requests on this topic should fail. */
+    boolean fails()
     {
-        return reason;
+        return failure != null;
     }
 
-    /** Returns true if a workload threw the exception. Its type varies on purpose, so the workload marks it. */
+    boolean failsWith(final Throwable error)
+    {
+        return fails() && failure.isInstance(error);
+    }
+
+    /** Creates an exception for a workload to throw. Its type varies on purpose, so it carries a mark. */
+    public static <T extends Throwable> T inject(final Function<String, T> factory)
+    {
+        final T error = factory.apply("injected failure");
+        error.addSuppressed(new Mark());
+        return error;
+    }
+
     static boolean isInjected(final Throwable error)
     {
-        return THROWING.reason.equals(error.getMessage());
+        return error != null && Arrays.stream(error.getSuppressed()).anyMatch(Mark.class::isInstance);
+    }
+
+    private static final class Mark extends Exception
+    {
+        private static final long serialVersionUID = 1L;
     }
 }

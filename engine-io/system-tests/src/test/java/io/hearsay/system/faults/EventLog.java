@@ -35,7 +35,7 @@ final class EventLog
         BEGIN,
         /** The operation's name, and the name in the response to a request. */
         CONFIRMED,
-        /** The operation's name and the exception. */
+        /** The operation's name and the serialized exception. */
         FAILED,
         /** The name of a put, and the names of the key's values before and after it. */
         OWN_READ,
@@ -82,9 +82,9 @@ final class EventLog
             return Long.parseLong(text(index));
         }
 
-        Throwable error()
+        Throwable error(final int index)
         {
-            final byte[] bytes = Base64.getDecoder().decode(text(0));
+            final byte[] bytes = Base64.getDecoder().decode(text(index));
             try (ObjectInputStream in = new ObjectInputStream(new ByteArrayInputStream(bytes)))
             {
                 final Object error = in.readObject();
@@ -144,6 +144,16 @@ final class EventLog
 
     void addError(final Throwable error)
     {
+        add(Type.ERROR, serialize(error));
+    }
+
+    void addFailure(final String operation, final Throwable error)
+    {
+        add(Type.FAILED, operation, serialize(error));
+    }
+
+    private static String serialize(final Throwable error)
+    {
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ObjectOutputStream objects = new ObjectOutputStream(bytes))
         {
@@ -153,7 +163,7 @@ final class EventLog
         {
             throw new UncheckedIOException(ex);
         }
-        add(Type.ERROR, Base64.getEncoder().encodeToString(bytes.toByteArray()));
+        return Base64.getEncoder().encodeToString(bytes.toByteArray());
     }
 
     private synchronized void write(final StringBuilder line)

@@ -110,8 +110,8 @@ final class Replay
             case FAILED ->
             {
                 final Operation operation = operations.get(event.text(0));
-                operation.fail(timeNs, event.text(1));
-                count(operation.type() + " failed with " + event.text(1).split(":")[0]);
+                operation.fail(timeNs, event.error(1));
+                count(operation.type() + " failed with " + operation.failure().getClass().getName());
             }
             case OWN_READ -> node.ownReads.add(
                 new NodeHistory.OwnRead(operations.get(event.text(0)), event.text(1), event.text(2)));
@@ -135,8 +135,8 @@ final class Replay
                 new Subscriber.MemberChange(timeNs, Member.Event.valueOf(event.text(0)), event.number(1)));
             case ERROR ->
             {
-                node.errors.add(new NodeHistory.ErrorReport(timeNs, event.error()));
-                count("reported: " + String.valueOf(event.error().getMessage()).replaceAll("\\w*\\d[\\w.:]*", "#"));
+                node.errors.add(new NodeHistory.ErrorReport(timeNs, event.error(0)));
+                count("reported: " + String.valueOf(event.error(0).getMessage()).replaceAll("\\w*\\d[\\w.:]*", "#"));
             }
             case ADDRESSED -> history.nodeOf(event.number(1)).ifPresent(operations.get(event.text(0))::onAddressed);
             case EXECUTED -> operations.get(event.text(0)).onExecuted(node);

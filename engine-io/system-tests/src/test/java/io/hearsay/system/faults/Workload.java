@@ -270,7 +270,7 @@ final class Workload
             }
             else
             {
-                log.add(EventLog.Type.FAILED, operation, error);
+                log.addFailure(operation, error);
             }
             unfinished.decrementAndGet();
         });

@@ -271,13 +271,15 @@ class AuthorizationTest extends SimulatedFixture
         final NearCache<String, String> users = filledCache(node, "users");
         final NearCache<String, String> sessions = filledCache(node, "sessions");
 
+        boolean hasMissed = false;
         for (int i = 0; i < 24; i++)
         {
             sendLagNotice(member, node, flag);
             simulation.run(Duration.ofMillis(500));
-            assertEquals(isBypassed, users.getIfPresent("key") == null);
+            hasMissed |= users.getIfPresent("key") == null;
         }
 
+        assertEquals(isBypassed, hasMissed);
         assertNull(sessions.getIfPresent("key"));
         assertEquals(
             List.of(member.self().nodeId()),

@@ -260,7 +260,7 @@ final class Application
         hearsay.endpoint(Responder.RETURNING_NOTHING.name()).serveSync(request -> null);
         hearsay.endpoint(Responder.THROWING.name()).serveSync(request ->
         {
-            throw new IllegalStateException(Responder.THROWING.reason());
+            throw Responder.inject(IllegalStateException::new);
         });
     }
 
@@ -523,7 +523,7 @@ final class Application
         injected.put(callback, () ->
         {
             addFault(Fault.Kind.THROWING_CALLBACK, Interval.at(nowNs()), callback);
-            LangUtil.rethrowUnchecked(factory.apply(Responder.THROWING.reason()));
+            LangUtil.rethrowUnchecked(Responder.inject(factory));
         });
     }
 
@@ -641,7 +641,7 @@ final class Application
             operation.succeed(nowNs(), result instanceof String response ? response : null);
             return;
         }
-        operation.fail(nowNs(), error.toString());
+        operation.fail(nowNs(), error);
         if (operation.type() == Operation.Type.REQUEST)
         {
             memberNamedIn(history, error).ifPresent(operation::onFailedAt);

@@ -24,7 +24,7 @@ import static java.time.Duration.ofMillis;
  */
 final class Forger
 {
-    private static final Duration OUTAGE = ofMillis(900);
+    private static final Duration OUTAGE = ofMillis(1_400);
     private static final int MESSAGE_LENGTH = 700;
     private static final int PACKETS_PER_STEP = 64;
     private static final int MAX_STEPS = 200;
@@ -51,7 +51,7 @@ final class Forger
         cluster.network().breakPath(publisherSlot, victimSlot, OUTAGE);
         final long reorderCapacity = forger.victim.store.budget().reorderCapacity();
         cluster.node(publisherSlot).publish((int)(reorderCapacity / MESSAGE_LENGTH), MESSAGE_LENGTH);
-        cluster.run(OUTAGE.dividedBy(2));
+        cluster.run(ofMillis(1_100));
 
         final boolean isFull = forger.fillReorderSpace();
         for (int i = 0; i < 5; i++)

@@ -47,19 +47,20 @@ final class MembershipScripts
     static void messagesOutlastMemberRecord(final Cluster cluster)
     {
         cluster.useJournals(3).start(2).network().partition(ofSeconds(3), 1);
-        final Application joiner = cluster.scaleUp();
-        final Application crashed = cluster.node(1);
+        final Application reader = cluster.node(1);
+        final Application crashed = cluster.scaleUp();
         cluster.run(ofSeconds(1));
+        cluster.network().partition(ofSeconds(3), 2);
         crashed.publish(5, 100);
         cluster.run(ofSeconds(1));
-        cluster.kill(1);
+        cluster.kill(2);
         cluster.run(ofSeconds(12));
         Traffic.small(cluster, ofMillis(200));
 
-        cluster.restart(1);
+        cluster.restart(2);
         cluster.run(ofSeconds(12));
 
-        assertEquals(1, joiner.node().presenceOf(crashed.node()).size(), "The messages must list their sender once.");
+        assertEquals(1, reader.node().presenceOf(crashed.node()).size(), "The messages must list their sender once.");
     }
 
     static void singleNode(final Cluster cluster)

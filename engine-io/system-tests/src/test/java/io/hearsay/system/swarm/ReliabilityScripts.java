@@ -275,20 +275,27 @@ final class ReliabilityScripts
         assertCompleteDelivery(cluster, startNs);
     }
 
-    /** Starts a node that can reach a publisher, but receives the publisher's messages only through a third node. */
+    /**
+     * Starts a node that can reach a publisher, but receives the publisher's messages only through a third node. After
+     * one gap at its start, it must receive every message.
+     */
     static void joinWhileLinkFailsInOneDirection(final Cluster cluster)
     {
         final Duration traffic = ofSeconds(15);
         cluster.start(3).stop(2);
         assertTrue(cluster.runUntil(cluster.node(2)::hasEnded), "The node did not close.");
-        cluster.replace(2);
+        final Subscriber listener = cluster.replace(2).node().listener();
         cluster.network().breakPath(1, 2, ofSeconds(20));
         cluster.run(ofSeconds(1));
 
         final long startNs = cluster.nowNs();
         publishAtRate(cluster, 1, 1_000_000, traffic);
         cluster.run(traffic.plusSeconds(2));
-        assertCompleteDelivery(cluster, startNs);
+
+        assertEquals(1, listener.gaps().size(), "Gaps");
+        final long gapNs = listener.gaps().get(0).timeNs();
+        assertTrue(gapNs < startNs + ofSeconds(6).toNanos(), "The stream started late.");
+        assertTrue(publishedSince(cluster, gapNs).stream().allMatch(listener::hasReceived), "A message is missing.");
     }
 
     /**

@@ -1,7 +1,10 @@
 package io.hearsay.system.swarm;
 
+import java.util.List;
 import java.util.stream.LongStream;
 
+import io.hearsay.system.check.Rule;
+import io.hearsay.system.check.Violation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -10,6 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Runs a fixed set of random scenarios. {@link Swarm} runs new ones. */
 class SwarmTest
@@ -143,6 +147,24 @@ class SwarmTest
 
         assertEquals(first, Outcome.of("same seed", 1, CallbackScripts::closeWithPendingFutures).traceHash());
         assertNotEquals(first, Outcome.of("other seed", 2, CallbackScripts::closeWithPendingFutures).traceHash());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000, 5, false", "1000, 6, true", "999, 500, false"})
+    void shouldFailLargeSwarmIfOverOnePercentOfSevereSeedsViolateOneQualityRule(
+        final int seedCount, final int violatingCount, final boolean isExcessive)
+    {
+        final Violation slow = new Violation(Rule.SLOW_RECEIPT, null, null, null, null, "");
+        final Violation needless = new Violation(Rule.NEEDLESS_WARNING, null, null, null, null, "");
+        final QualityRates rates = new QualityRates();
+        rates.add(0, true, List.of(needless));
+        for (int seed = 1; seed < seedCount; seed++)
+        {
+            rates.add(seed, seed < 500, seed <= violatingCount ? List.of(slow, slow) : List.of());
+        }
+
+        assertEquals(isExcessive ? List.of(Rule.SLOW_RECEIPT) : List.of(), rates.excessive());
+        assertTrue(rates.toString().contains("first in [1, 2, 3, 4, 5]"), rates::toString);
     }
 
     @Test

@@ -38,7 +38,7 @@ final class Totals
         history.operations.stream().map(Operation::failure).filter(Objects::nonNull).forEach(failure ->
         {
             totals.add("failed futures", 1);
-            totals.add("failed futures: " + failure.replaceFirst("(?s)^(\\w+\\.)*(\\w+).*", "$2"), 1);
+            totals.add("failed futures: " + failure.getClass().getSimpleName(), 1);
         });
         for (final Subscriber subscriber : history.subscribers())
         {

@@ -135,7 +135,7 @@ final class UnreliableConsumer
     {
         if (cluster.nowNs() < failing.endNs() && dice.chance(failureRate))
         {
-            throw new IllegalStateException(Responder.THROWING.reason());
+            throw Responder.inject(IllegalStateException::new);
         }
 
         final Operation operation = cluster.history().find(message.value());

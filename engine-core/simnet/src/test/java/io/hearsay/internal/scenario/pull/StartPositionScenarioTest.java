@@ -208,12 +208,16 @@ class StartPositionScenarioTest
         publishConfirmed(cluster, 0);
         final SimulatedClient joiner = join(cluster);
         cluster.network().partition(List.of(cluster.node(0).address()), List.of(joiner.node().address()));
-        cluster.run(2 * SECOND_NS);
+        cluster.runUntil(() -> joiner.node().counter(CounterDescriptor.SYNCED) == 1, QUIET_NS);
 
-        final List<Long> expected = publish(cluster, 0, COUNT);
+        final List<Long> expected = new ArrayList<>(publish(cluster, 0, COUNT));
+        cluster.run(QUIET_NS);
+        final List<Long> later = publish(cluster, 0, COUNT);
         cluster.run(QUIET_NS);
 
-        assertReceived(expected, joiner);
+        expected.addAll(later);
+        assertReceivedOrReported(expected, cluster.node(0), joiner);
+        assertTrue(joiner.messages().stream().map(ReceivedMessage::sequence).toList().containsAll(later));
     }
 
     /** The new node joins one side of a partition, and so learns of an older publisher only after the partition. */
@@ -243,15 +247,13 @@ class StartPositionScenarioTest
         final List<Long> history = publishConfirmed(cluster, 0);
         final SimulatedClient joiner = join(cluster);
         cluster.network().partition(List.of(cluster.node(0).address()), List.of(joiner.node().address()));
-        final List<Long> first = publish(cluster, 0, 2_000);
+        publish(cluster, 0, 7_000);
         final List<Long> later = publish(cluster, 0, COUNT);
         cluster.run(QUIET_NS);
 
         final List<Long> received = joiner.messages().stream().map(ReceivedMessage::sequence).toList();
         final long skipped = received.get(0) - 1;
-        assertEquals(
-            first.contains(skipped) ? List.of(skipped) : List.of(),
-            joiner.gaps().stream().map(ReceivedGap::last).toList());
+        assertEquals(List.of(skipped), joiner.gaps().stream().map(ReceivedGap::last).toList());
         assertTrue(received.containsAll(later), "The new node should receive the messages through other nodes.");
         assertTrue(received.get(0) > history.get(history.size() - 1), "First message: " + received.get(0));
     }

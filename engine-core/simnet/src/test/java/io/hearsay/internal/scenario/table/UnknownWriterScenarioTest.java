@@ -1,17 +1,14 @@
 package io.hearsay.internal.scenario.table;
 
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.log.Origin;
-import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.SimulatedNetwork;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.TableClient;
-import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +18,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 /** Tests an expiring write that arrives late at nodes 1 and 2, which have had no contact with its writer. */
 class UnknownWriterScenarioTest
 {
+    private static final long TTL_NS = 40 * SECOND_NS;
+
     private final SimulatedCluster cluster = new SimulatedCluster(1).link(SimulatedLink.LAN);
+    private long deadlineNs;
 
     @BeforeEach
     void writeDuringPartition()
@@ -31,7 +31,8 @@ class UnknownWriterScenarioTest
         cluster.network().separate("island", SimulatedNetwork.OTHERS);
         cluster.add().discover(cluster.node(0).address());
         cluster.run(10 * SECOND_NS);
-        new TableClient(cluster, 3).unchecked().put("key", "value", 3_600_000_000L);
+        deadlineNs = cluster.network().nowNs() + TTL_NS;
+        new TableClient(cluster, 3).unchecked().put("key", "value", TTL_NS / 1_000);
         cluster.run(SECOND_NS);
         cluster.crash(3);
         cluster.run(10 * SECOND_NS);
@@ -39,36 +40,27 @@ class UnknownWriterScenarioTest
     }
 
     @Test
-    void shouldObtainRefusedWriteBeforeItsOnlySourceLeaves()
+    void shouldReadDeadlineOnOwnClockAndRefuseNothing()
     {
-        cluster.runUntil(() -> cluster.node(0).counter(CounterDescriptor.MEMBERS) == 3, 3 * SECOND_NS);
-        assertEquals(Map.of(), TableClient.values(cluster.node(1)));
-
-        cluster.leave(0);
-        cluster.run(10 * SECOND_NS);
-
+        cluster.runUntil(() -> TableClient.values(cluster.node(1)).containsKey("key"), 3 * SECOND_NS);
+        cluster.run(deadlineNs - cluster.network().nowNs() - SECOND_NS);
         assertEquals(Map.of("key", "value"), TableClient.values(cluster.node(1)));
-    }
 
-    @Test
-    void shouldNotRefuseWriteThatSyncHasSupplied()
-    {
-        final String writer = HexFormat.of().toHexDigits(cluster.node(3).nodeId());
-        cluster.network().filter((from, to, packet) ->
-            PacketFlyweight.type(new UnsafeBuffer(packet), 0) != PacketFlyweight.PULL_REQUEST ||
-            !HexFormat.of().formatHex(packet).contains(writer));
-        cluster.runUntil(() -> TableClient.values(cluster.node(1)).containsKey("key"), 5 * SECOND_NS);
+        cluster.run(2 * SECOND_NS);
 
-        cluster.network().filter((from, to, packet) -> true);
-        cluster.run(5 * SECOND_NS);
-
+        assertEquals(Map.of(), TableClient.values(cluster.node(1)));
         final Origin stream = cluster.node(1).agent().state().store.origins().find(cluster.node(3).nodeId());
         assertEquals(0, stream.window.highestRefused());
     }
 
     @Test
-    void shouldObtainRefusedWriteInSync()
+    void shouldKeepWriteIfItsOnlySourceLeaves()
     {
-        cluster.runUntil(() -> TableClient.values(cluster.node(1)).containsKey("key"), 3 * SECOND_NS);
+        cluster.runUntil(() -> cluster.node(0).counter(CounterDescriptor.MEMBERS) == 3, 3 * SECOND_NS);
+
+        cluster.leave(0);
+        cluster.run(10 * SECOND_NS);
+
+        assertEquals(Map.of("key", "value"), TableClient.values(cluster.node(1)));
     }
 }
