@@ -208,7 +208,7 @@ public final class Origin
     }
 
     /** Returns an upper bound on a message's publication time, so that a repaired message does not appear to be new. */
-    private long publishedByNs(final long sequence, final long nowNs)
+    public long publishedByNs(final long sequence, final long nowNs)
     {
         return sequence <= advertised && advertised > 0 ? advertisedNs : nowNs;
     }

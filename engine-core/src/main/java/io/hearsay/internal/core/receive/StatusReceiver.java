@@ -76,7 +76,7 @@ public final class StatusReceiver
             }
             if (!origin.window.isStarted())
             {
-                startPositions.onStatus(origin, peer.id(), highest, start, latestNs);
+                startPositions.onStatus(origin, peer.id(), highest, start);
             }
             if (!origin.window.isStarted() || !origin.window.isPlausible(highest))
             {

@@ -180,6 +180,18 @@ class StartPositionsTest
     }
 
     @Test
+    void shouldNotLetDelayedStatusMakeEndedStreamAppearActive()
+    {
+        positions.readyNs(() -> CycleClock.START_NS);
+        suggest(50, BEFORE_NS);
+        fixture.advance(MINUTE_NS);
+
+        suggest(50, fixture.nowNs());
+
+        assertFalse(origin.window.isStarted());
+    }
+
+    @Test
     void shouldReportSkippedMessagesThatMayHaveBeenPublishedAfterJoining()
     {
         status(BEFORE_NS, 50, NO_START, BEFORE_NS);
@@ -225,6 +237,7 @@ class StartPositionsTest
     void shouldTreatOldBatchAsReplayAfterThirdNodeHasSuggestedLowPosition()
     {
         final long startedMs = node.clock.nowMs();
+        positions.readyNs(() -> CycleClock.START_NS);
         suggest(1, fixture.nowNs());
         fixture.advance(HOUR_NS);
         suggest(1, fixture.nowNs());
@@ -263,13 +276,13 @@ class StartPositionsTest
     private void status(final long createdNs, final long highest, final long start, final long latestNs)
     {
         origin.onStatus(highest, createdNs, latestNs);
-        positions.onStatus(origin, start != NO_START ? origin.publisher() : 1, highest, start, latestNs);
+        positions.onStatus(origin, start != NO_START ? origin.publisher() : 1, highest, start);
     }
 
     private void suggest(final long highest, final long latestNs)
     {
         origin.onStatus(highest, BEFORE_NS, latestNs);
-        positions.onStatus(origin, 1, highest, highest, latestNs);
+        positions.onStatus(origin, 1, highest, highest);
     }
 
     private void assertStart(final long base, final String... gaps)
