@@ -24,8 +24,8 @@ final class BacklogLimit
     /** A link that has just become slow also begins with a silence, so a shorter one does not count as a pause. */
     private static final long PAUSE_NS = 100 * CycleClock.MS_NS;
 
-    /** The time for which a member's report that it is short of CPU time applies. */
-    private static final long OVERLOAD_NS = 1_000 * CycleClock.MS_NS;
+    /** The time for which the limit remains after a member has caught up, because it is probably still slow. */
+    private static final long LINGER_NS = 1_000 * CycleClock.MS_NS;
 
     /** The bytes per nanosecond that any member is assumed to manage, so that light traffic is not delayed. */
     private static final double MIN_RATE = 32e3 / 1e9;
@@ -35,6 +35,8 @@ final class BacklogLimit
     private long intervalLength;
     private long previousIntervalNs = BACKLOG_NS;
     private double previousRate;
+    private long slowNs;
+    private long trailedNs;
     private long updatedNs;
     private double limit = Double.POSITIVE_INFINITY;
 
@@ -68,6 +70,14 @@ final class BacklogLimit
             intervalLength = 0;
         }
         intervalLength += Math.max(0, released);
+        if (slowest != null && isSlow(slowest))
+        {
+            slowNs = nowNs;
+            if (slowest.broadcastProgress().isTrailing())
+            {
+                trailedNs = nowNs;
+            }
+        }
 
         final Pace pace = paceOf(slowest, nowNs);
         if (pace == Pace.UNLIMITED)
@@ -84,13 +94,13 @@ final class BacklogLimit
         return (long)limit;
     }
 
-    private static Pace paceOf(final Peer member, final long nowNs)
+    private Pace paceOf(final Peer member, final long nowNs)
     {
-        if (member == null || !isSlow(member) || member.isBelowMinimumMtu())
+        if (member == null || nowNs - slowNs >= LINGER_NS || member.isBelowMinimumMtu())
         {
             return Pace.UNLIMITED;
         }
-        if (member.path().isPeerOverloaded() && nowNs - member.path().ackedNs() < OVERLOAD_NS)
+        if (member.path().isPeerOverloaded() && nowNs - member.path().ackedNs() < LINGER_NS)
         {
             return Pace.STARVED;
         }
@@ -132,13 +142,13 @@ final class BacklogLimit
         return Math.min(windowRate, Math.max(previousRate, currentRate));
     }
 
-    private static double target(final Peer member, final Pace pace, final double rate, final long nowNs)
+    private double target(final Peer member, final Pace pace, final double rate, final long nowNs)
     {
         final long waitingNs = nowNs - member.broadcastProgress().stalledSinceNs();
         final long backlogNs = BACKLOG_NS + 2 * member.rttNs();
-        // The window of a member that trails may be outdated.
-        final long window = Math.min(member.path().congestionWindow(),
-            member.broadcastProgress().isTrailing() ? MAX_TRAILING_WINDOW : Long.MAX_VALUE);
+        // The window may be outdated, or belong to a fast member while the slow one has briefly caught up.
+        final long window = Math.min(
+            member.path().congestionWindow(), nowNs - trailedNs < LINGER_NS ? MAX_TRAILING_WINDOW : Long.MAX_VALUE);
         return pace == Pace.STARVED ? Math.max(window, rate * backlogNs) : window + rate * (backlogNs + waitingNs);
     }
 }
