@@ -38,7 +38,6 @@ record MembershipChecker(History history, Consumer<Violation> report)
                 .add(Excuse.VERDICT_ON_FORMER_ID, member.formerIds.contains(change.nodeId()))
                 .add(Excuse.VERDICT_DEPARTURE_MISSED, history.mayHaveMissedDeparture(node, member, change.timeNs()))
                 .add(Excuse.VERDICT_DEPARTURE_UNWITNESSED, hasLeftUnwitnessed(node, member))
-                .add(Excuse.VERDICT_MEMBER_LOST_SEED, change.address().isEmpty() && history.hasLostSeed(member, period))
                 .addFallback(Excuse.VERDICT_LONG_OUTAGE, () ->
                     history.isUnreachable(node, member, period, Timeouts.PEER_NS))
                 .accept())
