@@ -82,7 +82,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The member at {{ $labels.peer }} has exceeded maxLag, and can miss messages."
+          summary: "The member at {{ $labels.peer }} trails too far, and can miss messages."
           description: "Check its network link, CPU and readers."
 
       - alert: HearsaySlowClient

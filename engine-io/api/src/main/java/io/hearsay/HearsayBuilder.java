@@ -367,7 +367,8 @@ public interface HearsayBuilder
      * Lets the majority continue at full speed beside a member that stays slow. Broadcasts and receipts stop
      * waiting for a minority that trails by this time, which can then get gaps. Use the same value on all nodes.
      *
-     * @param lag a time from 50 ms to 1 h, or zero (the default) to wait for every member that responds.
+     * @param lag a time from 50 ms to 1 h, or zero (the default) to slow down for every member that can keep up
+     *     within <code>deliveryTimeout</code>.
      * @return this builder.
      */
     default HearsayBuilder maxLag(final Duration lag)

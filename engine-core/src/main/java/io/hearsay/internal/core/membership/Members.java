@@ -468,7 +468,7 @@ public final class Members
 
     private void check(final KnownMember member)
     {
-        final boolean isLive = member.id() == localNode.id() || isLive(member.id());
+        final boolean isLive = member.id() == localNode.id() || peers.isStable(member.id());
         observe(member, isLive);
         zones.assign(member);
         updateState(member, isLive);

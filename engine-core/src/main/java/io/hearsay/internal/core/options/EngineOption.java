@@ -29,7 +29,8 @@ public enum EngineOption
         "its delivery to be confirmed."),
     MAX_LAG("maxLag", TIME, 0, 0, 3_600_000_000_000L,
         "Time by which a member may trail the majority before broadcasts and their receipts stop waiting for it. " +
-        "That member can then get gaps. Use 0s to wait for every member that responds."),
+        "That member can then get gaps. Use 0s to slow down for every member that can keep up within " +
+        "deliveryTimeout."),
     CLIENT_LIVENESS_TIMEOUT("clientLivenessTimeout", TIME, 10_000_000_000L, 10_000_000L, 3_600_000_000_000L,
         "Time after which a silent client in another process, or one with an open claim, is disconnected."),
     CLOSE_TIMEOUT("closeTimeout", TIME, 5_000_000_000L, 0, 3_600_000_000_000L,

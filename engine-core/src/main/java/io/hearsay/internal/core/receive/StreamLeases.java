@@ -3,13 +3,14 @@ package io.hearsay.internal.core.receive;
 import java.util.function.LongConsumer;
 
 import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.failuredetection.FailureDetector;
 import io.hearsay.internal.core.peer.Peer;
 
 /**
  * Decides for how long this node's view of a peer's broadcast stream is current. A publisher stops waiting for a member
  * after {@code peerTimeout} without contact, and can then confirm messages that the member does not know. The view is
  * therefore covered by a lease (Gray and Cheriton, 1989), which a status from the publisher grants and any packet from
- * the publisher renews.
+ * the publisher renews while the failure detector does not suspect it.
  * <p>
  * A lease runs in real time, from the earliest time at which the packet can have arrived. The failure detector is not
  * suitable for this purpose, because it discounts local pauses and the publisher does not.
@@ -17,6 +18,7 @@ import io.hearsay.internal.core.peer.Peer;
 public final class StreamLeases
 {
     private final CycleClock clock;
+    private final FailureDetector<Peer> detector;
     private final long durationNs;
     private final LongConsumer onRegained;
 
@@ -25,10 +27,15 @@ public final class StreamLeases
      *
      * @param onRegained receives the publisher's ID when a lease begins again after it has expired.
      */
-    public StreamLeases(final CycleClock clock, final long peerTimeoutNs, final LongConsumer onRegained)
+    public StreamLeases(
+        final CycleClock clock,
+        final FailureDetector<Peer> detector,
+        final long peerTimeoutNs,
+        final LongConsumer onRegained)
     {
         this.onRegained = onRegained;
         this.clock = clock;
+        this.detector = detector;
         durationNs = peerTimeoutNs;
     }
 
@@ -45,7 +52,7 @@ public final class StreamLeases
     /** Renews the lease unless it has expired. */
     void onPacket(final Peer publisher)
     {
-        if (publisher.hasStreamLease(clock.nowNs()))
+        if (publisher.hasStreamLease(clock.nowNs()) && !detector.needsRoundTrip(publisher))
         {
             onStatus(publisher);
         }

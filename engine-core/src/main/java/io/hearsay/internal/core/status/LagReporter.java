@@ -18,7 +18,7 @@ import org.agrona.ErrorHandler;
 import org.agrona.collections.Long2LongHashMap;
 
 /**
- * Reports the effects of <code>maxLag</code>: the members for which this node no longer waits, whether a publisher no
+ * Reports the effects of the lag limit: the members for which this node no longer waits, whether a publisher no
  * longer waits for this node, and the time up to which this node is current. A return is logged no sooner than ten
  * seconds after the warning, which limits the rate of both. It also needs a later packet, because the notices that
  * would contradict it are missing during a pause or a partition.
@@ -37,6 +37,7 @@ public final class LagReporter
     private final LongSupplier insistingPublisher;
     private final LongFunction<String> describer;
     private final long maxLagNs;
+    private final long intervalNs;
     private final Long2LongHashMap reportedNsByMember = new Long2LongHashMap(NOT_REPORTED);
     private long selfReportedNs = NOT_REPORTED;
     private long selfLaggedNs;
@@ -64,23 +65,25 @@ public final class LagReporter
         this.insistingPublisher = insistingPublisher;
         this.describer = describer;
         maxLagNs = env.settings().get(EngineOption.MAX_LAG);
+        intervalNs = maxLagNs == 0 ?
+            MAX_INTERVAL_NS : Math.min(MAX_INTERVAL_NS, maxLagNs / EngineField.UPDATES_PER_LAG);
         counters.set(EngineField.MAX_LAG, maxLagNs);
-        dueNs = maxLagNs == 0 ? CycleClock.NEVER : 0;
     }
 
     long dueNs()
     {
-        return dueNs;
+        // Only the lease needs its own timer. The regular status cycle is frequent enough for the reports.
+        return maxLagNs == 0 ? CycleClock.NEVER : dueNs;
     }
 
     void onCycle()
     {
-        reportSelf(); // Only the publisher may have the option.
+        reportSelf();
         reportInsisting();
         renewCacheLease();
         if (clock.nowNs() >= dueNs)
         {
-            dueNs = clock.nowNs() + Math.min(MAX_INTERVAL_NS, maxLagNs / EngineField.UPDATES_PER_LAG);
+            dueNs = clock.nowNs() + intervalNs;
             reportLagging();
             reportReturned();
         }
@@ -105,9 +108,9 @@ public final class LagReporter
         {
             selfReportedNs = clock.nowNs();
             errorHandler.onError(new Warning(Warning.Code.NODE_LAGGING, publisherId,
-                "This node is out of sync: it has exceeded hearsay.maxLag, so member " + describer.apply(publisherId) +
+                "This node is out of sync: it trails too far, so member " + describer.apply(publisherId) +
                 " no longer waits for it. It bypasses its caches and can miss messages. Check its network link, CPU " +
-                "and readers, or increase hearsay.maxLag."));
+                "and readers" + (maxLagNs == 0 ? "." : ", or increase hearsay.maxLag.")));
         }
         else if (selfReportedNs != NOT_REPORTED &&
             peers.hasSeenMemberSince(Math.max(selfLaggedNs, selfReportedNs + MIN_EPISODE_NS)))
@@ -125,8 +128,8 @@ public final class LagReporter
         {
             errorHandler.onError(new Warning(Warning.Code.NODE_LAGGING, publisherId,
                 "Member " + describer.apply(publisherId) + " keeps reporting that this node trails its messages, so " +
-                "this node bypasses the caches that the member may invalidate. If that member has hearsay.maxLag, " +
-                "check this node's network link, CPU and readers. Otherwise, investigate that member."));
+                "this node bypasses the caches that the member may invalidate. Check this node's network link, CPU " +
+                "and readers. If they are healthy, investigate that member."));
         }
         reportedInsistingId = publisherId;
     }
@@ -144,12 +147,18 @@ public final class LagReporter
             {
                 reportedNsByMember.put(member.id(), clock.nowNs());
                 errorHandler.onError(new Warning(Warning.Code.MEMBER_LAGGING, member.id(),
-                    "Member " + describer.apply(member.id()) + " is out of sync: it has exceeded hearsay.maxLag=" +
-                    EngineOption.MAX_LAG.unit().format(maxLagNs) + ", so broadcasts and receipts no longer wait " +
-                    "for it, and it can miss messages. Check its network link, CPU and readers, or publish less."));
+                    "Member " + describer.apply(member.id()) + " is out of sync: " + describeLimit() + ", so " +
+                    "broadcasts and receipts no longer wait for it, and it can miss messages. Check its network " +
+                    "link, CPU and readers, or publish less."));
             }
         }
         counters.set(CounterDescriptor.LAGGING_MEMBERS, count);
+    }
+
+    private String describeLimit()
+    {
+        return maxLagNs == 0 ? "it trails by almost hearsay.deliveryTimeout" :
+            "it has exceeded hearsay.maxLag=" + EngineOption.MAX_LAG.unit().format(maxLagNs);
     }
 
     private void reportReturned()

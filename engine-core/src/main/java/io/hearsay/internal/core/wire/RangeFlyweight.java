@@ -60,7 +60,7 @@ public final class RangeFlyweight
 
     /**
      * Identifies the record with which a publisher notifies a member that it trails the majority. The origin field is
-     * the member's ID, shifted left by one bit. Bit 0 is set if the member has exceeded <code>maxLag</code>.
+     * the member's ID, shifted left by one bit. Bit 0 is set if the member has exceeded the lag limit.
      */
     public static final long LAG = HANDOVER + 1;
 

@@ -59,7 +59,7 @@ class NetworkPathTest
     @Test
     void shouldShrinkWindowOnceBytesHaveBeenMissingForQuarterOfRtt()
     {
-        send(12);
+        send(15);
         nowNs += RTT_NS;
         ack(10, 9);
         assertTrue(path.hasMissing());
@@ -72,8 +72,35 @@ class NetworkPathTest
         ack(12, 1);
         assertTrue(path.congestionWindow() < window);
 
+        ack(number, 3);
         roundTrip(2);
         assertFalse(path.hasMissing(), "the loss is counted once");
+    }
+
+    @Test
+    void shouldKeepWindowThatWasNotFullIfLossComesWithoutQueue()
+    {
+        assertTrue(windowAfterLossBelowFullWindow(RTT_NS + RTT_NS / 20) >= INITIAL_WINDOW);
+    }
+
+    @Test
+    void shouldShrinkWindowThatWasNotFullIfLossComesWithQueue()
+    {
+        assertTrue(windowAfterLossBelowFullWindow(2 * RTT_NS) < INITIAL_WINDOW);
+    }
+
+    private long windowAfterLossBelowFullWindow(final long rttNs)
+    {
+        roundTrip(1);
+        for (int i = 0; i < 20; i++)
+        {
+            roundTrip(1, rttNs);
+        }
+        send(4);
+        nowNs += rttNs;
+        ack(number, 3);
+        roundTrip(1, rttNs);
+        return path.congestionWindow();
     }
 
     @Test
@@ -286,7 +313,7 @@ class NetworkPathTest
     @Test
     void shouldTolerateAsMuchReorderingAsItHasSeen()
     {
-        send(10);
+        send(15);
         nowNs += RTT_NS;
         ack(4, 2);
         ack(4, 2);

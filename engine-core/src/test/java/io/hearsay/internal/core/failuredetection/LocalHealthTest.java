@@ -53,7 +53,7 @@ class LocalHealthTest
             RECOVERY_NS, SECOND_NS, (any) -> true, (any) -> {}, (ignore) -> {});
         final Node peer = new Node();
         peer.markSeen(nowNs);
-        detector.markHealthy(peer);
+        detector.markHealthy(peer, nowNs);
         nowNs += RECOVERY_NS / 2;
         detector.onCycle(hasPause ? nowNs - 2 * PAUSE_NS : nowNs);
         final long startNs = nowNs;

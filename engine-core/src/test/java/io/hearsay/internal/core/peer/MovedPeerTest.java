@@ -59,7 +59,8 @@ class MovedPeerTest
         assertEquals(
             List.of(DISCOVERED), ackDestinations(DISCOVERED), "A failed peer should get the ACK at its new address");
 
-        fixture.receive(KNOWN, fixture.node.from(PEER, PUSH));
+        fixture.run(PROBE_INTERVAL_NS);
+        fixture.receive(KNOWN, fixture.node.from(PEER, ACK).to(NodeFixture.NODE_ID).ack(takeProbe(KNOWN)));
         assertEquals(List.of(KNOWN), ackDestinations(DISCOVERED), "The known address responds again");
     }
 
@@ -68,9 +69,7 @@ class MovedPeerTest
     void shouldAcceptAckOfDepartedPeerFromSecondAddress()
     {
         fixture.discover(KNOWN, DISCOVERED);
-        final long probe = fixture.takeSent(PUSH).stream().filter((packet) -> packet.address() == DISCOVERED)
-            .mapToLong((packet) -> PacketFlyweight.packetNumber(new UnsafeBuffer(packet.bytes()), 0)).findFirst()
-            .orElseThrow();
+        final long probe = takeProbe(DISCOVERED);
         fixture.receive(KNOWN, fixture.node.from(PEER, PUSH));
         fixture.receive(KNOWN, fixture.node.from(PEER, PUSH).leaving());
 
@@ -78,6 +77,14 @@ class MovedPeerTest
 
         assertEquals(0, fixture.count(CounterDescriptor.PEERS_LIVE));
         assertEquals(0, fixture.count(CounterDescriptor.REJECTED_MISDIRECTED));
+    }
+
+    /** Returns the number of the first probe that was sent to an address. */
+    private long takeProbe(final int address)
+    {
+        return fixture.takeSent(PUSH).stream().filter((packet) -> packet.address() == address)
+            .mapToLong((packet) -> PacketFlyweight.packetNumber(new UnsafeBuffer(packet.bytes()), 0)).findFirst()
+            .orElseThrow();
     }
 
     /** Receives a probe from the given address and returns the destinations of the resulting ACKs. */

@@ -80,9 +80,91 @@ class PeerTableTest
         assertEquals(50, probesUntil(nowNs + 5 * SECOND_NS).size(), "ten probes per interval for one more peerTimeout");
         probesUntil(nowNs + SECOND_NS);
         assertEquals(5, probesUntil(nowNs + 5 * SECOND_NS).size(), "then one probe per interval");
-        receiveFrom(3, 77);
+        receiveProbeAck(3, 77);
         assertTrue(table.isCandidate(3));
         assertTrue(probesUntil(nowNs + 2 * SECOND_NS).isEmpty());
+    }
+
+    @Test
+    void shouldFailSuspectedPeerThatSendsButAcknowledgesNothingNew()
+    {
+        final Peer peer = receiveProbeAck(3, 77);
+        table.detector().suspect(peer, nowNs);
+
+        for (int i = 0; i < 50; i++)
+        {
+            probesUntil(nowNs + 100 * MS_NS);
+            table.onAck(receiveFrom(3, 77), 3, packetNumber, false, nowNs);
+        }
+
+        assertEquals(List.of("live 77", "silent 77"), events);
+    }
+
+    @Test
+    void shouldReviveFailedPeerOnlyWithNewProbeAckFromItsAddress()
+    {
+        table.discovery().discover(3);
+        final Peer peer = receiveProbeAck(3, 77);
+        probesUntil(nowNs + 5 * SECOND_NS);
+
+        receiveFrom(3, 77);
+        table.onAck(peer, 3, packetNumber, true, nowNs);
+        table.onAck(peer, 3, ++packetNumber, false, nowNs);
+        table.onAck(peer, 4, ++packetNumber, true, nowNs);
+        assertFalse(table.isLive(peer));
+
+        receiveProbeAck(3, 77);
+        assertTrue(table.isStable(77));
+    }
+
+    @Test
+    void shouldSuspectPeerThatKeepsProbing()
+    {
+        final Peer peer = receiveFrom(3, 77);
+        for (int i = 0; i < 15; i++)
+        {
+            table.detector().onProbe(receiveFrom(3, 77), nowNs);
+            probesUntil(nowNs + 50 * MS_NS);
+        }
+        assertFalse(table.detector().needsRoundTrip(peer));
+
+        table.detector().onProbe(receiveFrom(3, 77), nowNs);
+
+        assertTrue(table.detector().needsRoundTrip(peer));
+    }
+
+    @Test
+    void shouldPutPeerOnProbationForAtMostTenSecondsIfItFailsAgainWithinAMinute()
+    {
+        table.discovery().discover(3);
+        receiveFrom(3, 77);
+
+        assertEquals(0, failAndMeasureProbationS());
+        assertEquals(5, failAndMeasureProbationS());
+        assertEquals(10, failAndMeasureProbationS());
+        assertEquals(10, failAndMeasureProbationS());
+
+        for (int second = 0; second < 60; second++)
+        {
+            probesUntil(nowNs + SECOND_NS);
+            receiveFrom(3, 77);
+        }
+        assertEquals(0, failAndMeasureProbationS());
+    }
+
+    private int failAndMeasureProbationS()
+    {
+        probesUntil(nowNs + 5 * SECOND_NS);
+        assertFalse(table.isLive(table.find(77)));
+        assertTrue(table.isLive(receiveProbeAck(3, 77)));
+        int seconds = 0;
+        while (!table.isStable(77) && seconds < 60)
+        {
+            probesUntil(nowNs + SECOND_NS);
+            receiveFrom(3, 77);
+            seconds++;
+        }
+        return seconds;
     }
 
     @Test
@@ -213,7 +295,7 @@ class PeerTableTest
         transport.retain(3);
         assertFalse(table.isCandidate(3));
         assertEquals(20, probesUntil(nowNs + 2_000 * MS_NS).size());
-        receiveFrom(3, 77);
+        receiveProbeAck(3, 77);
         assertTrue(table.isCandidate(3));
         assertEquals(1, table.livePeerCount());
         receiveFrom(3, 77);
@@ -455,6 +537,13 @@ class PeerTableTest
     private Peer receiveFrom(final int address, final long id)
     {
         return table.onPacket(address, id, 100, nowNs);
+    }
+
+    private Peer receiveProbeAck(final int address, final long id)
+    {
+        final Peer peer = receiveFrom(address, id);
+        table.onAck(peer, address, ++packetNumber, true, nowNs);
+        return peer;
     }
 
     /** Advances time in steps of 10 ms and returns the addresses that were probed. */

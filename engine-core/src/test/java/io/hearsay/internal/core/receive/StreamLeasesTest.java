@@ -5,6 +5,7 @@ import io.hearsay.internal.core.agent.NodeFixture;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -16,9 +17,9 @@ class StreamLeasesTest
     private static final long DURATION_NS = 5_000 * CycleClock.MS_NS;
 
     private final CycleClock clock = new CycleClock(() -> 0);
-    private final StreamLeases leases = new StreamLeases(clock, DURATION_NS, (id) -> {});
-    private final Peer publisher =
-        new NodeComponents(new NodeFixture().context(new Settings())).peers.onPacket(3, 9, 100, 0);
+    private final PeerTable peers = new NodeComponents(new NodeFixture().context(new Settings())).peers;
+    private final StreamLeases leases = new StreamLeases(clock, peers.detector(), DURATION_NS, (id) -> {});
+    private final Peer publisher = peers.onPacket(3, 9, 100, 0);
 
     @BeforeEach
     void startClock()
@@ -35,6 +36,19 @@ class StreamLeasesTest
 
         run(DURATION_NS - 1);
         assertTrue(hasLease());
+        run(1);
+        assertFalse(hasLease());
+    }
+
+    @Test
+    void shouldNotRenewLeaseOfSuspectedPublisher()
+    {
+        leases.onStatus(publisher);
+        run(DURATION_NS - 1);
+        peers.detector().suspect(publisher, clock.nowNs());
+
+        leases.onPacket(publisher);
+
         run(1);
         assertFalse(hasLease());
     }

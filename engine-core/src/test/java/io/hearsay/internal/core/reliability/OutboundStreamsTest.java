@@ -237,7 +237,7 @@ class OutboundStreamsTest
         }
         assertEquals(100, window.released());
 
-        fixture.node.peers.onPacket(returning.address(), returning.id(), LENGTH, fixture.nowNs());
+        fixture.node.peers.onAck(returning, returning.address(), 1, true, fixture.nowNs());
         run(0);
         assertTrue(window.released() > 0 && window.released() < 80, "released " + window.released());
         for (long sequence = window.released() + 1; sequence <= 100; sequence++)

@@ -203,7 +203,7 @@ public final class EngineStatus implements AutoCloseable
             .map(row -> new MemberStatus(row, entries.get(row.key()))).toList();
     }
 
-    /** Returns the node IDs of the members for which the engine does not wait, because they have exceeded maxLag. */
+    /** Returns the node IDs of the members for which the engine does not wait, because they trail too far. */
     public List<Long> laggingIds()
     {
         return get(CounterDescriptor.LAGGING_MEMBERS) == 0 ? List.of() : rows(CounterScope.PEER).stream()

@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Determines when <code>maxLag</code> allows a publisher to leave a member behind. The member must have trailed for
+ * Determines when the lag limit allows a publisher to leave a member behind. The member must have trailed for
  * that long. Its deliveries show this for messages, and its faults stand in for table writes and ACKs.
  */
 final class Lag
@@ -20,15 +20,17 @@ final class Lag
         Fault.Kind.FULL_DISK, Fault.Kind.FULL_ORIGIN_TABLE);
     /** The time for which a member can have delayed its ACK when a fault begins. */
     private static final long ACK_DELAY_NS = Timeouts.SECOND_NS / 40;
+    /** The limit without <code>maxLag</code>, which is four fifths of the default <code>deliveryTimeout</code>. */
+    private static final long DEFAULT_LIMIT_NS = 8 * Timeouts.SECOND_NS;
 
     private final History history;
-    private final long maxLagNs;
+    private final long limitNs;
     private final Map<List<Object>, List<Interval>> episodes = new HashMap<>();
 
     Lag(final History history)
     {
         this.history = history;
-        maxLagNs = history.maxLagNs();
+        limitNs = history.maxLagNs() == 0 ? DEFAULT_LIMIT_NS : Math.min(DEFAULT_LIMIT_NS, history.maxLagNs());
     }
 
     /** Returns the number of members that a publisher may ignore: a minority that leaves <code>minMembers</code>. */
@@ -52,22 +54,22 @@ final class Lag
     /** Returns the periods in which a member may have been out of sync, if they overlap the given period. */
     Stream<Interval> outOfSync(final NodeHistory publisher, final NodeHistory member, final Interval period)
     {
-        return episodes(publisher, member, maxLagNs, period);
+        return episodes(publisher, member, limitNs, period);
     }
 
-    /** A publisher notifies a member from half of <code>maxLag</code>, and each notice is valid for a second. */
+    /** A publisher notifies a member from half of the limit, and each notice is valid for a second. */
     boolean mayBeNotified(final NodeHistory member, final Interval period)
     {
         return history.nodes.stream().anyMatch(publisher ->
-            episodes(publisher, member, maxLagNs / 2, period.extend(Timeouts.SECOND_NS, 0)).findAny().isPresent());
+            episodes(publisher, member, limitNs / 2, period.extend(Timeouts.SECOND_NS, 0)).findAny().isPresent());
     }
 
     /** Returns the {@linkplain Fault#target() readers} of a node that may have had to skip their backlog. */
     Stream<String> overrunReaders(final NodeHistory node, final Interval period)
     {
         return history.faults.at(node, Fault.SLOW_READERS, period)
-            .filter(fault -> maxLagNs > 0 && history.membersOf(node, period).size() > 1 &&
-                Math.min(period.endNs(), fault.period().endNs()) - fault.period().startNs() >= maxLagNs)
+            .filter(fault -> history.maxLagNs() > 0 && history.membersOf(node, period).size() > 1 &&
+                Math.min(period.endNs(), fault.period().endNs()) - fault.period().startNs() >= history.maxLagNs())
             .map(Fault::target);
     }
 
@@ -76,24 +78,24 @@ final class Lag
     {
         // The engine also counts a peer that crashes before its record arrives, which the application never lists.
         final int unlistedCount = member.killedNs() != History.NEVER && publisher.presenceOf(member).isEmpty() ? 1 : 0;
-        return maxLagNs == 0 || publisher == member || !period.overlaps(publisher.startNs(), publisher.endNs()) ?
+        return publisher == member || !period.overlaps(publisher.startNs(), publisher.endNs()) ?
             Stream.empty() :
             episodes.computeIfAbsent(List.of(publisher, member, lagNs), key -> findEpisodes(publisher, member, lagNs))
                 .stream()
                 .filter(episode -> episode.overlaps(period) && maxOutOfSync(publisher, period, unlistedCount) > 0);
     }
 
-    /** An episode ends when the lag has been below a quarter of <code>maxLag</code> for <code>maxLag</code>. */
+    /** An episode ends when the lag has been below a quarter of the limit for as long as the limit. */
     private List<Interval> findEpisodes(final NodeHistory publisher, final NodeHistory member, final long lagNs)
     {
         final List<Interval> found = new ArrayList<>();
         Stream.concat(faultPeriods(publisher, member, lagNs), lateDeliveries(publisher, member))
             .map(trail -> trail.extend(
                 ACK_DELAY_NS + history.faults.delayNs(fault -> fault.kind() == Fault.Kind.POOR_NETWORK, trail), 0))
-            .filter(trail -> trail.lengthNs() >= maxLagNs / 4)
+            .filter(trail -> trail.lengthNs() >= limitNs / 4)
             .sorted(Comparator.comparingLong(Interval::startNs)).forEach(trail ->
             {
-                final long endNs = trail.extend(0, maxLagNs + Timeouts.TOLERANCE_NS).endNs();
+                final long endNs = trail.extend(0, limitNs + Timeouts.TOLERANCE_NS).endNs();
                 final int last = found.size() - 1;
                 if (last >= 0 && trail.startNs() <= found.get(last).endNs())
                 {

@@ -82,7 +82,7 @@ class MaxLagTest extends SimulatedFixture
         assertTrue(writer.awaitInvalidations(ofMillis(50)), errors::toString);
         assertNull(reader.getIfPresent("key"));
         assertEquals(2, get(a.table("t").put("key", "value")).memberCount());
-        assertEquals(List.of("c out of sync (maxLag exceeded)"), a.health().notices());
+        assertEquals(List.of("c out of sync (too far behind)"), a.health().notices());
         assertTrue(c.health().notices().toString().contains("the node is out of sync"), c.health()::toString);
         nodes.forEach(node -> assertEquals(Hearsay.State.RUNNING, node.state()));
         assertFullSpeed(6);

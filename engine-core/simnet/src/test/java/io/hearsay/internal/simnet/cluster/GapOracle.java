@@ -25,7 +25,7 @@ import static io.hearsay.internal.core.options.ProtocolParameters.GAP_TIMEOUT_NS
  * <li>The messages precede the start position of a stream that is older than the node.</li>
  * <li>The publisher no longer has them, the grace period has passed, and no live peer advertises them.</li>
  * <li>They have been missing for the gap timeout.</li>
- * <li>The publisher has notified the node that it exceeds <code>maxLag</code>.</li>
+ * <li>The publisher has notified the node that it exceeds the lag limit.</li>
  * </ul>
  * The oracle reconstructs the evidence from the received datagrams and the node's clock. In doubtful cases it accepts
  * the gap, because it keeps only recent PullSync packets and cannot know which packets the node rejected.

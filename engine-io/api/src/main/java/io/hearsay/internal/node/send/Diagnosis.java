@@ -68,13 +68,13 @@ public final class Diagnosis
         client.pacing(0, 0);
     }
 
-    /** Returns a gap whose text names the publisher, and <code>maxLag</code> if this node is out of sync. */
+    /** Returns a gap whose text names the publisher, and says whether this node is out of sync. */
     public Gap explainGap(final MessageGap gap)
     {
         final boolean isLagging = gap.cause() == GapCause.LOST && counters.applyAsLong(CounterDescriptor.LAGGING) != 0;
         return gap.nodeId() == 0 && !isLagging ? gap : new ExplainedGap(
             gap.nodeId(), gap.count(), gap.cause(), gap.topics(), gap.describe("member " + describe(gap.nodeId())) +
-            (isLagging ? ". The node has exceeded hearsay.maxLag, so publishers do not wait for it" : ""));
+            (isLagging ? ". The node is out of sync, so publishers do not wait for it" : ""));
     }
 
     String explainPacing(final TopicPacer pacer)
