@@ -132,6 +132,16 @@ public interface TestCluster
     void pause(String name, Duration duration);
 
     /**
+     * Gives a node a new IP address, as a new DHCP lease or a VPN reconnect does. Datagrams to the old address are
+     * lost. A running node announces the new address within a second, and a restarted node keeps it. The node's other
+     * faults remain in effect. The {@linkplain #seedNodes seed list} keeps the old address until it is set again.
+     *
+     * @param name the node name.
+     * @throws IllegalArgumentException if there is no such node.
+     */
+    void changeAddress(String name);
+
+    /**
      * Sets the offset of a node's wall clock from virtual time. A running node sees a clock step, and gets a new node
      * ID if the step exceeds a second. To test a node that starts with a wrong clock, call this method before
      * {@link #join}. Monotonic time and {@link #clock()} are not affected.

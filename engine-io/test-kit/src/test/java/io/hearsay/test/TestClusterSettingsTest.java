@@ -19,6 +19,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -32,6 +33,28 @@ class TestClusterSettingsTest
     private final Map<String, Long> arrivalsMs = new TreeMap<>();
     private TestCluster cluster;
     private int messageCount;
+
+    @Test
+    void shouldKeepConditionsWhenTheAddressChanges()
+    {
+        withTwoNodes(() ->
+        {
+            final String previous = nodes.get("a").member("b").orElseThrow().address();
+            cluster.delay("a", "b", ofMillis(30));
+            cluster.partition("b");
+            cluster.changeAddress("b");
+            cluster.run(ofSeconds(10));
+            assertEquals(1, nodes.get("a").members().size());
+
+            cluster.heal();
+            cluster.run(ofSeconds(5));
+            final String changed = nodes.get("a").member("b").orElseThrow().address();
+            assertNotEquals(previous, changed);
+            restart("b");
+            assertEquals(changed, nodes.get("a").member("b").orElseThrow().address());
+            assertEquals(30, latencyMs("a", "b", 0), JITTER_MS);
+        });
+    }
 
     @Test
     void shouldAddDelayOfPathToGeneralDelay()

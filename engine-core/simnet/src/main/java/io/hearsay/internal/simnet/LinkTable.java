@@ -2,6 +2,7 @@ package io.hearsay.internal.simnet;
 
 import java.util.Arrays;
 
+import org.agrona.collections.Int2IntHashMap;
 import org.agrona.collections.Long2LongHashMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
@@ -20,6 +21,7 @@ final class LinkTable
     private final LongHashSet blocked = new LongHashSet();
     private final Object2IntHashMap<String> groups = new Object2IntHashMap<>(-1);
     private final LongHashSet blockedGroups = new LongHashSet();
+    private final Int2IntHashMap originalAddresses = new Int2IntHashMap(SimulatedAddresses.NONE);
     private int[] groupOf = new int[16];
 
     LinkTable()
@@ -39,10 +41,21 @@ final class LinkTable
         }
     }
 
+    void inherit(final int address, final int previous)
+    {
+        originalAddresses.put(address, original(previous));
+    }
+
+    /** Returns the first address of the host that has an address. The host's settings are stored under it. */
+    int original(final int address)
+    {
+        return originalAddresses.isEmpty() ? address : originalAddresses.getOrDefault(address, address);
+    }
+
     /** Returns the link that is configured for a path, or the default link. */
     SimulatedLink linkOf(final int from, final int to, final SimulatedLink defaultLink)
     {
-        final SimulatedLink override = links.isEmpty() ? null : links.get(pathKey(from, to));
+        final SimulatedLink override = links.isEmpty() ? null : links.get(pathKey(original(from), original(to)));
         return override == null ? defaultLink : override;
     }
 
@@ -98,8 +111,8 @@ final class LinkTable
 
     boolean isBlocked(final int from, final int to)
     {
-        return !blocked.isEmpty() && blocked.contains(pathKey(from, to)) ||
-            !blockedGroups.isEmpty() && blockedGroups.contains(pathKey(groupOf(from), groupOf(to)));
+        return !blocked.isEmpty() && blocked.contains(pathKey(original(from), original(to))) ||
+            !blockedGroups.isEmpty() && blockedGroups.contains(pathKey(groupOf(original(from)), groupOf(original(to))));
     }
 
     private int group(final String name)

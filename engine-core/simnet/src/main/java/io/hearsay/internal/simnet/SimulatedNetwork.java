@@ -111,6 +111,15 @@ public final class SimulatedNetwork
         egress.put(addresses.indexOf(address), new InterfaceQueue(rate));
     }
 
+    /**
+     * Makes a host's links, rate limits and partitions apply to its new address too. They are still configured with the
+     * host's first address.
+     */
+    public void inherit(final String newAddress, final String previousAddress)
+    {
+        links.inherit(addresses.indexOf(newAddress), addresses.indexOf(previousAddress));
+    }
+
     /** Drops all further datagrams from one address to another. Datagrams in flight still arrive. */
     public void block(final String from, final String to)
     {
@@ -303,7 +312,7 @@ public final class SimulatedNetwork
 
     void transmitMulticast(final int from, final byte[] packet)
     {
-        final long sentNs = passInterface(egress.get(from), packet.length);
+        final long sentNs = passInterface(egress.get(links.original(from)), packet.length);
         for (int to = 0; to < transports.length; to++)
         {
             if (to != from && transports[to] != null && transports[to].receivesMulticast(packet.length))
@@ -315,7 +324,7 @@ public final class SimulatedNetwork
 
     void transmit(final int from, final int to, final byte[] packet)
     {
-        route(from, to, packet, passInterface(egress.get(from), packet.length));
+        route(from, to, packet, passInterface(egress.get(links.original(from)), packet.length));
     }
 
     private long passInterface(final InterfaceQueue queue, final int length)
@@ -422,7 +431,7 @@ public final class SimulatedNetwork
 
     private void arrive(final Datagram datagram)
     {
-        final long receivedNs = passInterface(ingress.get(datagram.to()), datagram.packet().length);
+        final long receivedNs = passInterface(ingress.get(links.original(datagram.to())), datagram.packet().length);
         if (receivedNs == InterfaceQueue.DROPPED)
         {
             record(NetworkEvent.QUEUE_FULL, datagram.from(), datagram.to(), datagram.packet());

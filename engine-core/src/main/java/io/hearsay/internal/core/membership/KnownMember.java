@@ -70,6 +70,8 @@ final class KnownMember
 
     /** The time at which a departure was reported. The report may be false, so it does not overrule contact. */
     private long markedLeftNs = CycleClock.NEVER;
+    /** The time at which the record changed its address, for as long as that change is recent. */
+    private long movedNs = CycleClock.NEVER;
     private boolean wasLive;
     private boolean isCurrent;
     private boolean isRecent;
@@ -144,6 +146,7 @@ final class KnownMember
         unreachableCount = 0;
         lastSeenNs = 0;
         markedLeftNs = CycleClock.NEVER;
+        movedNs = CycleClock.NEVER;
         wasLive = false;
         isRecent = false;
         isOnlyRecovered = false;
@@ -323,6 +326,22 @@ final class KnownMember
     void isRecent(final boolean value)
     {
         isRecent = value;
+    }
+
+    /** Returns true if the address in the record has changed recently. */
+    boolean isMoving()
+    {
+        return movedNs != CycleClock.NEVER;
+    }
+
+    long movedNs()
+    {
+        return movedNs;
+    }
+
+    void movedNs(final long value)
+    {
+        movedNs = value;
     }
 
     /** Returns true if every record so far came from the member's old messages, which do not show its liveness. */

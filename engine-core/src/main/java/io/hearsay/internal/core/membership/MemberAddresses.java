@@ -9,7 +9,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
+import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.node.LocalNode;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
@@ -36,6 +39,8 @@ public final class MemberAddresses
     private final MemberRegistry registry;
     private final Predicate<KnownMember> hasLeft;
     private final int limit;
+    /** How long a live member's new address is probed. A member whose old address is dead fails sooner. */
+    private final long moveNs;
     private long rotation;
     private boolean isChanged;
     private boolean isIncomplete;
@@ -51,14 +56,15 @@ public final class MemberAddresses
         final PacketTransport transport,
         final MemberRegistry registry,
         final Predicate<KnownMember> hasLeft,
-        final int maxPeers)
+        final Settings settings)
     {
         this.localNode = localNode;
         this.peers = peers;
         this.transport = transport;
         this.registry = registry;
         this.hasLeft = hasLeft;
-        limit = maxPeers - FREE_ADDRESSES;
+        limit = settings.getInt(EngineOption.MAX_PEERS) - FREE_ADDRESSES;
+        moveNs = 2 * settings.get(EngineOption.PEER_TIMEOUT);
     }
 
     /** Records an event that may change the selection. */
@@ -72,12 +78,17 @@ public final class MemberAddresses
         return isChanged;
     }
 
-    /** Updates whether a member is recent. */
+    /** Updates whether a member is recent, and whether it is moving. */
     void check(final KnownMember member, final long nowNs)
     {
         final boolean isRecent = member.absenceNs(nowNs) < (member.wasLive() ? Members.LISTED_NS : UNCONFIRMED_NS);
         isChanged |= isRecent != member.isRecent();
         member.isRecent(isRecent);
+        if (member.isMoving() && nowNs - member.movedNs() >= moveNs)
+        {
+            member.movedNs(CycleClock.NEVER);
+            isChanged = true;
+        }
     }
 
     /** Moves on to the next remembered addresses, unless the selection already contains all of them. */
@@ -98,7 +109,7 @@ public final class MemberAddresses
         if (registry.all().stream().noneMatch(this::isWanted))
         {
             isIncomplete = false;
-            return new Selection(List.of(), List.of());
+            return new Selection(List.of(), newAddresses());
         }
 
         final Set<String> seeds = new HashSet<>(discovered);
@@ -151,7 +162,9 @@ public final class MemberAddresses
             }
         }
 
-        return new Selection(List.copyOf(expected), remembered(remaining, free - recentCount));
+        final List<String> remembered = new ArrayList<>(remembered(remaining, free - recentCount));
+        remembered.addAll(newAddresses());
+        return new Selection(List.copyOf(expected), remembered);
     }
 
     private boolean isWanted(final KnownMember member)
@@ -169,6 +182,17 @@ public final class MemberAddresses
         final KnownMember self = registry.find(localNode.id());
         final boolean isLocal = self != null && self.address().equals(member.address());
         return !isLocal && !member.address().isEmpty() && !hasLeft.test(member) && !isLiveAtOtherAddress;
+    }
+
+    /**
+     * Returns the new addresses of the members that have just moved. If this node has moved too, it receives no packet
+     * that would reveal them. No response is expected, because a member may remain reachable only at its old address.
+     */
+    private List<String> newAddresses()
+    {
+        return registry.all().stream()
+            .filter(member -> member.isMoving() && member.isLive() && member.id() != localNode.id())
+            .map(KnownMember::address).toList();
     }
 
     private List<String> remembered(final List<KnownMember> members, final int free)

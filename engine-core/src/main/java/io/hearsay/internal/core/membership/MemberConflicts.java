@@ -44,6 +44,11 @@ final class MemberConflicts
     /** Every node hashes claims when it starts, and linking the first generated method of a record takes 25 ms. */
     private record Claim(String attribute, String value)
     {
+        boolean isAddress()
+        {
+            return attribute.equals(MemberEntry.ADDRESS);
+        }
+
         @Override
         public boolean equals(final Object other)
         {
@@ -86,6 +91,18 @@ final class MemberConflicts
         }
     }
 
+    /** Releases a member's previous address, which another node may now use. */
+    void onAddressChanged(final KnownMember member)
+    {
+        if (member.isLive())
+        {
+            claimants.entrySet().removeIf(entry -> entry.getValue() == member && entry.getKey().isAddress());
+            conflicts.entrySet().removeIf(entry ->
+                (entry.getKey() == member || entry.getValue().rival == member) && entry.getValue().claim.isAddress());
+            claim(member, new Claim(MemberEntry.ADDRESS, member.address()), member.address());
+        }
+    }
+
     void onGone(final KnownMember member)
     {
         claimants.values().removeIf(claimant -> claimant == member);
@@ -103,7 +120,7 @@ final class MemberConflicts
             errorHandler.onError(new Warning(Warning.Code.MEMBER_CONFLICT, member.id(),
                 "Two live members have the " + conflict.claim.attribute +
                 " " + conflict.claim.value + ": " + describe(conflict.rival) + " and " + describe(member) + ". " +
-                (conflict.claim.attribute.equals(MemberEntry.ADDRESS) ? REMEDY :
+                (conflict.claim.isAddress() ? REMEDY :
                 "A lookup by name finds only one of them, so give each node a different hearsay.nodeName.")));
         }
     }

@@ -19,8 +19,10 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.publish.Outbox;
 import io.hearsay.internal.core.security.SecurityPolicy;
+import io.hearsay.internal.core.spi.EventLog;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.MemberEntry;
+import org.agrona.ErrorHandler;
 
 /**
  * Decides the states of the cluster members from their records and the verdicts of the failure detector.
@@ -47,6 +49,7 @@ public final class Members
     private static final int TIMEOUTS_TO_DISPROVE_DEPARTURE = 5;
 
     private final CycleClock clock;
+    private final ErrorHandler errorHandler;
     private final Timer announcementTimer;
     private final Timer timer;
     private final LocalNode localNode;
@@ -88,6 +91,7 @@ public final class Members
         final MemberEntry self)
     {
         clock = env.clock();
+        errorHandler = env.errorHandler();
         timer = env.timer(TimerId.MEMBER_CHECK).handler(this::checkMembers);
         announcementTimer = env.timer(TimerId.ANNOUNCEMENT).handler(this::announce).poller(this::pollDescription);
         this.localNode = localNode;
@@ -101,8 +105,7 @@ public final class Members
         rows = new MemberRows(env, registry, peers, security, successors);
         list = new MemberList(env, localNode, store, peers, security, registry, rows, announcer);
         presumed = new PresumedMembers(env, localNode, store.origins(), peers, registry, list);
-        addresses = new MemberAddresses(
-            localNode, peers, transport, registry, list::isReportedLeft, env.settings().getInt(EngineOption.MAX_PEERS));
+        addresses = new MemberAddresses(localNode, peers, transport, registry, list::isReportedLeft, env.settings());
         zones = new MemberZones(localNode, peers);
         unreachable = new UnreachableMembers(clock, localNode, peers, announcer, this::isMissing);
         env.timer(TimerId.MEMBER_EVENTS).handler(this::appendEvents);
@@ -342,6 +345,18 @@ public final class Members
             urgent.add(predecessor);
         }
         successors.onAddressChanged(member, previousAddress);
+        conflicts.onAddressChanged(member);
+        if (previousAddress.isEmpty())
+        {
+            return;
+        }
+        member.movedNs(clock.nowNs());
+        if (member.id() == localNode.id())
+        {
+            peers.discovery().recheckLocalAddresses();
+            EventLog.log(errorHandler,
+                "This node's advertised address has changed from " + previousAddress + " to " + member.address() + ".");
+        }
     }
 
     /** Lists the live peers whose records are overdue, because they receive every broadcast and count in receipts. */

@@ -48,7 +48,8 @@ final class Successors
 
     void onAddressChanged(final KnownMember member, final String previousAddress)
     {
-        if (liveByAddress.remove(previousAddress, member))
+        liveByAddress.remove(previousAddress, member);
+        if (member.isLive())
         {
             liveByAddress.put(member.address(), member);
         }

@@ -164,6 +164,12 @@ public final class DiscoveredAddresses
         }
     }
 
+    /** Probes this node's own addresses ahead of schedule, because another node may have taken them over. */
+    public void recheckLocalAddresses()
+    {
+        probes.addExpiredLocalAddresses(Long.MAX_VALUE);
+    }
+
     /** Returns true if the configured discovery lists this node itself. */
     public boolean isSeed()
     {

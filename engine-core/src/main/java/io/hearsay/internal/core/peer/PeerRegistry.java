@@ -135,9 +135,17 @@ final class PeerRegistry
 
     void onVerified(final Peer peer, final int address)
     {
+        final boolean wasVerified = peer.isVerified();
         verify(peer, address);
         if (peer.address() == address)
         {
+            return;
+        }
+
+        final Peer displaced = addresses.peer(address);
+        if (wasVerified && displaced != null && detector.isLive(displaced))
+        {
+            exchangeAddresses(peer, displaced);
             return;
         }
 
@@ -149,6 +157,26 @@ final class PeerRegistry
         peer.moveTo(address);
         addresses.add(peer);
         addresses.addCandidate(address);
+        counters.increment(CounterDescriptor.PEERS_MOVED);
+    }
+
+    /**
+     * Moves a peer to the address of another live peer. Unlike a restart, this is no evidence that the displaced peer
+     * has ended, so it gets the vacated address until it responds somewhere or times out.
+     */
+    private void exchangeAddresses(final Peer peer, final Peer displaced)
+    {
+        final int vacated = peer.address();
+        // A late ACK would undo the exchange.
+        openProbes.removeAll(vacated);
+        openProbes.removeAll(displaced.address());
+        addresses.remove(peer);
+        addresses.remove(displaced);
+        peer.moveTo(displaced.address());
+        displaced.moveTo(vacated);
+        addresses.add(peer);
+        addresses.add(displaced);
+        addresses.addCandidate(vacated);
         counters.increment(CounterDescriptor.PEERS_MOVED);
     }
 
@@ -174,6 +202,7 @@ final class PeerRegistry
         if (peer != null && addresses.isDiscovered(address) && addresses.peer(address) == null)
         {
             addresses.aliases.put(address, peer);
+            addresses.unackedProbes(address, 0);
             addresses.removeCandidate(address);
         }
     }

@@ -116,17 +116,23 @@ final class ProbeSchedule
         return nowNs - peer.verificationNs() >= probeIntervalNs / 2 || peer.verificationNs() == 0;
     }
 
-    /** Returns the next address to probe, or {@link PacketTransport#NULL_ADDRESS} if no probe is due. */
-    int next(final long nowNs)
+    /** Schedules a probe for each of this node's own addresses whose mark expires before a time. */
+    void addExpiredLocalAddresses(final long timeNs)
     {
-        for (int address = localAddresses.pollExpired(nowNs);
+        for (int address = localAddresses.pollExpired(timeNs);
             address != PacketTransport.NULL_ADDRESS;
-            address = localAddresses.pollExpired(nowNs))
+            address = localAddresses.pollExpired(timeNs))
         {
             // This address belonged to this node when it was last checked. Probe it again in case another node has
             // taken it over. No other node is expected there, so the address does not become a candidate.
             add(address, true);
         }
+    }
+
+    /** Returns the next address to probe, or {@link PacketTransport#NULL_ADDRESS} if no probe is due. */
+    int next(final long nowNs)
+    {
+        addExpiredLocalAddresses(nowNs);
 
         if (nowNs - secondStartNs >= SECOND_NS)
         {
@@ -201,6 +207,12 @@ final class ProbeSchedule
             if (addresses.unackedProbes(address) == MAX_TIMEOUTS)
             {
                 addresses.removeCandidate(address);
+                final Peer aliased = addresses.aliases.get(address);
+                if (aliased != null && detector.isLive(aliased))
+                {
+                    // The peer no longer has this address. With certificates, its successor there needs a handshake.
+                    addresses.aliases.remove(address);
+                }
             }
             else
             {

@@ -15,7 +15,7 @@ import io.hearsay.internal.shm.HeartbeatMonitor;
 
 /**
  * Runs an engine's {@link FileTasks}, and periodically checks for an agent that is not run, deleted engine files,
- * stalled address lookups and new network interfaces. It has a separate thread, because the engine thread must not
+ * stalled address lookups and a changed local address. It has a separate thread, because the engine thread must not
  * allocate or wait for the file system.
  */
 final class EngineMonitor implements Service
@@ -87,10 +87,13 @@ final class EngineMonitor implements Service
             if (checkDelayNs() == 0)
             {
                 checkDeadlineNs = host.nanoTime() + INTERVAL_NS;
-                checkAgent();
-                checkDirectory();
-                discovery.reportStalledLookups();
-                member.recheckLoopbackAddress();
+                member.recheckAddress();
+                if (host == Host.REAL) // The other checks concern real files and threads.
+                {
+                    checkAgent();
+                    checkDirectory();
+                    discovery.reportStalledLookups();
+                }
             }
             return work;
         }
@@ -100,11 +103,9 @@ final class EngineMonitor implements Service
         }
     }
 
-    /** The checks concern real files, threads and network interfaces, so simulations omit them. */
     private long checkDelayNs()
     {
-        return host != Host.REAL || discovery.isClosed() ?
-            Long.MAX_VALUE : Math.max(0, checkDeadlineNs - host.nanoTime());
+        return discovery.isClosed() ? Long.MAX_VALUE : Math.max(0, checkDeadlineNs - host.nanoTime());
     }
 
     @Override

@@ -49,7 +49,10 @@ final class JdbcDiscovery implements AddressSource
     private final String cluster;
     private final long nodeId;
     private final Supplier<String> localAddress;
-    private long registeredS = Long.MAX_VALUE;
+    /** The address in this node's row, or null before the first registration. */
+    private String registeredAddress;
+    /** The time since which this node has registered that address. */
+    private long registeredS;
     /** The time of the previous lookup, or 0 if it failed. */
     private long previousS;
     private String user = "<user>";
@@ -164,11 +167,15 @@ final class JdbcDiscovery implements AddressSource
         {
             user = connection.getMetaData().getUserName();
         }
+        if (!address.equals(registeredAddress))
+        {
+            registeredAddress = address;
+            registeredS = nowS;
+        }
         if (update(connection, UPDATE, address, nowS, cluster, nodeId) == 0)
         {
             // MySQL may not count an unchanged row. Deleting also reveals a missing permission at the first start.
             update(connection, DELETE, cluster, nodeId);
-            registeredS = Math.min(registeredS, nowS);
             update(connection, INSERT, address, nowS, cluster, nodeId);
         }
         return execute(connection, SELECT, this::readRows, cluster);
@@ -217,7 +224,7 @@ final class JdbcDiscovery implements AddressSource
     {
         try
         {
-            if (registeredS != Long.MAX_VALUE)
+            if (registeredAddress != null)
             {
                 withConnection(connection -> update(connection, DELETE, cluster, nodeId));
             }

@@ -41,9 +41,10 @@ final class LocalMember
         isNamedByAddress = entry.get(MemberEntry.NAME).isEmpty();
     }
 
-    /** Returns the address that this node currently advertises. */
+    /** Selects the address to advertise again, and returns it. */
     synchronized String address()
     {
+        recheckAddress();
         return discovered == null ? port.advertisedAddress().apply(List.of()) : entry.get(MemberEntry.ADDRESS);
     }
 
@@ -78,13 +79,10 @@ final class LocalMember
         }
     }
 
-    /**
-     * Selects the address to advertise to peers again, if the current choice is a loopback address. A network interface
-     * may have come up since that choice was made.
-     */
-    synchronized void recheckLoopbackAddress()
+    /** Selects the address to advertise again, because the machine's addresses and routes can change at any time. */
+    synchronized void recheckAddress()
     {
-        if (isLoopback(entry.get(MemberEntry.ADDRESS)))
+        if (discovered != null)
         {
             updateAddress();
         }
@@ -106,10 +104,12 @@ final class LocalMember
 
     private String selectAddress()
     {
+        // The transport depends on this selection to notice a change, even if another address is advertised.
+        final String local = port.advertisedAddress().apply(discovered.seeds());
         final List<String> advertised = discovered.advertised();
         if (advertised.isEmpty())
         {
-            return port.advertisedAddress().apply(discovered.seeds());
+            return local;
         }
 
         final List<String> external = advertised.stream().filter(address -> !isLoopback(address)).toList();

@@ -146,12 +146,16 @@ class DiscoveryResultsTest
     {
         start(source);
         routedAddress = "192.168.0.5:7400";
-        member.recheckLoopbackAddress();
+        member.recheckAddress();
         assertEquals(routedAddress, entry.get(MemberEntry.ADDRESS));
 
         routedAddress = "10.0.0.5:7400";
         source.addresses = List.of(A);
         advance(SourcePoller.RETRY_INTERVAL_NS);
+        assertEquals(routedAddress, entry.get(MemberEntry.ADDRESS));
+
+        routedAddress = "10.0.0.6:7400";
+        assertEquals(routedAddress, member.address(), "JDBC discovery must not register an outdated address");
         assertEquals(routedAddress, entry.get(MemberEntry.ADDRESS));
     }
 

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * default route, followed by the address of any active interface.
  * <p>
  * Loopback is the last resort, even if all seeds are on this machine, because a remote node that joins later could not
- * reach a loopback address. Not thread-safe.
+ * reach a loopback address. A node that has had another address never returns to loopback. Not thread-safe.
  */
 public final class AdvertisedAddress
 {
@@ -37,26 +37,31 @@ public final class AdvertisedAddress
     private final InetSocketAddress bound;
     private final Function<InetSocketAddress, InetAddress> routes;
     private final Supplier<List<InetAddress>> interfaces;
+    private final Runnable changeListener;
     private InetAddress selected;
+    private boolean isSelectedForSeed;
 
     /**
      * Creates an object that chooses the address that this node advertises to peers.
      *
      * @param bound the IP address and port to which this node's socket is bound.
+     * @param changeListener is called when an address replaces an earlier selection.
      */
-    public AdvertisedAddress(final String bound)
+    public AdvertisedAddress(final String bound, final Runnable changeListener)
     {
-        this(bound, AdvertisedAddress::sourceAddress, AdvertisedAddress::interfaceAddresses);
+        this(bound, AdvertisedAddress::sourceAddress, AdvertisedAddress::interfaceAddresses, changeListener);
     }
 
     AdvertisedAddress(
         final String bound,
         final Function<InetSocketAddress, InetAddress> routes,
-        final Supplier<List<InetAddress>> interfaces)
+        final Supplier<List<InetAddress>> interfaces,
+        final Runnable changeListener)
     {
         this.bound = AddressLiteral.parse(bound, 1);
         this.routes = routes;
         this.interfaces = interfaces;
+        this.changeListener = changeListener;
     }
 
     /**
@@ -76,8 +81,8 @@ public final class AdvertisedAddress
     }
 
     /**
-     * Selects the local address that this node advertises to peers. If several addresses are equally suitable, prefers
-     * the address that the previous call returned.
+     * Selects the local address that this node advertises to peers. An address that has led to a seed is preferred for
+     * as long as it is suitable. While the machine has no usable address, the previous selection remains.
      */
     public String select(final List<String> seeds)
     {
@@ -86,21 +91,32 @@ public final class AdvertisedAddress
             return AddressLiteral.format(bound);
         }
 
-        List<InetAddress> candidates = sourceAddresses(seeds);
-        if (candidates.isEmpty())
+        final List<InetAddress> toSeeds = sourceAddresses(seeds);
+        final List<InetAddress> candidates = toSeeds.isEmpty() ? otherAddresses() : toSeeds;
+        // Any other selection may be a substitute from an outage, such as the address of a container bridge.
+        final boolean isKept = isSelectedForSeed && candidates.contains(selected);
+        if (!isKept && !candidates.isEmpty())
         {
-            candidates = Stream.concat(sourceAddresses(DEFAULT_ROUTE).stream(), interfaces.get().stream())
-                .filter(address -> isUsable(address) && !address.isLinkLocalAddress())
-                .toList();
+            final InetAddress previous = selected;
+            selected = candidates.get(0);
+            isSelectedForSeed = !toSeeds.isEmpty();
+            if (previous != null && !previous.equals(selected))
+            {
+                changeListener.run();
+            }
         }
-        if (!candidates.contains(selected))
-        {
-            selected = candidates.isEmpty() ? null : candidates.get(0);
-        }
-        // Fall back to 127.0.0.1 if no usable address was found. This works even if the socket is bound to [::],
+
+        // Use 127.0.0.1 until the machine has a usable address. This works even if the socket is bound to [::],
         // because that socket also accepts IPv4.
         return selected == null ?
             "127.0.0.1:" + bound.getPort() : AddressLiteral.format(new InetSocketAddress(selected, bound.getPort()));
+    }
+
+    private List<InetAddress> otherAddresses()
+    {
+        return Stream.concat(sourceAddresses(DEFAULT_ROUTE).stream(), interfaces.get().stream())
+            .filter(address -> isUsable(address) && !address.isLinkLocalAddress())
+            .toList();
     }
 
     private List<InetAddress> sourceAddresses(final List<String> targets)

@@ -3,7 +3,9 @@ package io.hearsay.internal.net;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.net.InetAddress;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Test;
@@ -45,6 +47,39 @@ class AdvertisedAddressTest
         assertEquals("10.0.0.5:7400", selector.select(List.of()));
     }
 
+    @Test
+    void shouldKeepAddressDuringOutageAndThenFollowTheNewAddress()
+    {
+        final List<InetAddress> addresses = new ArrayList<>(List.of(parse("10.0.0.5")));
+        final AtomicInteger changeCount = new AtomicInteger();
+        final AdvertisedAddress selector = new AdvertisedAddress(
+            "0.0.0.0:7400", target -> addresses.stream().findFirst().orElse(null), () -> addresses,
+            changeCount::incrementAndGet);
+        final List<String> seeds = List.of("10.0.0.6:1");
+        assertEquals("10.0.0.5:7400", selector.select(seeds));
+
+        addresses.clear();
+        assertEquals("10.0.0.5:7400", selector.select(seeds));
+        assertEquals(0, changeCount.get());
+
+        addresses.add(parse("10.0.0.7"));
+        assertEquals("10.0.0.7:7400", selector.select(seeds));
+        assertEquals("10.0.0.7:7400", selector.select(seeds));
+        assertEquals(1, changeCount.get());
+    }
+
+    @Test
+    void shouldLeaveContainerBridgeWhenTheNetworkReturns()
+    {
+        final List<InetAddress> addresses = new ArrayList<>(List.of(parse("172.17.0.1")));
+        final AdvertisedAddress selector =
+            new AdvertisedAddress("0.0.0.0:7400", target -> null, () -> addresses, () -> {});
+        assertEquals("172.17.0.1:7400", selector.select(List.of()));
+
+        addresses.add(0, parse("10.0.0.7"));
+        assertEquals("10.0.0.7:7400", selector.select(List.of()));
+    }
+
     /** Models a machine on which every interface is connected to a /8 network. */
     private static AdvertisedAddress selector(final String bound, final String interfaces, final String defaultRoute)
     {
@@ -55,7 +90,8 @@ class AdvertisedAddressTest
             target -> addresses.stream()
                 .filter(address -> address.getAddress()[0] == target.getAddress().getAddress()[0])
                 .findFirst().orElse(defaultRoute == null ? null : parse(defaultRoute)),
-            () -> addresses);
+            () -> addresses,
+            () -> {});
     }
 
     private static InetAddress parse(final String host)

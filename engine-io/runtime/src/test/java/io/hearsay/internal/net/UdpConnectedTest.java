@@ -21,6 +21,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.hearsay.internal.core.spi.PacketTransport.MULTICAST;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -42,6 +43,28 @@ class UdpConnectedTest
     {
         CloseHelper.closeAll(peers);
         assertEquals(List.of(), net.errors);
+    }
+
+    @Test
+    void shouldReplaceChannelsWhenTheLocalAddressChanges() throws IOException
+    {
+        try (UdpTransport transport = net.bind(NetFixture.V4))
+        {
+            transport.join("239.255.77.8:7401", "lo", 0);
+            final DatagramChannel peer = openPeer(NetFixture.V4);
+            final int handle = transport.resolve(NetFixture.addressOf(peer));
+            net.connect(transport, peer);
+            assertEquals(8, transport.send(MULTICAST, packet, 0, 8));
+
+            transport.onLocalAddressChanged();
+            transport.poll(NetFixture.IGNORE, 1);
+
+            assertEquals(0, transport.connectedCount());
+            assertEquals(8, transport.send(MULTICAST, packet, 0, 8));
+            transport.flush();
+            net.connect(transport, peer);
+            assertTrue(transport.isConnected(handle));
+        }
     }
 
     @ParameterizedTest

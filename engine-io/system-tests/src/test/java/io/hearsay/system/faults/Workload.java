@@ -157,6 +157,7 @@ final class Workload
         {
             case "probe" -> probe.execute(List.of(words).subList(1, words.length));
             case "address" -> GossipEngine.of(hearsay).localAddress();
+            case "addresses" -> hearsay.members().stream().map(member -> member.address()).sorted().toList();
             case "members" -> hearsay.members().size();
             case "unfinished" -> unfinished.get();
             case "queued" -> tasks.size();

@@ -291,7 +291,14 @@ final class Application
 
     boolean hasMoved()
     {
-        return !host.address().equals(host.transport().address());
+        return node.addresses.size() > 1;
+    }
+
+    /** Returns true if this running process has a record with the address at which another process receives. */
+    boolean hasCurrentAddressOf(final Application other)
+    {
+        return ((EmbeddedEngine)GossipEngine.of(hearsay)).allMembers().stream().anyMatch(member ->
+            other.node.hasNodeId(member.nodeId()) && member.address().equals(other.host.transport().address()));
     }
 
     /** Returns true if this process has learned the address of another one, directly or from its member entry. */

@@ -298,6 +298,12 @@ final class Cluster implements AutoCloseable
         return relaunch(slot, simulation.newAddress());
     }
 
+    /** Starts a new process at a new address, which can find other members only through its journal. */
+    void replaceWithoutSeed(final int slot)
+    {
+        slots.set(slot, launch(slot, simulation.newAddress(), null));
+    }
+
     /** Starts a process in a new slot. */
     Application scaleUp()
     {
@@ -308,6 +314,13 @@ final class Cluster implements AutoCloseable
     Application scaleUp(final Application seed)
     {
         slots.add(launch(size(), simulation.newAddress(), seed));
+        return node(size() - 1);
+    }
+
+    /** Starts a process in a new slot at an address that another process has used. */
+    Application scaleUpAt(final String address, final Application seed)
+    {
+        slots.add(launch(size(), address, seed));
         return node(size() - 1);
     }
 
@@ -362,6 +375,25 @@ final class Cluster implements AutoCloseable
         inject(Fault.Kind.NEW_ADDRESS, slot, "changes its address", ADDRESS_VALIDATION);
         node(slot).host().transport().move(simulation.newAddress());
         network.attach(node(slot).host().transport().address(), node(slot).node());
+    }
+
+    /** Gives the machine of a running node a new address, which the node announces. */
+    void changeAddress(final int slot)
+    {
+        changeAddress(slot, simulation.newAddress());
+    }
+
+    void changeAddress(final int slot, final String address)
+    {
+        inject(Fault.Kind.NEW_ADDRESS, slot, "gets the address " + address, ADDRESS_VALIDATION);
+        node(slot).host().changeAddress(address);
+        network.attach(address, node(slot).node());
+    }
+
+    /** Returns true if a fault that has a duration is in effect. */
+    boolean hasFault()
+    {
+        return nowNs() < faultsEndNs;
     }
 
     void pause(final int slot, final Duration duration)
@@ -604,7 +636,7 @@ final class Cluster implements AutoCloseable
     {
         final boolean startedTogether = Math.max(
             history.nodes.indexOf(process.node()), history.nodes.indexOf(other.node())) < initialSize;
-        return hasAsSeed(process, other) ||
+        return hasAsSeed(process, other) || other.hasMoved() && process.hasCurrentAddressOf(other) ||
             !other.hasMoved() &&
             (startedTogether || !process.node().presenceOf(other.node()).isEmpty() && process.hasAddressOf(other));
     }

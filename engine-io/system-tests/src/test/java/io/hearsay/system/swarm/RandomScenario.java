@@ -33,6 +33,7 @@ final class RandomScenario
     /** Chooses how the cluster is used, without changing the faults that the seed selects. */
     private final Dice usage;
     private final Dice forgery;
+    private final Dice moves;
     private final List<PollingSubscriber> subscribers = new ArrayList<>();
     private final long seed;
     private Certificates certificates;
@@ -45,6 +46,7 @@ final class RandomScenario
         dice = new Dice(~seed);
         usage = new Dice(seed * 37);
         forgery = new Dice(seed * 41);
+        moves = new Dice(seed * 43);
     }
 
     void run(final int size)
@@ -241,14 +243,26 @@ final class RandomScenario
     }
 
     /**
-     * Changes a node's address, unless another running node has already changed its address. Both nodes would keep
-     * advertising their old addresses and could not find each other.
+     * Changes the address of a node or of several nodes. Two nodes that each have an outdated address for the other
+     * need a common member, so they move only while no other fault can take that member away.
      */
     private void move(final int slot)
     {
-        if (cluster.running().stream().noneMatch(Application::hasMoved))
+        final List<Application> running = cluster.running();
+        final Application node = cluster.node(slot);
+        if (running.size() > 2 && !cluster.hasFault() && moves.chance(0.5) &&
+            running.stream().allMatch(each -> running.stream().allMatch(each::hasCurrentAddressOf)))
         {
-            cluster.move(slot);
+            IntStream.range(0, cluster.size())
+                .filter(other -> other != slot && cluster.node(other).node().isRunning() && moves.chance(0.7))
+                .forEach(cluster::changeAddress);
+            cluster.run(Duration.ofSeconds(5));
+        }
+        else if (running.stream().allMatch(other -> other == node || !other.hasMoved() ||
+            node.hasCurrentAddressOf(other)))
+        {
+            final IntConsumer change = moves.chance(0.3) ? cluster::move : cluster::changeAddress;
+            change.accept(slot);
         }
     }
 

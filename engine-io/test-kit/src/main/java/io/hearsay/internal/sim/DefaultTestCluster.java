@@ -36,6 +36,7 @@ public final class DefaultTestCluster implements TestCluster
     private final Simulation simulation;
     private final Map<String, SimulatedHost> hosts = new LinkedHashMap<>();
     private final Map<String, String> addresses = new HashMap<>();
+    private final Map<String, String> changedAddresses = new HashMap<>();
     private final Map<String, Long> skewsUs = new HashMap<>();
     private final Set<String> configuredNames = new TreeSet<>();
     private final List<String> islands = new ArrayList<>(List.of(SimulatedNetwork.OTHERS));
@@ -111,7 +112,7 @@ public final class DefaultTestCluster implements TestCluster
         }
 
         hosts.remove(name);
-        final SimulatedHost host = simulation.newHost(name, address(name), seedAddresses.get(), Map.of());
+        final SimulatedHost host = simulation.newHost(name, currentAddress(name), seedAddresses.get(), Map.of());
         host.clock().skewUs(skewsUs.getOrDefault(name, 0L));
         hosts.put(name, host);
         return host.call(application);
@@ -120,7 +121,7 @@ public final class DefaultTestCluster implements TestCluster
     @Override
     public void seedNodes(final String... names)
     {
-        final String list = Stream.of(names).map(this::address).collect(Collectors.joining(","));
+        final String list = Stream.of(names).map(this::currentAddress).collect(Collectors.joining(","));
         seedAddresses = () -> list;
     }
 
@@ -134,6 +135,16 @@ public final class DefaultTestCluster implements TestCluster
     public void pause(final String name, final Duration duration)
     {
         host(name).suspend(requireDuration("pause", duration));
+    }
+
+    @Override
+    public void changeAddress(final String name)
+    {
+        final SimulatedHost host = host(name);
+        final String newAddress = simulation.newAddress();
+        network.inherit(newAddress, address(name));
+        changedAddresses.put(name, newAddress);
+        host.changeAddress(newAddress);
     }
 
     @Override
@@ -189,7 +200,8 @@ public final class DefaultTestCluster implements TestCluster
     {
         require(names.length > 0, "A partition needs at least one node name. To end all partitions, call heal().");
         final String island = "island-" + islands.size();
-        network.group(island, Stream.of(names).map(name -> host(name).address()).toList());
+        Stream.of(names).forEach(this::host);
+        network.group(island, Stream.of(names).map(this::address).toList());
         islands.forEach(other -> network.separate(island, other));
         islands.add(island);
     }
@@ -221,6 +233,12 @@ public final class DefaultTestCluster implements TestCluster
     }
 
     /** Returns the address of a node, which it keeps across restarts. */
+    private String currentAddress(final String name)
+    {
+        return changedAddresses.getOrDefault(name, address(name));
+    }
+
+    /** Returns the first address of a node, which identifies the node in the network's settings. */
     private String address(final String name)
     {
         return addresses.computeIfAbsent(Objects.requireNonNull(name, "name"), ignore -> simulation.newAddress());

@@ -74,7 +74,7 @@ public final class SimulatedHost implements Host
     /** Interrupts each thread that is blocked in a system call, in the order in which they blocked. */
     private final List<Runnable> blockedCalls = new ArrayList<>();
     private final Timer inputCheck = new InputCheck();
-    private final String address;
+    private String address;
     private SimulatedTransport transport;
     /** The thread that most recently started or resumed a duty cycle. */
     private DutyCycle currentThread;
@@ -124,6 +124,16 @@ public final class SimulatedHost implements Host
     public String address()
     {
         return address;
+    }
+
+    /** Replaces the machine's address with an unused address, as a new DHCP lease does. */
+    public void changeAddress(final String newAddress)
+    {
+        address = newAddress;
+        if (isBound())
+        {
+            transport.move(newAddress);
+        }
     }
 
     /** Returns this host's clocks. */

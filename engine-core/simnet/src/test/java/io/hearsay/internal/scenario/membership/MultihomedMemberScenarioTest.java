@@ -59,6 +59,8 @@ class MultihomedMemberScenarioTest
     {
         seed.agent().describe(TestMembers.entry("node-0", "172.16.0.1:7400"));
         cluster.run(SECOND_NS);
+        assertEquals(1, node.agent().state().peers.candidateCount());
+        cluster.run(12 * SECOND_NS); // A changed address is probed for two peer timeouts.
 
         assertEquals(1, SecondAddress.listedPeers(node));
     }
