@@ -23,14 +23,14 @@ groups:
           summary: "{{ $labels.instance }} reaches only {{ $value }} of the running nodes, including itself."
           description: "Run 'hearsay members' and check the network, discovery and the cluster key."
 
-      - alert: HearsayNodeAlone
+      - alert: HearsaySilentSeeds
         expr: hearsay_silent_seeds > 0
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: "The node on {{ $labels.instance }} has not reached any member."
-          description: "Its status page names the silent addresses. Check that they are running and that UDP is allowed."
+          summary: "The node on {{ $labels.instance }} reaches no member at {{ $value }} discovery addresses."
+          description: "Its status page names the addresses. Check that UDP is allowed, or remove them from discovery."
 
       - alert: HearsayMemberFailed
         expr: |

@@ -9,7 +9,10 @@ public enum ClearCause
     /** The node has lost messages, which may have been invalidations. */
     GAP,
 
-    /** A member seems to have failed. It may have changed the source without being able to send an invalidation. */
+    /**
+     * A member seems to have failed, or an address that discovery lists has never responded. A node there may have
+     * changed the source without being able to send an invalidation.
+     */
     MEMBER_FAILURE,
 
     /** The node has reached a member that was already publishing while the node was caching. */

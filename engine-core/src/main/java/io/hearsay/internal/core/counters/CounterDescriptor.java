@@ -214,8 +214,8 @@ public enum CounterDescriptor
         "State of the node that owns the engine: 1 syncing, 2 running, 3 degraded, 4 closed, 5 failed, or 0 for none."),
     SYNCED(GAUGE, 254, "synced", "boolean", "1 once the engine has finished its initial sync, otherwise 0."),
     SILENT_SEEDS(GAUGE, 252, "silent-seeds", "addresses",
-        "Discovery addresses that have not responded, while the node has never had contact with a member. A " +
-        "discovery source that has no result counts as one."),
+        "Addresses that discovery has listed for 30 s without a member. Until the node's first contact with a " +
+        "member, they count immediately, and a discovery source that has no result counts as one."),
     EXCLUSION_CAUSE(GAUGE, 253, "exclusion-cause", "code",
         "Why the node is excluded from its cluster: 1 key mismatch, 2 clock skew, 3 clock step, 4 key file, or 0."),
     JOURNAL_DAMAGED(163, "journal-damaged", "records", "Corrupt or truncated journal records and files found."),
@@ -247,6 +247,8 @@ public enum CounterDescriptor
         "Largest UDP payload known to reach the peer without IP fragmentation."),
     PEER_MULTICAST_REACHABLE(PEER, GAUGE, 215, "multicast-reachable", "boolean",
         "1 if the peer receives this node's multicast datagrams, otherwise 0."),
+    PEER_SILENT_SEED(PEER, GAUGE, 224, "silent-seed", "boolean",
+        "1 if discovery has listed the address for 30 s without a member, otherwise 0."),
 
     ORIGIN_CONTIGUOUS(ORIGIN, GAUGE, 301, "contiguous", "sequence",
         "Sequence number up to which no message from the origin is missing."),

@@ -54,6 +54,7 @@ public final class AddressBook
     private final ErrorHandler errorHandler;
     private final PacketTransport transport;
     private final Members members;
+    private final SilentSeeds silentSeeds;
     private final long rotationIntervalNs;
     private final AtomicReference<String[]> discovered = new AtomicReference<>();
     /** The latest address list from discovery, or null if discovery has not returned a list yet. */
@@ -85,6 +86,7 @@ public final class AddressBook
         errorHandler = env.errorHandler();
         this.members = members;
         this.transport = transport;
+        silentSeeds = new SilentSeeds(env, peers);
         rotationIntervalNs = PROBES_PER_ROTATION * env.settings().get(EngineOption.PROBE_INTERVAL);
     }
 
@@ -114,6 +116,11 @@ public final class AddressBook
     public int addressOf(final long memberId)
     {
         return handleByMemberAddress.getValue(members.entryOf(memberId).get(MemberEntry.ADDRESS));
+    }
+
+    public SilentSeeds silentSeeds()
+    {
+        return silentSeeds;
     }
 
     private void pollInput()
@@ -184,6 +191,7 @@ public final class AddressBook
         rejectedCount = 0;
         handleByMemberAddress.clear();
         final Set<String> advertised = new HashSet<>(selection.expected());
+        final Set<String> vacated = members.vacatedAddresses();
         for (int i = 0; i < count; i++)
         {
             final int index = i < count - start ? start + i : start + i - count;
@@ -208,6 +216,7 @@ public final class AddressBook
             if (index < configuredCount)
             {
                 peers.discovery().markConfigured(address);
+                silentSeeds.onListed(address, members.isLiveAt(raw), vacated.contains(raw));
             }
             if (advertised.contains(raw))
             {
@@ -215,6 +224,7 @@ public final class AddressBook
             }
         }
 
+        silentSeeds.onListApplied();
         selection.remembered().forEach(this::remember);
         formerAddresses.forEach(this::remember);
         return changes + peers.discovery().endUpdate(isConclusive);

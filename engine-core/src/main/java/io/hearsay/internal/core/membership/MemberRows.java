@@ -79,7 +79,9 @@ final class MemberRows
     /** Makes a member's row show its state, or frees the row if the member is no longer of interest. */
     void write(final KnownMember member)
     {
-        if (!member.isRegistered() || member.absenceNs(clock.nowNs()) >= Members.LISTED_NS ||
+        // A node that is cut off keeps reporting the members that it has lost.
+        final boolean isCutOffFrom = peers.livePeerCount() == 0 && member.wasLive() && member.state() == State.FAILED;
+        if (!member.isRegistered() || member.absenceNs(clock.nowNs()) >= Members.LISTED_NS && !isCutOffFrom ||
             !member.isCurrent() && successors.isReplaced(member))
         {
             free(member);

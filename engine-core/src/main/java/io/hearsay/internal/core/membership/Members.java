@@ -2,9 +2,13 @@ package io.hearsay.internal.core.membership;
 
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BinaryOperator;
 
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
@@ -603,6 +607,23 @@ public final class Members
     public boolean hasLeft(final long id)
     {
         return list.hasLeft(id);
+    }
+
+    /** Returns true if a live member, which may be this node, advertises an address. */
+    public boolean isLiveAt(final String address)
+    {
+        return successors.liveAt(address) != null;
+    }
+
+    /** Returns the addresses whose last member has left, or is absent after clients have received events about it. */
+    public Set<String> vacatedAddresses()
+    {
+        final Map<String, KnownMember> lastByAddress = new HashMap<>();
+        final BinaryOperator<KnownMember> later = BinaryOperator.maxBy(Comparator.comparingLong(KnownMember::aliveNs));
+        registry.all().stream().filter(member -> !member.isLive())
+            .forEach(member -> lastByAddress.merge(member.address(), member, later));
+        lastByAddress.values().removeIf(member -> !member.wasLive() && !member.isListed() && !hasLeft(member.id()));
+        return lastByAddress.keySet();
     }
 
     /** Returns true if other nodes consider a member live that this node has had no contact with. */

@@ -16,7 +16,7 @@ import io.hearsay.internal.core.table.TableReplica;
 import org.agrona.ErrorHandler;
 
 /**
- * Decides whether this node is alone or excluded, and publishes both in gauges.
+ * Decides whether this node is alone or excluded, and publishes both in the engine file.
  * <ul>
  * <li>A node is <em>alone</em> until it has had contact with a member, unless discovery lists no other node.</li>
  * <li>A starting node that is alone is <em>excluded</em> while it keeps rejecting the packets from a discovery address
@@ -95,7 +95,7 @@ public final class Isolation
     {
         timer.armDeferrable(INTERVAL_NS);
         final boolean isAlone = !peers.hasHadContact() && peers.expectsOtherNodes();
-        counters.set(EngineField.SILENT_SEEDS, isAlone ? Math.max(1, peers.discovery().silentSeedCount()) : 0);
+        counters.set(EngineField.ALONE, isAlone ? 1 : 0);
         if (isAlone && warningNs != CycleClock.NEVER && !peers.discovery().hasConfiguredAddress())
         {
             warningNs = clock.nowNs() + FIRST_CONTACT_NS; // Discovery reports its own failures.

@@ -6,6 +6,7 @@ import java.util.function.LongFunction;
 import io.hearsay.internal.core.congestion.RttEstimator;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.LimitCause;
 import io.hearsay.internal.core.counters.TopicTable;
 import io.hearsay.internal.core.env.CycleClock;
@@ -24,7 +25,10 @@ import org.agrona.ErrorHandler;
  * the member's {@code limiting-time} metric. A wait that lasts for seconds is a <em>limit</em>, whose member, topic and
  * cause are logged and shown in the counters.
  * <p>
- * The member and the topic are each elected by the majority vote of Boyer and Moore, weighted by time and by length.
+ * The monitor also names the <em>awaited</em> member, for which receipts have waited for a second. That needs no limit,
+ * because a light load fits into the windows of a member that acknowledges late.
+ * <p>
+ * The members and the topic are each elected by the majority vote of Boyer and Moore, weighted by time and by length.
  */
 public final class SlowMemberMonitor
 {
@@ -38,6 +42,15 @@ public final class SlowMemberMonitor
 
     /** The longest duty cycle that is counted in full. A longer cycle is a pause of this node. */
     private static final long MAX_CYCLE_NS = 20 * CycleClock.MS_NS;
+
+    /** A message of this age delays its receipt by about a second, including its time in the client. */
+    private static final long SLOW_RECEIPT_NS = 900 * CycleClock.MS_NS;
+
+    /** After a pause of this node, old messages are acknowledged before any member has gained this lead. */
+    private static final long MIN_AWAITED_LEAD_NS = 100 * CycleClock.MS_NS;
+
+    /** The time for which a member remains named, which bridges the breaks of an intermittent fault. */
+    private static final long AWAITED_NOTICE_NS = 10_000 * CycleClock.MS_NS;
 
     private final CycleClock clock;
     private final Timer timer;
@@ -65,6 +78,11 @@ public final class SlowMemberMonitor
     private LimitCause reportedCause = LimitCause.NONE;
     private long reportedMemberId;
     private long reportedNs;
+
+    private Peer awaited;
+    private long awaitedLeadNs;
+    private long watermarkNs;
+    private long awaitedNoticeEndNs = CycleClock.NEVER;
 
     public SlowMemberMonitor(final Env env, final LocalNode localNode, final PeerTable peers)
     {
@@ -122,8 +140,44 @@ public final class SlowMemberMonitor
         }
     }
 
+    /** Attributes the time since the previous update of the watermark to a member, if receipts are overdue. */
+    void onWatermark(final BroadcastStream stream)
+    {
+        final long elapsedNs = Math.min(MAX_CYCLE_NS, clock.nowNs() - watermarkNs);
+        watermarkNs = clock.nowNs();
+        final long ageNs = stream.unsettledAgeNs();
+        if (ageNs < SLOW_RECEIPT_NS / 2)
+        {
+            awaitedLeadNs = 0;
+            return;
+        }
+
+        // All members are missing a message that has not been pushed, but only one of them delays the push.
+        final boolean isUnsent = stream.origin().sendWindow().sent() <= stream.settled();
+        final Peer member = isUnsent && waitedNs > 0 ? suspect : stream.awaitedMember();
+        if (awaitedLeadNs == 0)
+        {
+            awaited = member;
+        }
+        final long voteNs = member == awaited ? elapsedNs : -elapsedNs;
+        awaitedLeadNs = Math.max(0, Math.min(MAX_LEAD_NS, awaitedLeadNs + voteNs));
+
+        if (awaited != null && ageNs >= SLOW_RECEIPT_NS && awaitedLeadNs >= MIN_AWAITED_LEAD_NS)
+        {
+            counters.set(EngineField.AWAITED_MEMBER, awaited.id());
+            awaitedNoticeEndNs = clock.nowNs() + AWAITED_NOTICE_NS;
+            timer.arm(awaitedNoticeEndNs);
+        }
+    }
+
     int onCycle()
     {
+        if (timer.await(awaitedNoticeEndNs))
+        {
+            counters.set(EngineField.AWAITED_MEMBER, 0);
+            awaitedNoticeEndNs = CycleClock.NEVER;
+        }
+
         final long elapsedNs = Math.min(MAX_CYCLE_NS, clock.elapsedNs());
         if (suspect != null && (suspect.hasDeparted() || suspect.broadcastProgress().isLagging()))
         {

@@ -3,6 +3,7 @@ package io.hearsay.internal.core.status;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.CounterTable;
+import io.hearsay.internal.core.discovery.SilentSeeds;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.log.Origin;
@@ -43,6 +44,7 @@ public final class StatusTables
     private final PeerTable peers;
     private final PacketSender sender;
     private final PacketTransport transport;
+    private final SilentSeeds silentSeeds;
     private final CounterTable peerRows;
     private final CounterTable originRows;
     private int nextPeer;
@@ -59,7 +61,8 @@ public final class StatusTables
         final OriginTable origins,
         final PeerTable peers,
         final PacketSender sender,
-        final PacketTransport transport)
+        final PacketTransport transport,
+        final SilentSeeds silentSeeds)
     {
         clock = env.clock();
         this.localNode = localNode;
@@ -67,6 +70,7 @@ public final class StatusTables
         this.peers = peers;
         this.sender = sender;
         this.transport = transport;
+        this.silentSeeds = silentSeeds;
         peerRows = env.counters().table(CounterScope.PEER);
         originRows = env.counters().table(CounterScope.ORIGIN);
     }
@@ -112,7 +116,8 @@ public final class StatusTables
 
     private void updatePeerRow(final int address)
     {
-        if (!peers.contains(address) || peers.wasLocal(address) || peers.isAlias(address))
+        final boolean isSilentSeed = silentSeeds.contains(address);
+        if (!peers.contains(address) || peers.wasLocal(address) || peers.isAlias(address) && !isSilentSeed)
         {
             peerRows.free(address);
             return;
@@ -125,6 +130,7 @@ public final class StatusTables
         final Peer peer = peers.at(address);
         peerRows.begin(address, peer == null ? 0 : peer.id());
         peerRows.set(address, CounterDescriptor.PEER_LIVE, peer != null && peers.isLive(peer));
+        peerRows.set(address, CounterDescriptor.PEER_SILENT_SEED, isSilentSeed);
         if (peer != null)
         {
             peer.writeStatus(peerRows, address);

@@ -48,7 +48,7 @@ final class HealthMonitor implements Component
     private final GapListeners gaps;
     private final StateListeners states;
     private final BooleanSupplier isSynced;
-    private final Supplier<List<String>> subscriptionNotices;
+    private final Supplier<List<String>> featureNotices;
     private List<String> reported = new ArrayList<>();
     private boolean hasFailedSinceTimer;
     private String lastFailure;
@@ -66,7 +66,7 @@ final class HealthMonitor implements Component
         final GapListeners gaps,
         final StateListeners states,
         final BooleanSupplier isSynced,
-        final Supplier<List<String>> subscriptionNotices)
+        final Supplier<List<String>> featureNotices)
     {
         this.client = client;
         this.engine = engine;
@@ -78,7 +78,7 @@ final class HealthMonitor implements Component
         this.gaps = gaps;
         this.states = states;
         this.isSynced = isSynced;
-        this.subscriptionNotices = subscriptionNotices;
+        this.featureNotices = featureNotices;
     }
 
     /** Records an exception from a component, and reports it unless it repeats the previous one. */
@@ -207,7 +207,7 @@ final class HealthMonitor implements Component
     {
         final List<String> notices = new ArrayList<>(client.notices());
         gaps.overrunTopics().forEach(topic -> notices.add(HealthLine.overrunNotice(topic)));
-        notices.addAll(subscriptionNotices.get());
+        notices.addAll(featureNotices.get());
         return List.copyOf(notices);
     }
 

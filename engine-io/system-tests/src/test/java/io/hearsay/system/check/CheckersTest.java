@@ -212,6 +212,17 @@ class CheckersTest
     }
 
     @Test
+    void shouldAcceptCacheClearsForAnUnreachedSeedOnlyAtIntervalsThatDouble()
+    {
+        a.addresses.add("10.0.0.1:7400");
+        List.of(30, 35, 45, 65).forEach(second -> b.cacheClears.add(Interval.at(second * SECOND_NS)));
+        assertEquals(Set.of(), brokenRules());
+
+        b.cacheClears.add(Interval.at(70 * SECOND_NS));
+        assertEquals(Set.of(Rule.NEEDLESS_CACHE_CLEAR), brokenRules());
+    }
+
+    @Test
     void shouldRejectRepeatedCacheClearForOwnFormerId()
     {
         fault(Fault.Kind.CLOCK_STEP, b, 1);

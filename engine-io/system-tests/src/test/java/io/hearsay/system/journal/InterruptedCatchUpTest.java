@@ -41,8 +41,7 @@ class InterruptedCatchUpTest extends SimulatedFixture
 {
     private static final String TOPIC = "orders";
     private static final int COUNT = 500;
-    private static final List<String> CATCHING_UP =
-        List.of("the node is catching up on missed messages, and bypasses its caches");
+    private static final String CATCHING_UP = "the node is catching up on missed messages, and bypasses its caches";
 
     private final Machine source = new Machine("source");
     private final Machine reader = new Machine("reader");
@@ -226,7 +225,7 @@ class InterruptedCatchUpTest extends SimulatedFixture
         source.build().start();
         assertTrue(reader.node.awaitMembers(2, LONG));
         simulation.run(ofSeconds(2));
-        assertEquals(CATCHING_UP, reader.node.health().notices());
+        assertTrue(isCatchingUp(), reader.node.health()::toString);
 
         await(() -> !gaps.isEmpty() && reader.node.health().notices().isEmpty(), "the gap");
         assertEquals(GapCause.LOST, gaps.get(0).cause());
@@ -453,13 +452,13 @@ class InterruptedCatchUpTest extends SimulatedFixture
         assertTrue(received.size() < COUNT, "The catch-up was not interrupted");
         assertEquals(List.of(), gaps);
         assertEquals(Hearsay.State.RUNNING, reader.node.state());
-        assertEquals(CATCHING_UP, reader.node.health().notices());
+        assertTrue(isCatchingUp(), reader.node.health()::toString);
         simulation.network().limitHost(reader.address, new LinkRate(100_000_000, 1_000_000));
     }
 
     private void assertCatchesUp()
     {
-        await(() -> received.contains(COUNT - 1) && reader.node.health().notices().isEmpty(), "the catch-up");
+        await(() -> received.contains(COUNT - 1) && !isCatchingUp(), "the catch-up");
         assertEquals(IntStream.range(0, COUNT).boxed().toList(), received);
         assertEquals(List.of(), gaps);
     }
@@ -476,5 +475,10 @@ class InterruptedCatchUpTest extends SimulatedFixture
     private void publish(final int number)
     {
         get(publisher.topic(TOPIC).publish(number + " ".repeat(3_000)));
+    }
+
+    private boolean isCatchingUp()
+    {
+        return reader.node.health().notices().contains(CATCHING_UP);
     }
 }

@@ -49,7 +49,9 @@ public final class Requester
     private static final int MAX_REPORTED = 4_096;
 
     /** No member serves this endpoint, so each declines its requests without involving a callback. */
-    private static final TopicName PING = TopicName.of("hearsay.ping");
+    static final TopicName PING = TopicName.of("hearsay.ping");
+    private static final Encoding<byte[]> PING_ENCODING = new Encoding<>(Codec.bytes(), PING::toString);
+    static final DirectBuffer PING_PAYLOAD = PING_ENCODING.encode(PING, new byte[0], Map.of());
 
     private final Host host;
     private final RequestClient client;
@@ -57,6 +59,7 @@ public final class Requester
     private final CallbackPool completions;
     private final EndpointDirectory directory;
     private final MemberListeners members;
+    private final SlowServers slowServers;
     private final ServerLoads loads = new ServerLoads();
     private final Set<ServerLoads.Server> reported = ConcurrentHashMap.newKeySet();
 
@@ -110,6 +113,7 @@ public final class Requester
         public boolean onExpired()
         {
             queuedNs = request.timeoutNs;
+            slowServers.onOutcome(member, request.name, Outcome.TIMED_OUT, request.startNs);
             fail(Outcome.TIMED_OUT, "");
             return false;
         }
@@ -124,6 +128,7 @@ public final class Requester
         @Override
         public void onResponse(final Outcome outcome, final DirectBuffer buffer, final int offset, final int length)
         {
+            slowServers.onOutcome(member, request.name, outcome, request.startNs);
             final byte[] bytes = Encoding.copy(buffer, offset, length);
             if (outcome != Outcome.OK)
             {
@@ -207,7 +212,8 @@ public final class Requester
         final Operations operations,
         final CallbackPool completions,
         final EndpointDirectory directory,
-        final MemberListeners members)
+        final MemberListeners members,
+        final SlowServers slowServers)
     {
         this.host = host;
         this.client = client;
@@ -215,6 +221,7 @@ public final class Requester
         this.completions = completions;
         this.directory = directory;
         this.members = members;
+        this.slowServers = slowServers;
         random = new Random(host.random());
     }
 
@@ -317,8 +324,7 @@ public final class Requester
      */
     public Map<Member, CompletableFuture<?>> pingAll(final Duration timeout, final List<Long> laggingIds)
     {
-        final Encoding<byte[]> encoding = new Encoding<>(Codec.bytes(), PING::toString);
-        final Request<byte[]> request = prepare(PING, encoding.encode(PING, new byte[0], Map.of()), encoding, timeout);
+        final Request<byte[]> request = prepare(PING, PING_PAYLOAD, PING_ENCODING, timeout);
         final Map<Member, CompletableFuture<?>> results = new LinkedHashMap<>();
         final List<Member> inSync =
             members.present().stream().filter(member -> !laggingIds.contains(member.nodeId())).toList();
@@ -362,7 +368,11 @@ public final class Requester
                 loads.onSent(key, startNs);
                 call.future.whenComplete((response, failure) ->
                 {
-                    loads.onCompleted(key, startNs, failure instanceof TimeoutException, host.nanoTime());
+                    if (failure instanceof TimeoutException)
+                    {
+                        slowServers.onTimeout(server, request.name, startNs);
+                    }
+                    loads.onCompleted(key, startNs);
                     if (failure == null)
                     {
                         result.complete(response);
@@ -417,7 +427,7 @@ public final class Requester
         Collections.shuffle(candidates, random);
         final long nowNs = host.nanoTime();
         final Predicate<Member> isPreferred = member ->
-            directory.isReady(member) && !loads.isAvoided(new ServerLoads.Server(member.nodeId(), name), nowNs);
+            directory.isReady(member) && !slowServers.isAvoided(new ServerLoads.Server(member.nodeId(), name), nowNs);
         final Comparator<Member> byLoad = Comparator.comparingLong(member -> operations.isQueueFull(member.nodeId()) ?
             Long.MAX_VALUE : loads.loadNs(new ServerLoads.Server(member.nodeId(), name), nowNs));
         return candidates.stream()
