@@ -1,5 +1,6 @@
 package io.hearsay.test;
 
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
@@ -26,8 +27,8 @@ import io.hearsay.internal.sim.DefaultTestCluster;
  *     assertEquals(a.get("EURUSD"), b.get("EURUSD"));
  * });
  * }</pre>
- * Virtual time advances only during {@link #run} and while a Hearsay call blocks. Loss, delay, bandwidth, clock skew
- * and partitions are independent of each other. Each remains in effect until it is changed, even if a node restarts.
+ * Virtual time advances only during {@link #run} and while a Hearsay call blocks. The network settings, clock skew and
+ * partitions are independent of each other. Each remains in effect until it is changed, even if a node restarts.
  * All but partitions can be set before a node's first start, and the test fails if that node never starts. No duration
  * may exceed 100 years.
  * <p>
@@ -37,6 +38,13 @@ public interface TestCluster
 {
     /** The name of the system property that restricts a test to a single seed, to replay a failure. */
     String SEED = "hearsay.test.seed";
+
+    /**
+     * Stands for every node as the sender or the receiver of a path, including nodes that start later. For example,
+     * <code>loss(ANY, "c", 1)</code> drops all datagrams to c. A setting for <code>ANY</code> applies in addition to
+     * the settings for individual paths, and does not replace them.
+     */
+    String ANY = "*";
 
     /** The body of a cluster test, which runs once per seed. */
     @FunctionalInterface
@@ -142,6 +150,48 @@ public interface TestCluster
     void changeAddress(String name);
 
     /**
+     * Lets a node run for only a share of every 100 ms, as the CPU limit of a container does. Meanwhile, the node needs
+     * 50 microseconds of that time for each datagram that it receives. Returns immediately. The limit replaces an
+     * earlier limit, and ends if the node restarts.
+     *
+     * @param name the node name.
+     * @param share the share of one processor, from 0.001 to 1.
+     * @param duration virtual time until the limit ends.
+     * @throws IllegalArgumentException if there is no such node, the share is out of range, or the duration is
+     *     negative.
+     */
+    void limitCpu(String name, double share, Duration duration);
+
+    /**
+     * Returns a directory on a node's simulated disk, which keeps its files when the node restarts. Pass it to
+     * {@link io.hearsay.HearsayBuilder#journal}, so that {@link #fillDisk} and {@link #hangDisk} affect the journal.
+     *
+     * @param name the name of the node, which need not have been started yet.
+     * @return the same directory on every call for this node. It is deleted when the scenario ends.
+     */
+    Path disk(String name);
+
+    /**
+     * Makes a node's {@linkplain #disk disk} full. The journal can still write to the space that it has already
+     * allocated. Returns immediately.
+     *
+     * @param name the node name.
+     * @param duration virtual time until the disk has free space again.
+     * @throws IllegalArgumentException if the node has no simulated disk, or the duration is negative.
+     */
+    void fillDisk(String name, Duration duration);
+
+    /**
+     * Makes a node's {@linkplain #disk disk} unresponsive, so that the journal's writes and syncs block. Returns
+     * immediately. Starting or closing the node waits until the disk responds.
+     *
+     * @param name the node name.
+     * @param duration virtual time until the disk responds again.
+     * @throws IllegalArgumentException if the node has no simulated disk, or the duration is negative.
+     */
+    void hangDisk(String name, Duration duration);
+
+    /**
      * Sets the offset of a node's wall clock from virtual time. A running node sees a clock step, and gets a new node
      * ID if the step exceeds a second. To test a node that starts with a wrong clock, call this method before
      * {@link #join}. Monotonic time and {@link #clock()} are not affected.
@@ -164,10 +214,10 @@ public interface TestCluster
      * Sets the packet loss from one node to another, in addition to the {@linkplain #loss(double) loss between all
      * nodes}. The reverse direction is not affected.
      *
-     * @param from the name of the sender.
-     * @param to the name of the receiver.
+     * @param from the name of the sender, or {@link #ANY}.
+     * @param to the name of the receiver, or {@link #ANY}.
      * @param probability the probability that a datagram is dropped, from 0 (the default) to 1.
-     * @throws IllegalArgumentException if the names are equal, or the probability is out of range.
+     * @throws IllegalArgumentException if both names refer to one node, or the probability is out of range.
      */
     void loss(String from, String to, double probability);
 
@@ -184,12 +234,63 @@ public interface TestCluster
      * Sets the delay from one node to another, in addition to the {@linkplain #delay(Duration) delay between all
      * nodes}. The reverse direction is not affected.
      *
-     * @param from the name of the sender.
-     * @param to the name of the receiver.
+     * @param from the name of the sender, or {@link #ANY}.
+     * @param to the name of the receiver, or {@link #ANY}.
      * @param delay the delay, which is zero by default.
-     * @throws IllegalArgumentException if the names are equal, or the delay is negative.
+     * @throws IllegalArgumentException if both names refer to one node, or the delay is negative.
      */
     void delay(String from, String to, Duration delay);
+
+    /**
+     * Adds a random delay to each datagram from one node to another, which reorders the datagrams.
+     *
+     * @param from the name of the sender, or {@link #ANY}.
+     * @param to the name of the receiver, or {@link #ANY}.
+     * @param maxDelay the upper bound of the uniformly distributed delay, which is zero by default.
+     * @throws IllegalArgumentException if both names refer to one node, or the delay is negative.
+     */
+    void jitter(String from, String to, Duration maxDelay);
+
+    /**
+     * Duplicates datagrams from one node to another.
+     *
+     * @param from the name of the sender, or {@link #ANY}.
+     * @param to the name of the receiver, or {@link #ANY}.
+     * @param probability the probability that a datagram arrives twice, from 0 (the default) to 1.
+     * @throws IllegalArgumentException if both names refer to one node, or the probability is out of range.
+     */
+    void duplication(String from, String to, double probability);
+
+    /**
+     * Corrupts datagrams from one node to another.
+     *
+     * @param from the name of the sender, or {@link #ANY}.
+     * @param to the name of the receiver, or {@link #ANY}.
+     * @param probability the probability that one bit of a datagram is flipped, from 0 (the default) to 1.
+     * @throws IllegalArgumentException if both names refer to one node, or the probability is out of range.
+     */
+    void corruption(String from, String to, double probability);
+
+    /**
+     * Sets the path MTU from one node to another. Longer datagrams are dropped without notifying the sender.
+     *
+     * @param from the name of the sender, or {@link #ANY}.
+     * @param to the name of the receiver, or {@link #ANY}.
+     * @param length the maximum UDP payload in bytes, or {@link Integer#MAX_VALUE} (the default) for no limit.
+     * @throws IllegalArgumentException if both names refer to one node, or the length is not positive.
+     */
+    void mtu(String from, String to, int length);
+
+    /**
+     * Limits the bandwidth from one node to another. With {@link #ANY}, each path has this bandwidth separately. A path
+     * has the same queue as a {@linkplain #bandwidth(String, long) network interface}.
+     *
+     * @param from the name of the sender, or {@link #ANY}.
+     * @param to the name of the receiver, or {@link #ANY}.
+     * @param bitsPerSecond the bandwidth for UDP payloads, or {@link Long#MAX_VALUE} (the default) for no limit.
+     * @throws IllegalArgumentException if both names refer to one node, or the bandwidth is not positive.
+     */
+    void bandwidth(String from, String to, long bitsPerSecond);
 
     /**
      * Limits the bandwidth of a node's network interface, which all of its peers share. Each direction has this
@@ -210,7 +311,7 @@ public interface TestCluster
      */
     void partition(String... names);
 
-    /** Ends all partitions. Loss, delay, bandwidth limits and clock skew remain in effect. */
+    /** Ends all partitions. The other network settings and clock skew remain in effect. */
     void heal();
 
     /**

@@ -10,9 +10,11 @@ import java.util.stream.LongStream;
 import io.hearsay.Hearsay;
 import io.hearsay.SubscriptionOptions;
 import io.hearsay.internal.sim.DefaultTestCluster;
+import io.hearsay.internal.simnet.NetworkEvent;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
+import static io.hearsay.test.TestCluster.ANY;
 import static java.time.Duration.ZERO;
 import static java.time.Duration.ofDays;
 import static java.time.Duration.ofMillis;
@@ -119,6 +121,93 @@ class TestClusterSettingsTest
 
             cluster.bandwidth("b", Long.MAX_VALUE);
             assertEquals(0, latencyMs("a", "b", 10_000), 40); // The sender still paces at the rate that it measured.
+        });
+    }
+
+    @Test
+    void shouldAddSettingsForAnyNodeToThoseOfPathsAndLaterNodes()
+    {
+        withTwoNodes(() ->
+        {
+            cluster.delay(ANY, "b", ofMillis(20));
+            cluster.delay("a", ANY, ofMillis(40));
+            cluster.delay("a", "b", ofMillis(10));
+            join("c");
+            cluster.run(ofSeconds(3));
+
+            assertEquals(70, latencyMs("a", "b", 0), JITTER_MS);
+            assertEquals(20, latencyMs("c", "b", 0), JITTER_MS);
+            assertEquals(40, latencyMs("a", "c", 0), JITTER_MS);
+            assertEquals(0, latencyMs("b", "a", 0), JITTER_MS);
+        });
+    }
+
+    @Test
+    void shouldImpairPathInOneDirection()
+    {
+        withTwoNodes(() ->
+        {
+            cluster.bandwidth("a", "b", 1_000_000);
+            cluster.bandwidth(ANY, "b", 100_000_000);
+            assertEquals(85, latencyMs("a", "b", 10_000), 10);
+            assertEquals(0, latencyMs("b", "a", 10_000), 20);
+            cluster.bandwidth("a", "b", Long.MAX_VALUE);
+
+            cluster.jitter("a", "b", ofMillis(100));
+            final long[] delaysMs = LongStream.range(0, 10).map(i -> latencyMs("a", "b", 0)).sorted().toArray();
+            assertTrue(delaysMs[9] - delaysMs[0] > 20 && delaysMs[9] <= 100 + JITTER_MS);
+            cluster.jitter("a", "b", ZERO);
+
+            cluster.duplication("a", "b", 1);
+            assertEquals(0, latencyMs("a", "b", 0), JITTER_MS);
+            assertTrue(((DefaultTestCluster)cluster).network().count(NetworkEvent.DUPLICATED) > 0);
+
+            cluster.mtu("a", "b", 500);
+            assertEquals(0, latencyMs("a", "b", 0), JITTER_MS);
+            assertEquals(LOST, latencyMs("a", "b", 600));
+            cluster.mtu("a", "b", Integer.MAX_VALUE);
+
+            cluster.corruption("b", "a", 1);
+            assertEquals(LOST, latencyMs("b", "a", 0));
+        });
+    }
+
+    @Test
+    void shouldLimitCpuForSomeTime()
+    {
+        withTwoNodes(() ->
+        {
+            cluster.limitCpu("b", 0.01, ofSeconds(1));
+            cluster.run(ofMillis(10));
+
+            assertEquals(90, latencyMs("a", "b", 0), JITTER_MS);
+            assertEquals(0, latencyMs("a", "b", 0), JITTER_MS);
+        });
+    }
+
+    @Test
+    void shouldKeepRunningWhileDiskIsFullOrHung()
+    {
+        withTwoNodes(() ->
+        {
+            final Hearsay node = startWithJournal("c");
+            cluster.fillDisk("c", ofSeconds(5));
+            latencyMs("a", "b", 500_000);
+            assertTrue(node.health().problems().toString().contains("cannot be written"));
+            cluster.run(ofSeconds(15));
+            assertEquals(List.of(), node.health().problems());
+
+            cluster.hangDisk("c", ofSeconds(10));
+            assertEquals(0, latencyMs("a", "b", 0), JITTER_MS);
+            cluster.run(ofSeconds(5));
+            assertTrue(node.health().problems().toString().contains("does not respond"));
+
+            cluster.kill("c");
+            final Hearsay restarted = startWithJournal("c");
+            assertEquals(List.of(), restarted.health().problems());
+            cluster.hangDisk("c", ofSeconds(10));
+            latencyMs("a", "b", 0);
+            restarted.close();
         });
     }
 
@@ -270,6 +359,14 @@ class TestClusterSettingsTest
             assertRejected("Invalid duration", () -> cluster.run(ofSeconds(Long.MAX_VALUE)));
             assertRejected("Invalid clock skew", () -> cluster.clockSkew("a", ofDays(-20_000)));
             assertRejected("Invalid bandwidth", () -> cluster.bandwidth("a", 0));
+            assertRejected("Invalid bandwidth", () -> cluster.bandwidth("a", "b", 0));
+            assertRejected("Invalid jitter", () -> cluster.jitter("a", "b", negative));
+            assertRejected("Invalid duplication", () -> cluster.duplication("a", "b", 2));
+            assertRejected("Invalid corruption", () -> cluster.corruption("a", "b", -1));
+            assertRejected("Invalid MTU", () -> cluster.mtu("a", "b", 0));
+            assertRejected("Invalid CPU share", () -> cluster.limitCpu("a", 0, ZERO));
+            assertRejected("no simulated disk", () -> cluster.hangDisk("a", ZERO));
+            assertRejected("stands for every node", () -> cluster.join(ANY));
             assertRejected("already running", () -> cluster.join("a"));
 
             assertEquals(0, latencyMs("a", "b", 0), JITTER_MS, "A rejected call must have no effect.");
@@ -299,6 +396,14 @@ class TestClusterSettingsTest
         nodes.put(name, cluster.start(name, () -> Hearsay.builder().errorHandler(expected -> {}).build().start()));
         nodes.get(name).topic("x").subscribe(message ->
             arrivalsMs.put(name + message.value().strip(), cluster.clock().millis()));
+    }
+
+    private Hearsay startWithJournal(final String name)
+    {
+        final Hearsay node = cluster.start(name, () ->
+            Hearsay.builder().journal(cluster.disk(name)).errorHandler(expected -> {}).build().start());
+        cluster.run(ofSeconds(2));
+        return node;
     }
 
     private void restart(final String name)

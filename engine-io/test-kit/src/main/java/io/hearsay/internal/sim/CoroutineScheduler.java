@@ -46,11 +46,20 @@ final class CoroutineScheduler implements Scheduler
         Coroutine loop;
         do
         {
-            loop = new Coroutine(limitNs);
-            carriers.execute(loop);
-            loop.resume();
+            loop = start(() -> runEvents(limitNs));
         }
         while (loop.hasBlocked);
+    }
+
+    /** Runs a task in a new coroutine, and returns when the task has blocked or ended. */
+    void spawn(final Runnable task)
+    {
+        start(task);
+    }
+
+    boolean isInCoroutine()
+    {
+        return current != null;
     }
 
     /** The action runs the interrupted thread, and returns when that thread has blocked again or ended. */
@@ -70,18 +79,36 @@ final class CoroutineScheduler implements Scheduler
         carriers.shutdown();
     }
 
+    private Coroutine start(final Runnable task)
+    {
+        final Coroutine coroutine = new Coroutine(task);
+        carriers.execute(coroutine);
+        coroutine.resume();
+        return coroutine;
+    }
+
+    private void runEvents(final long limitNs)
+    {
+        final Coroutine loop = current;
+        while (!loop.hasBlocked && network.step(limitNs))
+        {
+            // Process simulation events until an event handler blocks this coroutine. Another coroutine then takes
+            // over the event loop.
+        }
+    }
+
     private final class Coroutine implements Runnable
     {
         private final Semaphore resumed = new Semaphore(0);
         private final Semaphore yielded = new Semaphore(0);
-        private final long limitNs;
+        private final Runnable task;
         private boolean hasBlocked;
         private long resumeCount;
         private Throwable failure;
 
-        Coroutine(final long limitNs)
+        Coroutine(final Runnable task)
         {
-            this.limitNs = limitNs;
+            this.task = task;
         }
 
         @Override
@@ -90,11 +117,7 @@ final class CoroutineScheduler implements Scheduler
             resumed.acquireUninterruptibly();
             try
             {
-                while (!hasBlocked && network.step(limitNs))
-                {
-                    // Process simulation events until an event handler blocks this coroutine. Another coroutine then
-                    // takes over the event loop.
-                }
+                task.run();
             }
             catch (final Throwable ex)
             {

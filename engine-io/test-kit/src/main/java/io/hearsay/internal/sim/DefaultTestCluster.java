@@ -1,5 +1,6 @@
 package io.hearsay.internal.sim;
 
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -31,6 +33,9 @@ import io.hearsay.test.TestCluster;
 public final class DefaultTestCluster implements TestCluster
 {
     private static final Duration MAX_DURATION = Duration.ofDays(100 * 365);
+    /** The default period of the CPU limit of a Linux control group. */
+    private static final Duration CPU_PERIOD = Duration.ofMillis(100);
+    private static final double MIN_CPU_SHARE = 0.001;
 
     private final SimulatedNetwork network;
     private final Simulation simulation;
@@ -38,6 +43,7 @@ public final class DefaultTestCluster implements TestCluster
     private final Map<String, String> addresses = new HashMap<>();
     private final Map<String, String> changedAddresses = new HashMap<>();
     private final Map<String, Long> skewsUs = new HashMap<>();
+    private final Map<String, SimulatedDisk> disks = new HashMap<>();
     private final Set<String> configuredNames = new TreeSet<>();
     private final List<String> islands = new ArrayList<>(List.of(SimulatedNetwork.OTHERS));
     private final NetworkConditions conditions;
@@ -102,6 +108,13 @@ public final class DefaultTestCluster implements TestCluster
     @Override
     public <T> T start(final String name, final Supplier<T> application)
     {
+        return start(name, Map.of(), application);
+    }
+
+    /** Works like {@link #start(String, Supplier)}, with options that a builder cannot set, such as certificates. */
+    public <T> T start(final String name, final Map<String, String> options, final Supplier<T> application)
+    {
+        require(!ANY.equals(name), "The name \"" + ANY + "\" stands for every node. Use another name.");
         final SimulatedHost previous = hosts.get(name);
         if (previous != null && !previous.isDead())
         {
@@ -112,8 +125,12 @@ public final class DefaultTestCluster implements TestCluster
         }
 
         hosts.remove(name);
-        final SimulatedHost host = simulation.newHost(name, currentAddress(name), seedAddresses.get(), Map.of());
+        final SimulatedHost host = simulation.newHost(name, currentAddress(name), seedAddresses.get(), options);
         host.clock().skewUs(skewsUs.getOrDefault(name, 0L));
+        if (disks.containsKey(name))
+        {
+            host.mount(disks.get(name));
+        }
         hosts.put(name, host);
         return host.call(application);
     }
@@ -148,6 +165,43 @@ public final class DefaultTestCluster implements TestCluster
     }
 
     @Override
+    public void limitCpu(final String name, final double share, final Duration duration)
+    {
+        require(
+            share >= MIN_CPU_SHARE && share <= 1,
+            "Invalid CPU share " + share + ": expected a value from " + MIN_CPU_SHARE + " to 1.");
+        final Duration runTime = Duration.ofNanos(Math.round(share * CPU_PERIOD.toNanos()));
+        host(name).limitCpu(runTime, CPU_PERIOD, requireDuration("duration", duration));
+    }
+
+    @Override
+    public Path disk(final String name)
+    {
+        if (!disks.containsKey(configure(name)))
+        {
+            disks.put(name, simulation.newDisk(Integer.toString(disks.size())));
+            if (hosts.containsKey(name))
+            {
+                host(name).mount(disks.get(name));
+            }
+        }
+
+        return disks.get(name).directory();
+    }
+
+    @Override
+    public void fillDisk(final String name, final Duration duration)
+    {
+        requireDisk(name).fill(requireDuration("duration", duration));
+    }
+
+    @Override
+    public void hangDisk(final String name, final Duration duration)
+    {
+        requireDisk(name).hang(requireDuration("duration", duration));
+    }
+
+    @Override
     public void clockSkew(final String name, final Duration skew)
     {
         require(
@@ -164,34 +218,69 @@ public final class DefaultTestCluster implements TestCluster
     @Override
     public void loss(final double probability)
     {
-        conditions.loss(requireProbability(probability));
+        loss(ANY, ANY, probability);
     }
 
     @Override
     public void loss(final String from, final String to, final double probability)
     {
-        requirePath(from, to);
-        conditions.loss(address(from), address(to), requireProbability(probability));
+        requireProbability("loss", probability);
+        change(from, to, condition -> condition.loss(probability));
     }
 
     @Override
     public void delay(final Duration delay)
     {
-        conditions.delay(requireDuration("delay", delay).toNanos());
+        delay(ANY, ANY, delay);
     }
 
     @Override
     public void delay(final String from, final String to, final Duration delay)
     {
-        requirePath(from, to);
-        conditions.delay(address(from), address(to), requireDuration("delay", delay).toNanos());
+        requireDuration("delay", delay);
+        change(from, to, condition -> condition.delayNs(delay.toNanos()));
+    }
+
+    @Override
+    public void jitter(final String from, final String to, final Duration maxDelay)
+    {
+        requireDuration("jitter", maxDelay);
+        change(from, to, condition -> condition.jitterNs(maxDelay.toNanos()));
+    }
+
+    @Override
+    public void duplication(final String from, final String to, final double probability)
+    {
+        requireProbability("duplication", probability);
+        change(from, to, condition -> condition.duplication(probability));
+    }
+
+    @Override
+    public void corruption(final String from, final String to, final double probability)
+    {
+        requireProbability("corruption", probability);
+        change(from, to, condition -> condition.corruption(probability));
+    }
+
+    @Override
+    public void mtu(final String from, final String to, final int length)
+    {
+        require(length > 0, "Invalid MTU of " + length +
+            " bytes: expected a positive value, or Integer.MAX_VALUE for no limit.");
+        change(from, to, condition -> condition.maxLength(length));
+    }
+
+    @Override
+    public void bandwidth(final String from, final String to, final long bitsPerSecond)
+    {
+        requireBandwidth(bitsPerSecond);
+        change(from, to, condition -> condition.bitsPerSecond(bitsPerSecond));
     }
 
     @Override
     public void bandwidth(final String name, final long bitsPerSecond)
     {
-        require(bitsPerSecond > 0, "Invalid bandwidth of " + bitsPerSecond +
-            " bit/s: expected a positive value, or Long.MAX_VALUE for no limit.");
+        requireBandwidth(bitsPerSecond);
         conditions.bandwidth(address(configure(name)), bitsPerSecond);
     }
 
@@ -241,7 +330,14 @@ public final class DefaultTestCluster implements TestCluster
     /** Returns the first address of a node, which identifies the node in the network's settings. */
     private String address(final String name)
     {
-        return addresses.computeIfAbsent(Objects.requireNonNull(name, "name"), ignore -> simulation.newAddress());
+        return addresses.computeIfAbsent(Objects.requireNonNull(name, "name"), ignore -> newAddress());
+    }
+
+    private String newAddress()
+    {
+        final String address = simulation.newAddress();
+        conditions.addAddress(address);
+        return address;
     }
 
     private String configure(final String name)
@@ -256,17 +352,36 @@ public final class DefaultTestCluster implements TestCluster
             .filter(SimulatedHost::isBound).map(SimulatedHost::address).findFirst().orElse("");
     }
 
-    private void requirePath(final String from, final String to)
+    private void change(final String from, final String to, final Consumer<NetworkConditions.Condition> change)
     {
         require(
-            !configure(from).equals(configure(to)),
+            ANY.equals(from) || !configure(from).equals(to),
             "The sender and the receiver must differ, but both are \"" + from + "\".");
+        conditions.change(addressOrAny(from), addressOrAny(to), change);
     }
 
-    private static double requireProbability(final double value)
+    private String addressOrAny(final String name)
     {
-        require(value >= 0 && value <= 1, "Invalid loss probability " + value + ": expected a value from 0 to 1.");
-        return value;
+        return ANY.equals(name) ? NetworkConditions.ANY : address(configure(name));
+    }
+
+    private SimulatedDisk requireDisk(final String name)
+    {
+        require(disks.containsKey(name), "Node \"" + name + "\" has no simulated disk. " +
+            "Pass the result of disk(\"" + name + "\") to HearsayBuilder.journal when you start the node.");
+        return disks.get(name);
+    }
+
+    private static void requireBandwidth(final long bitsPerSecond)
+    {
+        require(bitsPerSecond > 0, "Invalid bandwidth of " + bitsPerSecond +
+            " bit/s: expected a positive value, or Long.MAX_VALUE for no limit.");
+    }
+
+    private static void requireProbability(final String role, final double value)
+    {
+        require(
+            value >= 0 && value <= 1, "Invalid " + role + " probability " + value + ": expected a value from 0 to 1.");
     }
 
     private static Duration requireDuration(final String role, final Duration value)

@@ -8,6 +8,12 @@ interface Scheduler extends AutoCloseable
     /** Blocks the caller for at least the given virtual time, while other simulated threads run. */
     void sleep(long durationNs);
 
+    /** Runs an event that may sleep for long and runs no application code. Its sleep does not delay other sleeps. */
+    default void runBlocking(final Runnable event)
+    {
+        event.run();
+    }
+
     /** Returns an action that ends the current sleep of the calling thread early, if the scheduler supports that. */
     default Runnable interrupter()
     {

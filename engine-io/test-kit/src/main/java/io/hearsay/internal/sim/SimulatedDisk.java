@@ -94,8 +94,7 @@ public final class SimulatedDisk
 
     /**
      * Makes the device unresponsive for a time. A write or sync system call blocks the calling thread, which may be the
-     * thread that starts a node. Reads come from the page cache. The simulation must have been created by {@link
-     * Simulation#withCoroutines}.
+     * thread that starts a node. Reads come from the page cache.
      */
     public void hang(final Duration duration)
     {
@@ -179,6 +178,11 @@ public final class SimulatedDisk
         private Mount(final SimulatedHost host)
         {
             this.host = host;
+        }
+
+        boolean isDiskHung()
+        {
+            return isHung();
         }
 
         boolean contains(final Path path)

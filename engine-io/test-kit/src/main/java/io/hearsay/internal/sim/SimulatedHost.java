@@ -29,6 +29,7 @@ import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Memory;
 import io.hearsay.internal.host.Service;
+import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.simnet.SimulatedClock;
 import io.hearsay.internal.simnet.SimulatedNetwork;
 import io.hearsay.internal.simnet.SimulatedTransport;
@@ -80,6 +81,8 @@ public final class SimulatedHost implements Host
     private DutyCycle currentThread;
     /** The thread that polls the socket, or null until it has received a datagram. */
     private DutyCycle receiver;
+    /** The thread that writes the journal, or null. */
+    private DutyCycle journalThread;
     private long resumeNs;
     private SimulatedDisk.Mount mount;
     private CpuLimit cpuLimit = CpuLimit.NONE;
@@ -343,7 +346,12 @@ public final class SimulatedHost implements Host
     @Override
     public Thread start(final Service service)
     {
-        start(service::doWork, service::idleNs, service::abort);
+        final DutyCycle thread = new DutyCycle(service::doWork, service::idleNs, false, service::abort);
+        if (service.getClass().getNestHost() == Journal.class)
+        {
+            journalThread = thread;
+        }
+        start(thread);
         return null;
     }
 
@@ -520,9 +528,19 @@ public final class SimulatedHost implements Host
             if (runnableNs() > network.nowNs())
             {
                 scheduleWithin(MIN_IDLE_NS);
-                return;
             }
+            else if (this == journalThread && mount != null && mount.isDiskHung())
+            {
+                simulation.runBlocking(this::expire);
+            }
+            else
+            {
+                expire();
+            }
+        }
 
+        private void expire()
+        {
             final Host previous = CURRENT.get();
             CURRENT.set(SimulatedHost.this);
             try

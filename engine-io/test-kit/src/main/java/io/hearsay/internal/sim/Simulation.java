@@ -209,6 +209,11 @@ public final class Simulation implements AutoCloseable
         }
     }
 
+    void runBlocking(final Runnable event)
+    {
+        scheduler.runBlocking(event);
+    }
+
     Runnable interrupter()
     {
         return scheduler.interrupter();
