@@ -22,6 +22,8 @@ public record Fault(Kind kind, Set<NodeHistory> nodes, Interval period, long amo
         PARTITION,
         /** Two nodes cannot communicate in at least one direction, but can both reach the others. */
         BROKEN_LINK,
+        /** The node loses most datagrams in one direction. Unlike in a partition, some of them arrive. */
+        HEAVY_LOSS,
         PAUSE,
         LOW_MTU,
         /** The path MTU is below the minimum that the protocol requires. */

@@ -158,6 +158,24 @@ final class NetworkFaults
         drop(duration, (from, to, length) -> island.contains(from) && !island.contains(to));
     }
 
+    /** Drops the datagrams from all other nodes to some nodes, but not the datagrams in the opposite direction. */
+    void partitionInbound(final Duration duration, final int... slots)
+    {
+        final Set<NodeHistory> island = island("cannot receive from the other nodes", duration, slots);
+        drop(duration, (from, to, length) -> !island.contains(from) && island.contains(to));
+    }
+
+    /** Drops a large share of the datagrams that a node receives, or of those that it sends. */
+    void loseOneWay(
+        final int slot, final boolean isInbound, final int percent, final Duration duration, final Dice dice)
+    {
+        final NodeHistory node = cluster.node(slot).node();
+        final String description = "loses " + percent + "% of its " + (isInbound ? "inbound" : "outbound") + " traffic";
+        cluster.inject(Fault.Kind.HEAVY_LOSS, slot, description, duration);
+        drop(duration, (from, to, length) ->
+            from != to && (isInbound ? to : from) == node && dice.below(100) < percent);
+    }
+
     /** Breaks one direction of the path between two nodes, which can still communicate through a third. */
     void breakPath(final int fromSlot, final int toSlot, final Duration duration)
     {

@@ -34,6 +34,7 @@ final class RandomScenario
     private final Dice usage;
     private final Dice forgery;
     private final Dice moves;
+    private final Dice oneWay;
     private final List<PollingSubscriber> subscribers = new ArrayList<>();
     private final long seed;
     private Certificates certificates;
@@ -47,6 +48,7 @@ final class RandomScenario
         usage = new Dice(seed * 37);
         forgery = new Dice(seed * 41);
         moves = new Dice(seed * 43);
+        oneWay = new Dice(seed * 47);
     }
 
     void run(final int size)
@@ -71,6 +73,7 @@ final class RandomScenario
         }
 
         final List<IntConsumer> faults = allFaults().stream().filter(fault -> dice.chance(0.2)).toList();
+        final boolean hasOneWayFaults = oneWay.chance(0.25);
         for (int step = dice.between(10, 30); step > 0; step--)
         {
             final int slot = anySlot();
@@ -81,6 +84,10 @@ final class RandomScenario
             else if (!faults.isEmpty() && dice.chance(0.4) && cluster.node(slot).node().isRunning())
             {
                 dice.oneOf(faults).accept(slot);
+            }
+            if (hasOneWayFaults && oneWay.chance(0.15))
+            {
+                injectOneWayFault(oneWay.below(cluster.size()));
             }
             durability.inject();
             forgeBatches();
@@ -144,8 +151,8 @@ final class RandomScenario
     {
         final NetworkFaults network = cluster.network();
         return List.of(
-            slot -> network.partition(faultDuration(), island(slot)),
-            slot -> network.partitionOutbound(faultDuration(), island(slot)),
+            slot -> network.partition(faultDuration(), island(slot, dice)),
+            slot -> network.partitionOutbound(faultDuration(), island(slot, dice)),
             this::longPartition,
             slot -> network.breakPath(slot, anySlot(), faultDuration()),
             slot -> network.limitMtu(slot, dice.between(600, 1_400), faultDuration()),
@@ -171,6 +178,25 @@ final class RandomScenario
             this::bulkLoad,
             this::churnKeys,
             this::hibernate);
+    }
+
+    private void injectOneWayFault(final int slot)
+    {
+        if (!cluster.node(slot).node().isRunning())
+        {
+            return;
+        }
+
+        final Duration duration = oneWay.duration(1_000, 60_000);
+        if (oneWay.chance(0.5))
+        {
+            cluster.network().partitionInbound(duration, island(slot, oneWay));
+        }
+        else
+        {
+            final Dice drops = new Dice(oneWay.below(Integer.MAX_VALUE));
+            cluster.network().loseOneWay(slot, oneWay.chance(0.5), oneWay.between(50, 98), duration, drops);
+        }
     }
 
     /** Lets the member that violates the rules forge the broadcasts of another member. */
@@ -237,7 +263,7 @@ final class RandomScenario
     {
         final int maxNodeMinutes = dice.chance(0.01) ? 10_000 : dice.chance(0.2) ? 500 : 30;
         final Duration duration = ofMinutes(dice.below(maxNodeMinutes)).dividedBy(cluster.size());
-        cluster.network().partition(duration, island(slot));
+        cluster.network().partition(duration, island(slot, dice));
         generateTraffic();
         cluster.run(duration);
     }
@@ -329,7 +355,7 @@ final class RandomScenario
         {
             if (dice.chance(0.5))
             {
-                cluster.network().partition(duration.plus(faultDuration()), island(slot));
+                cluster.network().partition(duration.plus(faultDuration()), island(slot, dice));
             }
             cluster.hibernate(duration);
         }
@@ -345,10 +371,10 @@ final class RandomScenario
         }
     }
 
-    private int[] island(final int slot)
+    private int[] island(final int slot, final Dice source)
     {
-        final double share = dice.chance(0.5) ? 0 : 0.4;
-        return IntStream.range(0, cluster.size()).filter(other -> other == slot || dice.chance(share)).toArray();
+        final double share = source.chance(0.5) ? 0 : 0.4;
+        return IntStream.range(0, cluster.size()).filter(other -> other == slot || source.chance(share)).toArray();
     }
 
     private Application.Callback anyCallback()
