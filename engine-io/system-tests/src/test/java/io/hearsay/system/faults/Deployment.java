@@ -15,6 +15,7 @@ import io.hearsay.internal.crypto.keys.KeyFile;
 import io.hearsay.system.check.History;
 import io.hearsay.system.check.NodeHistory;
 import io.hearsay.system.check.Subscriber;
+import io.hearsay.system.support.Link;
 import io.hearsay.system.support.Namespace;
 import io.hearsay.system.support.SwitchedNetwork;
 import io.hearsay.system.workload.ClientWorkload;
@@ -60,11 +61,18 @@ final class Deployment implements AutoCloseable
 
     Deployment(final Path directory, final boolean hasCertificates, final PrintStream out) throws IOException
     {
+        this(directory, hasCertificates, out, null);
+    }
+
+    /** Puts the hosts with odd numbers behind a zone link, unless the link is null. */
+    Deployment(final Path directory, final boolean hasCertificates, final PrintStream out, final Link zoneLink)
+        throws IOException
+    {
         this.directory = directory;
         this.hasCertificates = hasCertificates;
         this.out = out;
         logFile = new PrintStream(directory.resolve("run.log").toFile(), UTF_8);
-        network = new SwitchedNetwork(SIZE, LINK_MBPS);
+        network = new SwitchedNetwork(SIZE, LINK_MBPS, zoneLink);
         clients = new AttachedProcesses(history, network.host(SHARED).launcher(), ENGINE_DIRECTORY, directory);
     }
 

@@ -61,6 +61,8 @@ final class IsolationProbe
                 final byte[] message = new byte[Integer.parseInt(words.get(2))];
                 repeat(Integer.parseInt(words.get(1)), () -> hearsay.topic("bulk", Codec.bytes()).publish(message));
             }
+            case "timed" -> repeat(Integer.parseInt(words.get(1)), () ->
+                watch(hearsay.topic("stream").publish(("%-" + words.get(2) + "s").formatted(RealTime.nowNs()))));
             case "requests" ->
             {
                 final Member target = hearsay.member(words.get(1)).orElseThrow();
@@ -80,6 +82,7 @@ final class IsolationProbe
         return switch (subject)
         {
             case "failures" -> failures.size() + " " + failures.stream().limit(1).toList();
+            case "notices" -> hearsay.health().notices();
             case "received" -> bulkCount.get();
             case "limit" -> GossipEngine.of(hearsay).counter("limit-cause");
             default ->
@@ -104,6 +107,7 @@ final class IsolationProbe
             record("message", message.value());
             recordInvalidation(invalidationStartsNs, Long.parseLong(message.value()));
         });
+        hearsay.topic("stream").subscribe(message -> record("stream", message.value().strip()));
         hearsay.table("probe").watch(change -> record("put", change.newValue()));
         hearsay.topic("hearsay.cache." + CACHE, Codec.bytes())
             .subscribe(message -> recordInvalidation(invalidationEndsNs, RealTime.nowNs()));
