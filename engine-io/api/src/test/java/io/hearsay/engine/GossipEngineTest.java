@@ -497,7 +497,7 @@ class GossipEngineTest
         })));
 
         await(() -> !errors.isEmpty(), () -> {});
-        assertEquals("Lookup failed", errors.get(0).getMessage());
+        assertTrue(errors.get(0).getMessage().endsWith("Lookup failed"), errors::toString);
         engines.forEach(GossipEngine::close);
         await(
             () -> !TestEngines.hasThreads(),

@@ -73,8 +73,13 @@ final class Offer
             return false;
         }
         final Peer occupant = peers.ownerOf(address);
-        return occupant == null || occupant.id() == peerId && (peerId == publisherId ||
-            !peers.isLive(occupant) || nowNs - occupant.lastSeenNs() >= GAP_TIMEOUT_NS / 2);
+        if (occupant != null && occupant.id() != peerId)
+        {
+            set(0, NULL_ADDRESS, 0); // The offer must not return if the successor moves to another address.
+            return false;
+        }
+        return occupant == null || peerId == publisherId ||
+            !peers.isLive(occupant) || nowNs - occupant.lastSeenNs() >= GAP_TIMEOUT_NS / 2;
     }
 
     long peerId()

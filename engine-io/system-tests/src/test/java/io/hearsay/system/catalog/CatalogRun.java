@@ -100,6 +100,10 @@ final class CatalogRun
         checkOperations();
         all.forEach(this::checkEvents);
         all.forEach(receiver -> healthy.forEach(receiver::checkEndOfStream));
+        if (!target.isHealthy)
+        {
+            healthy.forEach(receiver -> receiver.checkConfirmedMessages(target));
+        }
         return findings;
     }
 

@@ -67,15 +67,17 @@ final class Findings
         }
     }
 
-    void assertEmpty(final String name)
+    /** Fails unless exactly the given criteria are violated. */
+    void assertViolations(final Set<Criterion> expected, final String name)
     {
-        if (violations.isEmpty())
+        if (violations.keySet().equals(expected))
         {
             return;
         }
 
         final List<String> lines = new ArrayList<>();
-        lines.add(name + " violates " + violations.keySet() + ". Times count from the start of the fault.");
+        lines.add(name + " violates " + violations.keySet() + " instead of " + expected +
+            ". Times count from the start of the fault.");
         violations.forEach((criterion, texts) ->
         {
             lines.add(criterion + ": " + criterion.text + ". Violations: " + texts.size());

@@ -3,8 +3,10 @@ package io.hearsay.system.catalog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -18,6 +20,7 @@ import io.hearsay.HearsayBuilder;
 import io.hearsay.HearsayException;
 import io.hearsay.Member;
 import io.hearsay.Message;
+import io.hearsay.Receipt;
 import io.hearsay.SubscriptionOptions;
 import io.hearsay.Table;
 import io.hearsay.system.catalog.Findings.Criterion;
@@ -44,6 +47,7 @@ final class Participant
     private final Map<String, List<String>> eventsByMember = new TreeMap<>();
     /** The streams of the healthy members. */
     private final Map<String, Inflow> inflows = new TreeMap<>();
+    private final Set<Integer> numbersFromFaultyMember = new HashSet<>();
     private final Map<Long, String> namesById = new HashMap<>();
     private Hearsay node;
     private Table<String> table;
@@ -142,6 +146,15 @@ final class Participant
         checkMissing(publisher.name, publisher.roundCount);
     }
 
+    /** Checks that every message has arrived that the faulty member has confirmed together with another member. */
+    void checkConfirmedMessages(final Participant faulty)
+    {
+        faulty.calls.stream()
+            .filter(call -> call.type == Call.Type.PUBLISH && !numbersFromFaultyMember.contains(call.number))
+            .filter(call -> call.result() instanceof Receipt receipt && receipt.memberCount() > 1)
+            .forEach(call -> report("has missed a confirmed message: " + call));
+    }
+
     private Call call(final Call.Type type, final Supplier<CompletableFuture<?>> operation)
     {
         final Call call = new Call(name, type, roundCount, clock.getAsLong());
@@ -187,12 +200,13 @@ final class Participant
     {
         final String publisher = nameOf(message.sender());
         final Inflow inflow = inflows.get(publisher);
+        final int number = Integer.parseInt(message.value().strip());
         if (inflow == null)
         {
+            numbersFromFaultyMember.add(number);
             return;
         }
 
-        final int number = Integer.parseInt(message.value().strip());
         if (number <= inflow.lastNumber)
         {
             report("received message " + number + " of " + publisher + " after message " + inflow.lastNumber);
@@ -206,6 +220,7 @@ final class Participant
 
     private void onGap(final Gap gap)
     {
+        findings.note(clock.getAsLong(), name + " gets a gap: " + gap);
         inflows.forEach((publisher, inflow) ->
         {
             if (gap.nodeId() == 0 || publisher.equals(namesById.get(gap.nodeId())))

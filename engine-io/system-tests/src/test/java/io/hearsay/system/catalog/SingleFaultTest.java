@@ -3,9 +3,12 @@ package io.hearsay.system.catalog;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.hearsay.system.catalog.Findings.Criterion;
 import io.hearsay.test.TestCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,7 +39,7 @@ import static io.hearsay.system.catalog.SingleFault.of;
 
 /**
  * Checks that one lasting fault of a member or a link harms no other member, and is never silent. The criteria are
- * listed in {@link Findings.Criterion}. The system property <code>catalog.case</code> selects the cases whose names
+ * listed in {@link Criterion}. The system property <code>catalog.case</code> selects the cases whose names
  * match a regular expression.
  */
 class SingleFaultTest
@@ -127,6 +130,11 @@ class SingleFaultTest
         new Entry(Tier.SAMPLE, of(HUNG_DISK)),
         new Entry(Tier.OTHER, of(HUNG_DISK).intermittent(8_000, 10_000)));
 
+    /** The outcomes that miss a criterion. Each is in the table of failure behavior in the guarantees. */
+    private static final Map<String, Set<Criterion>> KNOWN_VIOLATIONS = Map.of(
+        // Nothing has shown that the link is slow before the first burst, in which two of four requests time out.
+        "bandwidth-64kbps-member-idle-5-nodes", Set.of(Criterion.REQUESTS));
+
     private enum Tier
     {
         /** A main fault that also runs in the default tier. */
@@ -192,8 +200,9 @@ class SingleFaultTest
     private static void verify(final Case setup, final Path directory)
     {
         final Path certificates = setup.hasCertificates ? directory : null;
-        TestCluster.test(1, cluster ->
-            new CatalogRun(cluster, setup.fault, setup.size, certificates).run().assertEmpty(setup.toString()));
+        final Set<Criterion> expected = KNOWN_VIOLATIONS.getOrDefault(setup.toString(), Set.of());
+        TestCluster.test(1, cluster -> new CatalogRun(cluster, setup.fault, setup.size, certificates).run()
+            .assertViolations(expected, setup.toString()));
     }
 
     private static Stream<Case> select(final Stream<Case> cases)

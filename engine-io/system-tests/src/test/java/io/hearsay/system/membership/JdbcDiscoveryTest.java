@@ -32,6 +32,7 @@ import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.host.Host;
 import io.hearsay.internal.metrics.StatusPage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -224,7 +225,7 @@ class JdbcDiscoveryTest
         nodes.add(TestEngines.builder(engine).errorHandler(errors::add).jdbcDiscovery(database).build().start());
 
         final String error = awaitError();
-        final String status = new StatusPage(engine, System::currentTimeMillis).status().text();
+        final String status = new StatusPage(engine, Host.REAL).status().text();
         assertTrue(status.contains(failure.getClass().getName()) && !status.contains("secret"), status);
         assertTrue(error.contains(failure.getMessage().substring(0, 6)) && !error.contains("app:secret"), error);
     }

@@ -178,7 +178,7 @@ class AttachedTableTest extends PollingFixture
 
     @ParameterizedTest
     @ValueSource(ints = {-30, 30})
-    void shouldKeepTimeToLiveOfPendingWriteWhenClockSteps(final int stepSeconds)
+    void shouldNotExtendTimeToLiveOfPendingWriteWhenClockSteps(final int stepSeconds)
     {
         final Table<String> table = engine.table(TABLE);
         host("engine-1").suspend(ofSeconds(1));
@@ -188,8 +188,11 @@ class AttachedTableTest extends PollingFixture
         host("engine-1").clock().jumpUs(stepSeconds * 1_000_000L);
         assertEquals("1", table.get("lease"));
         simulation.run(ofMillis(3_900));
-        assertEquals("1", table.get("lease"));
-        assertEquals("1", remote.get("lease"));
+        if (stepSeconds > 0) // A clock that is behind can shorten the time, because the new node ID is not a peer yet.
+        {
+            assertEquals("1", table.get("lease"));
+            assertEquals("1", remote.get("lease"));
+        }
         simulation.run(ofMillis(200));
 
         assertNull(table.get("lease"));

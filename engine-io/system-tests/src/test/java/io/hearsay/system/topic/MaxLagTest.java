@@ -248,14 +248,14 @@ class MaxLagTest extends SimulatedFixture
     }
 
     @Test
-    void shouldNameThePublisherAndMaxLagWhenMessagesAreLost()
+    void shouldNameThePublisherAndTheLagWhenMessagesAreLost()
     {
         start(1);
         simulation.network().limitHost(host("c").address(), THIN);
         publish(10);
 
         assertTrue(errors.stream().map(Throwable::getMessage).anyMatch(
-            text -> text.matches(".*messages or fragments from member a .*hearsay.maxLag.*")), errors::toString);
+            text -> text.matches(".*messages or fragments from member a .*out of sync.*")), errors::toString);
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketProtection;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.AuthenticatorDescriptor;
 import io.hearsay.internal.simnet.NetworkEvent;
 import io.hearsay.internal.simnet.SimulatedLink;
@@ -430,6 +431,7 @@ public final class SimulatedCluster
                     message.startsWith("Other members can reach ")) ||
                     message.startsWith(SLOW_MEMBER_PREFIX) && (isDisturbed() || namesSlowConsumer(message)) ||
                     node.counter(CounterDescriptor.IDS_RENEWED) > 0 && message.startsWith("Node ID changed to") ||
+                    (isDisturbed() || hasMtuOrQueueDrops) && isAboutLag(error) ||
                     hasMtuOrQueueDrops && message.contains("cannot receive messages longer than");
                 if (!isExpected && --allowed < 0)
                 {
@@ -437,6 +439,12 @@ public final class SimulatedCluster
                 }
             }
         }
+    }
+
+    private static boolean isAboutLag(final Throwable error)
+    {
+        return error instanceof Warning warning &&
+            (warning.code() == Warning.Code.MEMBER_LAGGING || warning.code() == Warning.Code.NODE_LAGGING);
     }
 
     /**

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.hearsay.Member;
@@ -19,8 +20,8 @@ import io.hearsay.internal.status.HealthLine;
 
 /**
  * Tracks the members whose responses have recently been slow, and the servers that {@code requestAny} avoids after a
- * timeout. The avoidance doubles with each timeout, as in Envoy's outlier detection, and ends early if the server
- * responds or rejoins. Thread-safe.
+ * timeout or because they are out of sync. The avoidance doubles with each timeout, as in Envoy's outlier
+ * detection, and ends early if the server responds or rejoins. Thread-safe.
  * <p>
  * An avoided server gets no requests with which it could show its recovery, so it is pinged after its second timeout.
  * A ping does not involve the handler. Prompt responses therefore show a recovery only if an earlier ping has failed.
@@ -40,6 +41,7 @@ public final class SlowServers implements Component
     private final Host host;
     private final Lifecycle lifecycle;
     private final RequestClient client;
+    private final Supplier<List<Long>> laggingReader;
     private final LongConsumer statusWriter;
 
     /** The time of each member's latest slow request. */
@@ -48,6 +50,7 @@ public final class SlowServers implements Component
 
     /** Lets requests skip the lock while no server has timed out. */
     private volatile boolean hasAvoidances;
+    private volatile List<Long> laggingIds = List.of();
 
     private static final class Avoidance
     {
@@ -99,14 +102,20 @@ public final class SlowServers implements Component
     /**
      * Creates an instance without slow servers.
      *
+     * @param laggingReader returns the node IDs of the members that are out of sync.
      * @param statusWriter receives the node ID of a slow or avoided server, or 0, for the tools in other processes.
      */
     public SlowServers(
-        final Host host, final Lifecycle lifecycle, final RequestClient client, final LongConsumer statusWriter)
+        final Host host,
+        final Lifecycle lifecycle,
+        final RequestClient client,
+        final Supplier<List<Long>> laggingReader,
+        final LongConsumer statusWriter)
     {
         this.host = host;
         this.lifecycle = lifecycle;
         this.client = client;
+        this.laggingReader = laggingReader;
         this.statusWriter = statusWriter;
     }
 
@@ -153,6 +162,10 @@ public final class SlowServers implements Component
 
     boolean isAvoided(final Server server, final long nowNs)
     {
+        if (!laggingIds.isEmpty() && laggingIds.contains(server.nodeId()))
+        {
+            return true;
+        }
         if (!hasAvoidances)
         {
             return false;
@@ -178,6 +191,7 @@ public final class SlowServers implements Component
     @Override
     public boolean onTimer(final long nowNs)
     {
+        laggingIds = laggingReader.get();
         // The pings are sent outside the lock, because the client calls their handlers with its own lock.
         update(nowNs).forEach(this::ping);
         return hasAvoidances;
