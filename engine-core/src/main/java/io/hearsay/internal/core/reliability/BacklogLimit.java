@@ -9,7 +9,7 @@ import io.hearsay.internal.core.peer.PeerProgress;
 /**
  * Limits the broadcasts that the log admits beside a slow member. Every receipt waits for that member's backlog, so it
  * is limited to one window plus what the member acknowledges in a short time. While the backlog is longer, publishing
- * continues at half of the member's rate.
+ * continues at half of the member's rate, or at a fifth if receipts would take over a second.
  * <p>
  * A member that makes no progress may be paused, so the limit then keeps growing at the member's previous rate. If the
  * member had been keeping up, that rate says nothing about its capacity, so a longer silence lifts the limit.
@@ -17,6 +17,7 @@ import io.hearsay.internal.core.peer.PeerProgress;
 final class BacklogLimit
 {
     private static final long BACKLOG_NS = 150 * CycleClock.MS_NS;
+    private static final long URGENT_NS = 1_000 * CycleClock.MS_NS;
     private static final long BURST_NS = 10 * CycleClock.MS_NS;
     private static final long MAX_TRAILING_WINDOW = 64 * 1024;
     private static final long SLOW_TIMEOUT_NS = 20 * CycleClock.MS_NS;
@@ -45,6 +46,9 @@ final class BacklogLimit
     {
         /** The member keeps up, is paused, or is blocked by its path MTU, so publishing less would not help it. */
         UNLIMITED,
+
+        /** The member's link has a queue, so its rate is the link's capacity, and even light traffic must slow down. */
+        CONGESTED,
 
         /** The member is short of CPU time. It is mostly silent, and receives one window whenever it runs. */
         STARVED,
@@ -86,8 +90,10 @@ final class BacklogLimit
         }
         else
         {
-            final double rate = Math.max(MIN_RATE, rateOf(slowest, pace, nowNs));
-            final double draining = limit - released + rate / 2 * (nowNs - updatedNs);
+            final double measured = rateOf(slowest, pace, nowNs);
+            final double rate = Math.max(MIN_RATE, measured);
+            final double draining =
+                limit - released + drainRate(slowest, pace, measured, retained) * (nowNs - updatedNs);
             limit = Math.max(target(slowest, pace, rate, nowNs), Math.min(draining, retained + rate * BURST_NS));
         }
         updatedNs = nowNs;
@@ -104,7 +110,7 @@ final class BacklogLimit
         {
             return Pace.STARVED;
         }
-        return isPaused(member, nowNs) ? Pace.UNLIMITED : Pace.TRAILING;
+        return isPaused(member, nowNs) ? Pace.UNLIMITED : member.path().isCongested() ? Pace.CONGESTED : Pace.TRAILING;
     }
 
     private static boolean isPaused(final Peer member, final long nowNs)
@@ -140,6 +146,14 @@ final class BacklogLimit
             (double)path.congestionWindow() / path.rtt().recentNs() : Double.MAX_VALUE;
         final double currentRate = (double)intervalLength / previousNs;
         return Math.min(windowRate, Math.max(previousRate, currentRate));
+    }
+
+    /** Returns the rate at which publishing continues while the backlog is above its target. */
+    private static double drainRate(final Peer member, final Pace pace, final double measured, final long retained)
+    {
+        final double rate = Math.max(MIN_RATE, measured);
+        final boolean isUrgent = member.broadcastProgress().isInSync() && retained > rate * URGENT_NS;
+        return Math.max(pace == Pace.CONGESTED ? 0 : MIN_RATE / 2, isUrgent ? measured / 5 : rate / 2);
     }
 
     private double target(final Peer member, final Pace pace, final double rate, final long nowNs)
