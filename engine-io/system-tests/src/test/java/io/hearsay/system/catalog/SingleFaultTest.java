@@ -133,7 +133,9 @@ class SingleFaultTest
     /** The outcomes that miss a criterion. Each is in the table of failure behavior in the guarantees. */
     private static final Map<String, Set<Criterion>> KNOWN_VIOLATIONS = Map.of(
         // Nothing has shown that the link is slow before the first burst, in which two of four requests time out.
-        "bandwidth-64kbps-member-idle-5-nodes", Set.of(Criterion.REQUESTS));
+        "bandwidth-64kbps-member-idle-5-nodes", Set.of(Criterion.REQUESTS),
+        // The link cannot carry the traffic of 23 members, but works for longer than a probation between failures.
+        "bandwidth-64kbps-member-24-nodes", Set.of(Criterion.EVENTS));
 
     private enum Tier
     {
