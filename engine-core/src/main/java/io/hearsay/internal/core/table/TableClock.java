@@ -70,16 +70,21 @@ public final class TableClock
         resumedFromUs = savedUs;
         wallOffsetUs = savedWallOffsetUs;
         isProvisional = true;
-        estimate();
+        estimate(wallUs);
     }
 
-    /** Accepts the wall clock as plausible. Returns true if table time was provisional and may have jumped. */
-    boolean confirm()
+    /**
+     * Accepts the wall clock as plausible. Returns true if table time was provisional and may have jumped.
+     *
+     * @param witnessUs the time on a peer's wall clock. The earlier clock measures the restart, because an entry that
+     *     expires too early on one node is deleted on all nodes.
+     */
+    boolean confirm(final long witnessUs)
     {
         final boolean wasProvisional = isProvisional;
         if (wasProvisional)
         {
-            estimate();
+            estimate(Math.min(wallUs, witnessUs));
         }
         isProvisional = false;
         wallOffsetUs = nowUs() - wallUs;
@@ -91,8 +96,8 @@ public final class TableClock
         return isProvisional;
     }
 
-    private void estimate()
+    private void estimate(final long epochUs)
     {
-        monotonicOffsetUs = Math.max(resumedFromUs, wallUs + wallOffsetUs) - monotonicUs;
+        monotonicOffsetUs = Math.max(resumedFromUs, epochUs + wallOffsetUs) - monotonicUs;
     }
 }

@@ -160,7 +160,7 @@ class TableRecoveryTest
         replica.skewUs = 0;
         replica.pass(0);
         replica.receive(peer.put("pushed", "value", 10 * SECOND_US));
-        replica.table.confirmClock();
+        replica.table.confirmClock(Long.MAX_VALUE);
 
         replica.run(9 * SECOND_US);
         assertEquals(201, replica.values().size());

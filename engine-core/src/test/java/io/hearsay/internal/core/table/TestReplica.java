@@ -280,8 +280,8 @@ final class TestReplica implements TableMemory
         {
             this.requester = requester;
             this.peer = peer;
-            requester.table.confirmClock();
-            peer.table.confirmClock();
+            requester.table.confirmClock(peer.table.clock().wallUs());
+            peer.table.confirmClock(requester.table.clock().wallUs());
             reconciliation = new Reconciliation(requester.table, writer -> false);
             scan = new DifferenceScan(peer.table);
             send(reconciliation.begin(peer.id), scan.remote());
