@@ -207,6 +207,12 @@ public final class Origin
         sync.onPublisherStatus(highest);
     }
 
+    /** Returns the sequence number in the latest status that has exceeded the receive window, or 0. */
+    public long advertised()
+    {
+        return advertised;
+    }
+
     /** Returns an upper bound on a message's publication time, so that a repaired message does not appear to be new. */
     public long publishedByNs(final long sequence, final long nowNs)
     {

@@ -72,6 +72,8 @@ final class KnownMember
     private long markedLeftNs = CycleClock.NEVER;
     /** The time at which the record changed its address, for as long as that change is recent. */
     private long movedNs = CycleClock.NEVER;
+    /** The time of the latest change of the state. */
+    private long stateNs;
     private boolean wasLive;
     private boolean isCurrent;
     private boolean isRecent;
@@ -226,6 +228,17 @@ final class KnownMember
     {
         final int allFlags = isMarkedLeft() ? flags | MemberRecordFlyweight.LEFT : flags;
         return MemberRecordFlyweight.put(buffer, id, version, absenceNs(nowNs), allFlags, description);
+    }
+
+    /** Returns how long after the latest change of its state the member was still live for another node. */
+    long outlivedStateNs()
+    {
+        return aliveNs - stateNs;
+    }
+
+    void stateNs(final long timeNs)
+    {
+        stateNs = timeNs;
     }
 
     long aliveNs()

@@ -60,6 +60,7 @@ public final class MemberList implements MemberSource
     private final ArrayDeque<KnownMember> absent = new ArrayDeque<>();
     private final ArrayDeque<MemberChange> backlog = new ArrayDeque<>();
     private int liveCount;
+    private long peakNs;
     private boolean isLeaving;
 
     MemberList(
@@ -103,6 +104,7 @@ public final class MemberList implements MemberSource
         }
 
         member.state(next);
+        member.stateNs(clock.nowNs());
         if (next.isPresent())
         {
             reportPresent(member);
@@ -116,7 +118,19 @@ public final class MemberList implements MemberSource
 
         // Update the member count last, so that a monitoring tool finds a status row for every counted member.
         liveCount += (next == State.LIVE ? 1 : 0) - (previous == State.LIVE ? 1 : 0);
+        updatePeak();
         counters.set(EngineField.MEMBERS, liveCount);
+    }
+
+    /** Publishes the recent maximum of the member count, from which health notices detect the loss of members. */
+    void updatePeak()
+    {
+        if (liveCount >= counters.get(EngineField.PEAK_MEMBERS) ||
+            liveCount > 1 && clock.nowNs() - peakNs >= Members.LISTED_NS)
+        {
+            peakNs = clock.nowNs();
+            counters.set(EngineField.PEAK_MEMBERS, liveCount);
+        }
     }
 
     private void reportPresent(final KnownMember member)

@@ -8,6 +8,8 @@ import java.util.Objects;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.CounterTable;
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.MemberDescriptions;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
@@ -29,6 +31,7 @@ final class MemberRows
     private final PeerTable peers;
     private final SecurityPolicy security;
     private final Successors successors;
+    private final EngineCounters counters;
     private final CounterTable rows;
     private final MemberDescriptions descriptions;
     private final long peerTimeoutNs;
@@ -46,6 +49,7 @@ final class MemberRows
         this.security = security;
         this.successors = successors;
         peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
+        counters = env.counters();
         rows = env.counters().table(CounterScope.MEMBER);
         descriptions = env.counters().memberDescriptions();
     }
@@ -79,9 +83,12 @@ final class MemberRows
     /** Makes a member's row show its state, or frees the row if the member is no longer of interest. */
     void write(final KnownMember member)
     {
-        // A node that is cut off keeps reporting the members that it has lost.
-        final boolean isCutOffFrom = peers.livePeerCount() == 0 && member.wasLive() && member.state() == State.FAILED;
-        if (!member.isRegistered() || member.absenceNs(clock.nowNs()) >= Members.LISTED_NS && !isCutOffFrom ||
+        reportIfPartitioned(member);
+
+        // A node without peers keeps reporting the members that it has lost.
+        final boolean isLostByLoneNode =
+            peers.livePeerCount() == 0 && member.wasLive() && member.state() == State.FAILED;
+        if (!member.isRegistered() || member.absenceNs(clock.nowNs()) >= Members.LISTED_NS && !isLostByLoneNode ||
             !member.isCurrent() && successors.isReplaced(member))
         {
             free(member);
@@ -109,8 +116,31 @@ final class MemberRows
         rows.end(row);
     }
 
+    /** After a crash, the verdicts of the members differ by less than two timeouts. Records then repeat within one. */
+    private void reportIfPartitioned(final KnownMember member)
+    {
+        if (member.state() == State.FAILED && member.outlivedStateNs() >= 2 * peerTimeoutNs &&
+            member.absenceNs(clock.nowNs()) < 2 * peerTimeoutNs)
+        {
+            counters.set(EngineField.PARTITIONED_MEMBER, member.id());
+        }
+        else
+        {
+            withdrawPartitioned(member);
+        }
+    }
+
+    private void withdrawPartitioned(final KnownMember member)
+    {
+        if (counters.get(EngineField.PARTITIONED_MEMBER) == member.id())
+        {
+            counters.set(EngineField.PARTITIONED_MEMBER, 0);
+        }
+    }
+
     void free(final KnownMember member)
     {
+        withdrawPartitioned(member);
         if (member.row() != CounterTable.NO_ROW)
         {
             rows.free(member.row());

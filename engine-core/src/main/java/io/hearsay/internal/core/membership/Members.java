@@ -505,6 +505,7 @@ public final class Members
         else
         {
             rows.write(member); // The time of the last packet changes without a transition.
+            list.updatePeak();
         }
     }
 

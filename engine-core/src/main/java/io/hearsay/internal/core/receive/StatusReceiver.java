@@ -69,14 +69,19 @@ public final class StatusReceiver
                 isMisdirected && peer.id() == id ? StatusFlyweight.NO_START : StatusFlyweight.start(buffer, at);
             final long ageNs = StatusFlyweight.streamAgeNs(buffer, at);
             final long createdNs = ageNs == StatusFlyweight.MAX_AGE_NS ? Origin.UNKNOWN_TIME : clock.nowNs() - ageNs;
-            origin.onStatus(highest, createdNs, latestNs);
+            // A start at the position of a peer that trails another peer would include old messages.
+            final boolean isTrailing = !origin.window.isStarted() && peer.id() != id && highest < origin.advertised();
+            if (!isTrailing)
+            {
+                origin.onStatus(highest, createdNs, latestNs);
+            }
             if (peer.id() == id)
             {
                 leases.onStatus(peer);
             }
             if (!origin.window.isStarted())
             {
-                startPositions.onStatus(origin, peer.id(), highest, start);
+                startPositions.onStatus(origin, peer.id(), isTrailing ? origin.advertised() : highest, start);
             }
             if (!origin.window.isStarted() || !origin.window.isPlausible(highest))
             {

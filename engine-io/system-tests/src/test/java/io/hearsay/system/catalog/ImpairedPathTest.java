@@ -4,12 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 import io.hearsay.Hearsay;
 import io.hearsay.Receipt;
 import io.hearsay.Topic;
 import io.hearsay.test.TestCluster;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static io.hearsay.test.TestCluster.ANY;
 import static java.time.Duration.ofMillis;
@@ -41,6 +44,30 @@ class ImpairedPathTest
 
             receipts.forEach(receipt -> assertEquals(2, receipt.join().memberCount()));
             assertTrue(a.member("c").isEmpty(), "A member that receives nothing must be declared failed.");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"*, c", "c, *"})
+    void shouldDeliverEveryMessageAfterALinkHasFailedInOneDirection(final String from, final String to)
+    {
+        TestCluster.test(3, cluster ->
+        {
+            final List<Hearsay> nodes = Stream.of("a", "b", "c").map(name -> join(cluster, name)).toList();
+            final List<String> received = new ArrayList<>();
+            nodes.forEach(node -> node.topic("ticks").subscribe(tick -> received.add(tick.value())));
+            cluster.run(ofSeconds(5));
+
+            cluster.loss(from, to, 1);
+            for (int i = 0; i < 40 * 20; i++)
+            {
+                nodes.forEach(node -> node.topic("ticks").publish("tick"));
+                cluster.run(ofMillis(50));
+            }
+            cluster.loss(from, to, 0);
+            cluster.run(ofSeconds(15));
+
+            assertEquals(3 * 3 * 40 * 20, received.size());
         });
     }
 

@@ -10,6 +10,7 @@ import io.hearsay.Hearsay;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.metrics.StatusPage;
 import io.hearsay.internal.simnet.SimulatedLink;
+import io.hearsay.internal.simnet.SimulatedNetwork;
 import io.hearsay.system.fixture.SimulatedFixture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,7 +112,54 @@ class FaultNoticeTest extends SimulatedFixture
     }
 
     @Test
-    void shouldKeepReportingWhileTheOnlySeedIsCutOff()
+    void shouldKeepReportingTheLossIfAMemberRestartsDuringTheSplit()
+    {
+        Stream.of("a", "b", "c", "d").forEach(this::join);
+        simulation.network().group("far", addresses("c", "d"));
+        simulation.network().separate("far", SimulatedNetwork.OTHERS);
+        simulation.run(ofSeconds(15));
+
+        nodes.remove(1).close();
+        build("b-restarted", context -> context).start();
+        simulation.run(ofSeconds(15));
+
+        assertTrue(nodes.get(0).health().toString().contains("lost contact with 2 of 4 members"));
+    }
+
+    @Test
+    void shouldNameAMemberThatOnlyOtherMembersReach()
+    {
+        Stream.of("a", "b", "c", "d", "e").forEach(this::join);
+        simulation.network().block(host("b").address(), host("c").address());
+        simulation.run(ofSeconds(25));
+
+        for (int second = 0; second < 60; second++)
+        {
+            simulation.run(ofSeconds(1));
+            assertTrue(nodes.get(1).health().toString().contains("cannot reach c although"));
+            assertTrue(nodes.get(2).health().toString().contains("cannot reach b although"));
+            assertEquals(List.of(), nodes.get(3).health().notices());
+        }
+        simulation.network().heal();
+        await(() -> nodes.get(1).health().notices().isEmpty(), "the member to return");
+    }
+
+    @Test
+    void shouldNotClaimThatOtherMembersReachACrashedMember()
+    {
+        Stream.of("a", "b", "c").forEach(this::join);
+        host("c").kill();
+        nodes.remove(2);
+
+        for (int second = 0; second < 30; second++)
+        {
+            simulation.run(ofSeconds(1));
+            assertFalse(nodes.get(0).health().toString().contains("cannot reach"));
+        }
+    }
+
+    @Test
+    void shouldKeepReportingWhileTheOnlySeedIsAlone()
     {
         Stream.of("a", "b").forEach(this::join);
         host("b").kill();

@@ -272,7 +272,7 @@ class AuthorizationTest extends SimulatedFixture
         final NearCache<String, String> sessions = filledCache(node, "sessions");
 
         boolean hasMissed = false;
-        for (int i = 0; i < 24; i++)
+        for (int i = 0; i < 34; i++)
         {
             sendLagNotice(member, node, flag);
             simulation.run(Duration.ofMillis(500));

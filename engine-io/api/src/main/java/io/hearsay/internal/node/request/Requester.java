@@ -426,15 +426,17 @@ public final class Requester
         final List<Member> candidates = directory.withoutFormerEngine(members.present());
         Collections.shuffle(candidates, random);
         final long nowNs = host.nanoTime();
-        final Predicate<Member> isPreferred = member ->
-            directory.isReady(member) && !slowServers.isAvoided(new ServerLoads.Server(member.nodeId(), name), nowNs);
+        final Predicate<Member> isAvoided =
+            member -> slowServers.isAvoided(new ServerLoads.Server(member.nodeId(), name), nowNs);
+        final Predicate<Member> isPreferred = member -> directory.isReady(member) && !isAvoided.test(member);
+        final Comparator<Member> byReadiness = Comparator.comparing(member -> !directory.isReady(member));
         final Comparator<Member> byLoad = Comparator.comparingLong(member -> operations.isQueueFull(member.nodeId()) ?
             Long.MAX_VALUE : loads.loadNs(new ServerLoads.Server(member.nodeId(), name), nowNs));
         return candidates.stream()
             .filter(member -> !excluded.contains(member) && isServer(name, member) && isPreferred.test(member))
             .limit(2).min(byLoad)
             .or(() -> servers(name).stream().filter(member -> !excluded.contains(member))
-            .min(Comparator.comparing(isPreferred.negate()::test).thenComparing(byLoad)))
+            .min(byReadiness.thenComparing(isAvoided::test).thenComparing(byLoad)))
             .orElse(null);
     }
 
