@@ -233,7 +233,7 @@ class GapDeclarationScenarioTest
     }
 
     @Test
-    void shouldDeclareGapAfterTimeoutDespiteAdvertisements()
+    void shouldPostponeGapOnlyWhileUnreachablePublisherKeepsSending()
     {
         final SimulatedCluster cluster = new SimulatedCluster(3).start(3);
         cluster.run(300 * MS_NS);
@@ -245,24 +245,22 @@ class GapDeclarationScenarioTest
         cluster.run(MS_NS);
         pushFromFakeOrigin(cluster, 1, 5, 1);
 
-        // A peer keeps advertising the missing messages but never sends them, so only the timeout can declare the gap.
+        // The publisher keeps advertising the missing messages, but responds to nothing.
         cluster.network().filter((from, to, packet) -> WireTap.type(packet) != PacketFlyweight.PULL_RESPONSE &&
             (WireTap.type(packet) != PacketFlyweight.PULL_SYNC || from.startsWith("10.8")));
         advertiseFromFakeOrigin(cluster, 1, 2, 1, 5);
-        final long missingNs = cluster.network().nowNs();
-        for (int i = 0; i < 110; i++)
+        for (int i = 0; i < 200; i++)
         {
             cluster.run(100 * MS_NS);
             advertiseFromFakeOrigin(cluster, 1, 100 + i, 1, 5);
         }
+        cluster.run(GAP_TIMEOUT_NS);
+        assertEquals(List.of(), cluster.node(1).client().gaps());
 
+        cluster.run(GAP_TIMEOUT_NS / 4 + 100 * MS_NS);
         final List<ReceivedGap> gaps = cluster.node(1).client().gaps();
         assertEquals(1, gaps.size());
         assertGap(gaps.get(0), FAKE_ORIGIN, 1, 4);
-        final long afterNs = gaps.get(0).atNs() - missingNs;
-        assertTrue(
-            afterNs >= GAP_TIMEOUT_NS - 200 * MS_NS && afterNs <= GAP_TIMEOUT_NS + 50 * MS_NS,
-            "Elapsed time: " + afterNs);
     }
 
     @Test
