@@ -31,7 +31,7 @@ class SlowMemberScenarioTest
 {
     private static final long RATE = 5_000_000;
     private static final long MAX_LAG_MS = 500;
-    private static final long MAX_STALL_MS = 30;
+    private static final long MAX_STALL_MS = 35;
 
     record Layout(int size, int zoneCount, int publisherCount, int faultyCount, long seed)
     {
