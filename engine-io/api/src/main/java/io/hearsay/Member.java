@@ -137,9 +137,10 @@ public interface Member
     Instant startedAt();
 
     /**
-     * Returns the time at which the local node last received a packet from the member.
+     * Returns the time at which the local node last received a packet from the member. If the member had already failed
+     * when the local node learned of it, this is the time at which another member last regarded it as live.
      *
-     * @return the time according to the local clock, or an empty result if there was no packet.
+     * @return the time according to the local clock, or an empty result if it is unknown.
      */
     Optional<Instant> lastSeenAt();
 

@@ -110,10 +110,22 @@ final class MemberRows
         final int row = member.row();
         rows.begin(row, member.id());
         rows.set(row, CounterDescriptor.MEMBER_STATE, code);
-        rows.set(row, CounterDescriptor.MEMBER_LAST_SEEN,
-            member.lastSeenNs() == 0 ? 0 : clock.nowMs() - (clock.nowNs() - member.lastSeenNs()) / CycleClock.MS_NS);
+        rows.set(row, CounterDescriptor.MEMBER_LAST_SEEN, lastSeenMs(member));
         rows.set(row, CounterDescriptor.MEMBER_UNREACHABLE_MEMBERS, member.unreachableCount());
         rows.end(row);
+    }
+
+    /** For a member that has failed before this node had contact with it, the time is that of the other members. */
+    private long lastSeenMs(final KnownMember member)
+    {
+        if (member.lastSeenNs() != 0)
+        {
+            return clock.nowMs() - (clock.nowNs() - member.lastSeenNs()) / CycleClock.MS_NS;
+        }
+
+        final boolean hasFailedElsewhere =
+            member.state() == State.FAILED && !member.isCurrent() && !member.isOnlyRecovered();
+        return hasFailedElsewhere ? clock.nowMs() - member.absenceNs(clock.nowNs()) / CycleClock.MS_NS : 0;
     }
 
     /** After a crash, the verdicts of the members differ by less than two timeouts. Records then repeat within one. */

@@ -37,12 +37,13 @@ public final class LagReporter
     private final LongSupplier insistingPublisher;
     private final LongFunction<String> describer;
     private final long maxLagNs;
-    private final long intervalNs;
+    private final long renewalIntervalNs;
     private final Long2LongHashMap reportedNsByMember = new Long2LongHashMap(NOT_REPORTED);
     private long selfReportedNs = NOT_REPORTED;
     private long selfLaggedNs;
     private long reportedInsistingId;
-    private long dueNs;
+    private long reportDueNs;
+    private long renewalDueNs;
 
     /**
      * Creates a reporter.
@@ -65,15 +66,17 @@ public final class LagReporter
         this.insistingPublisher = insistingPublisher;
         this.describer = describer;
         maxLagNs = env.settings().get(EngineOption.MAX_LAG);
-        intervalNs = maxLagNs == 0 ?
-            MAX_INTERVAL_NS : Math.min(MAX_INTERVAL_NS, maxLagNs / EngineField.UPDATES_PER_LAG);
+        final long peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
+        final long leaseNs = (maxLagNs == 0 ? peerTimeoutNs : Math.min(maxLagNs, peerTimeoutNs)) / 2;
+        renewalIntervalNs = leaseNs / EngineField.UPDATES_PER_LEASE;
         counters.set(EngineField.MAX_LAG, maxLagNs);
+        counters.set(EngineField.CACHE_LEASE, leaseNs);
     }
 
     long dueNs()
     {
         // Only the lease needs its own timer. The regular status cycle is frequent enough for the reports.
-        return maxLagNs == 0 ? CycleClock.NEVER : dueNs;
+        return renewalDueNs;
     }
 
     void onCycle()
@@ -81,9 +84,10 @@ public final class LagReporter
         reportSelf();
         reportInsisting();
         renewCacheLease();
-        if (clock.nowNs() >= dueNs)
+        renewalDueNs = clock.nowNs() + renewalIntervalNs;
+        if (clock.nowNs() >= reportDueNs)
         {
-            dueNs = clock.nowNs() + intervalNs;
+            reportDueNs = clock.nowNs() + Math.min(MAX_INTERVAL_NS, renewalIntervalNs);
             reportLagging();
             reportReturned();
         }
@@ -92,7 +96,7 @@ public final class LagReporter
     /** Publishes the current time, unless datagrams that arrived during a pause may still be unread. */
     void renewCacheLease()
     {
-        if (maxLagNs > 0 && clock.receiveDelayNs() == 0)
+        if (clock.receiveDelayNs() == 0)
         {
             counters.set(EngineField.CURRENT_AT, clock.nowMs());
         }

@@ -42,6 +42,7 @@ final class CatalogRun
     /** A table is outdated if it is missing a write that a healthy member had confirmed this long ago. */
     private static final long OUTDATED_MS = 5_000;
     private static final int MAX_FAILED_PERCENT = 2;
+    private static final int MAX_BYPASS_PERCENT = 10;
     private static final int MAX_EVENTS = 6;
     private static final Duration WARM_UP = ofSeconds(5);
 
@@ -59,6 +60,8 @@ final class CatalogRun
     private final Map<Participant, String> lastStatus = new HashMap<>();
     private long originMs = Long.MAX_VALUE;
     private boolean isActive;
+    private int sampleCount;
+    private int bypassCount;
 
     /** Prepares a run. The directory for certificates is null if the nodes use a cluster key. */
     CatalogRun(final TestCluster cluster, final SingleFault fault, final int size, final Path certificates)
@@ -96,6 +99,7 @@ final class CatalogRun
             cluster.run(ofMillis(TICK_MS));
         }
 
+        checkBypass();
         checkRecovery();
         checkOperations();
         all.forEach(this::checkEvents);
@@ -182,12 +186,33 @@ final class CatalogRun
             if (isRunning(participant))
             {
                 noteStatus(participant);
+                sampleBypass(participant);
                 if (nowMs() >= GRACE_MS)
                 {
                     healthy.stream().filter(writer -> participant.tableValueOf(writer) < numberOf(confirmed, writer))
                         .findFirst().ifPresent(writer -> checkOutdated(participant, confirmed.get(writer)));
                 }
             }
+        }
+    }
+
+    private void sampleBypass(final Participant participant)
+    {
+        if (!suspects.contains(participant.name) && nowMs() >= GRACE_MS && nowMs() < DURATION_MS)
+        {
+            sampleCount++;
+            if (participant.health().toString().contains("bypasses its caches"))
+            {
+                bypassCount++;
+            }
+        }
+    }
+
+    private void checkBypass()
+    {
+        if (100 * bypassCount > MAX_BYPASS_PERCENT * sampleCount)
+        {
+            findings.add(Criterion.CACHES, "they did in " + bypassCount + " of " + sampleCount + " samples");
         }
     }
 

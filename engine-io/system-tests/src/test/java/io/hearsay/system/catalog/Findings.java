@@ -25,6 +25,7 @@ final class Findings
         LATENCY("An operation takes at most 1 s plus the injected RTT, or its caller names the member"),
         OUTDATED("A member with outdated data is never RUNNING without a notice"),
         ROLES("A member with outdated data does not remain the oldest member unless another member names it"),
+        CACHES("The healthy members bypass their caches for at most a tenth of the time"),
         EVENTS("No member sees more than six joins and failures"),
         DELIVERY("Messages arrive once and in order, and only the faulty member may receive a gap instead"),
         RECOVERY("All is normal after the recovery time");
@@ -67,16 +68,16 @@ final class Findings
         }
     }
 
-    /** Fails unless exactly the given criteria are violated. */
-    void assertViolations(final Set<Criterion> expected, final String name)
+    /** Fails if any but the given criteria are violated. */
+    void assertViolations(final Set<Criterion> tolerated, final String name)
     {
-        if (violations.keySet().equals(expected))
+        if (tolerated.containsAll(violations.keySet()))
         {
             return;
         }
 
         final List<String> lines = new ArrayList<>();
-        lines.add(name + " violates " + violations.keySet() + " instead of " + expected +
+        lines.add(name + " violates " + violations.keySet() + ", but may violate only " + tolerated +
             ". Times count from the start of the fault.");
         violations.forEach((criterion, texts) ->
         {

@@ -134,6 +134,10 @@ class SingleFaultTest
     private static final Map<String, Set<Criterion>> KNOWN_VIOLATIONS = Map.of(
         // Nothing has shown that the link is slow before the first burst, in which two of four requests time out.
         "bandwidth-64kbps-member-idle-5-nodes", Set.of(Criterion.REQUESTS),
+        // Each caller's first request after each of the four onsets can time out, which is about 2% of all requests.
+        "delay-3000ms-in-for-10s-of-20s-5-nodes", Set.of(Criterion.REQUESTS),
+        // The member has confirmed messages alone, which may be invalidations, and the others cannot fetch them.
+        "loss-97%-out-5-nodes", Set.of(Criterion.CACHES),
         // The link cannot carry the traffic of 23 members, but works for longer than a probation between failures.
         "bandwidth-64kbps-member-24-nodes", Set.of(Criterion.EVENTS));
 
@@ -202,9 +206,9 @@ class SingleFaultTest
     private static void verify(final Case setup, final Path directory)
     {
         final Path certificates = setup.hasCertificates ? directory : null;
-        final Set<Criterion> expected = KNOWN_VIOLATIONS.getOrDefault(setup.toString(), Set.of());
+        final Set<Criterion> tolerated = KNOWN_VIOLATIONS.getOrDefault(setup.toString(), Set.of());
         TestCluster.test(1, cluster -> new CatalogRun(cluster, setup.fault, setup.size, certificates).run()
-            .assertViolations(expected, setup.toString()));
+            .assertViolations(tolerated, setup.toString()));
     }
 
     private static Stream<Case> select(final Stream<Case> cases)

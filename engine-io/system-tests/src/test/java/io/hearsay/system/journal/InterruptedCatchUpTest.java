@@ -41,7 +41,7 @@ class InterruptedCatchUpTest extends SimulatedFixture
 {
     private static final String TOPIC = "orders";
     private static final int COUNT = 500;
-    private static final String CATCHING_UP = "the node is catching up on missed messages, and bypasses its caches";
+    private static final String CATCHING_UP = "the node is catching up on missed messages";
 
     private final Machine source = new Machine("source");
     private final Machine reader = new Machine("reader");
@@ -479,6 +479,6 @@ class InterruptedCatchUpTest extends SimulatedFixture
 
     private boolean isCatchingUp()
     {
-        return reader.node.health().notices().contains(CATCHING_UP);
+        return reader.node.health().notices().toString().contains(CATCHING_UP);
     }
 }

@@ -2,6 +2,7 @@ package io.hearsay.system.lifecycle;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hearsay.ClearCause;
@@ -107,7 +108,41 @@ class SilentSeedTest extends SimulatedFixture
 
         assertEquals(1, silentSeeds(node));
         assertEquals(4, clears(cache), "Expected clears at the failure, and 5, 15 and 35 s later.");
-        assertEquals(3, clears(lateCache), "Expected clears 5, 15 and 35 s after attaching.");
+        assertEquals(2, clears(lateCache), "Expected clears about 10 and 30 s after attaching.");
+    }
+
+    @Test
+    void shouldReportAndClearOnANodeThatStartsDuringAPartitionWithAllSeedsOnItsSide()
+    {
+        IntStream.range(0, 4).forEach(index -> start(index, 1));
+        simulation.run(ofSeconds(3));
+        simulation.network().partition(addresses.subList(0, 2), addresses.subList(2, 4));
+        simulation.run(ofSeconds(15));
+        kill(1);
+        final Hearsay restarted = start(1, 1);
+        final NearCache<String, String> cache = cache(restarted);
+        simulation.run(ofSeconds(55));
+
+        assertEquals(0, silentSeeds(restarted));
+        assertTrue(restarted.health().notices().get(0).contains("lost contact with 2 of 4 members"));
+        assertEquals(2, clears(cache), "Expected clears after about 10 and 30 s.");
+    }
+
+    @Test
+    void shouldNotClearSoonOnANodeThatStartsLongAfterAFailure()
+    {
+        IntStream.range(0, 3).forEach(index -> start(index, 1));
+        simulation.run(ofSeconds(3));
+        kill(2);
+        simulation.run(ofSeconds(120));
+        final Hearsay newcomer = start(3, 1);
+        final NearCache<String, String> cache = cache(newcomer);
+        simulation.run(ofSeconds(100));
+        assertEquals(0, clears(cache));
+        assertEquals(List.of(), newcomer.health().notices());
+
+        simulation.run(ofSeconds(30));
+        assertEquals(1, clears(cache));
     }
 
     @Test
