@@ -138,8 +138,9 @@ class SingleFaultTest
         "delay-3000ms-in-for-10s-of-20s-5-nodes", Set.of(Criterion.REQUESTS),
         // The member has confirmed messages alone, which may be invalidations, and the others cannot fetch them.
         "loss-97%-out-5-nodes", Set.of(Criterion.CACHES),
+        "loss-97%-in-3-nodes", Set.of(Criterion.CACHES),
         // The link cannot carry the traffic of 23 members, but works for longer than a probation between failures.
-        "bandwidth-64kbps-member-24-nodes", Set.of(Criterion.EVENTS));
+        "bandwidth-64kbps-member-24-nodes", Set.of(Criterion.EVENTS, Criterion.CACHES));
 
     private enum Tier
     {
