@@ -16,6 +16,11 @@ import org.jspecify.annotations.Nullable;
  * have at most 256 bytes in UTF-8, and encoded values at most 64 KiB. Writes block and fail as described for
  * {@link Topic#publish}, and also fail with a {@link TableFullException} if this node has no space for the entry.
  * <p>
+ * A new node first copies the tables from another member. Until then, it cannot know that a key is absent, so reading
+ * an absent key, the size or all entries waits for the copy. Such a read throws a {@link NotSyncedException} after the
+ * {@linkplain HearsayBuilder#maxBlockTime maximum blocking time}, but not before 35 s after the node's start. In a
+ * {@linkplain Hearsay#directExecutor() direct callback}, it throws at once. Writes never wait for the copy.
+ * <p>
  * The node caches values that are {@linkplain Codec#hasImmutableValues() immutable}, within a memory limit for all its
  * tables. Other values are decoded for each read, so modifying a returned value affects neither the table nor other
  * readers.
@@ -32,16 +37,29 @@ public interface Table<V>
     String name();
 
     /**
-     * Reads a value. Existing keys may be missing until the {@linkplain Hearsay#awaitInitialSync initial sync} has
-     * finished.
+     * Reads a value. If the key is absent and the node has not copied the tables yet, waits for the copy.
      *
      * @param key the key.
      * @return the value, or null if there is none.
      * @throws CodecException if the stored value cannot be decoded.
      * @throws IllegalStateException if the node has not been started.
      * @throws NodeClosedException if the node is closed.
+     * @throws NotSyncedException if the copy does not finish in time.
      */
     @Nullable V get(String key);
+
+    /**
+     * Copies the entries whose keys start with a prefix. This takes time in proportion to the whole table. A value that
+     * cannot be decoded is skipped, and reported to the error handler.
+     *
+     * @param keyPrefix the prefix, such as <code>room-1/</code>.
+     * @return an unmodifiable map in the order of the keys, which does not reflect later changes.
+     * @throws IllegalArgumentException if the prefix contains an unpaired surrogate.
+     * @throws IllegalStateException if the node has not been started.
+     * @throws NodeClosedException if the node is closed.
+     * @throws NotSyncedException if the node does not finish copying the tables in time.
+     */
+    Map<String, V> entries(String keyPrefix);
 
     /**
      * Sets the value of a key.
@@ -72,7 +90,7 @@ public interface Table<V>
      * Sets a value that this node owns, for presence and service discovery. The entry disappears when this node closes
      * or fails, and returns if this node was only unreachable. If another node replaces it with an ephemeral value and
      * then leaves, this node's value returns. An attached node restores the entry after its engine restarts, unless the
-     * key has been removed or overwritten.
+     * key has been removed or overwritten. Use {@link #withdraw} to end the ownership earlier.
      *
      * @param key   the key.
      * @param value the value.
@@ -82,6 +100,18 @@ public interface Table<V>
      * @throws IllegalStateException if the node has not been started.
      */
     CompletableFuture<Receipt> putEphemeral(String key, V value);
+
+    /**
+     * Withdraws this node's {@linkplain #putEphemeral ephemeral value} for a key, as closing the node would. If the key
+     * has another owner, that owner's value remains or returns after a moment. The call has no effect if this node has
+     * no such value. A node has one value per key, however often it has put one.
+     *
+     * @param key the key.
+     * @return a future that completes when every live member has applied the withdrawal.
+     * @throws IllegalArgumentException if the key is too long.
+     * @throws IllegalStateException if the node has not been started.
+     */
+    CompletableFuture<Receipt> withdraw(String key);
 
     /**
      * Sets many values. All entries are validated first, so an invalid entry causes an exception that names its key,
@@ -97,7 +127,7 @@ public interface Table<V>
     CompletableFuture<Void> putAll(Map<String, ? extends V> entries);
 
     /**
-     * Removes a key. A removal needs no free space in the table.
+     * Removes a key, including the ephemeral values of all its owners. A removal needs no free space in the table.
      *
      * @param key the key.
      * @return a future that completes when every live member has applied the removal.
@@ -111,7 +141,7 @@ public interface Table<V>
      * <p>
      * Writes through the view throw if the node rejects them, and do not wait for confirmation. A later failure goes to
      * the error handler. An iterator works on a copy of the entries, in the order of their keys. Iteration and
-     * <code>size</code> scan the storage of all tables.
+     * <code>size</code> take time in proportion to the size of this table.
      * <p>
      * A table cannot read and write atomically, so every operation whose write depends on a value throws an
      * {@link UnsupportedOperationException}. These are <code>merge</code>, <code>putIfAbsent</code>, the
@@ -148,4 +178,28 @@ public interface Table<V>
      * @see Hearsay#directExecutor()
      */
     Subscription watch(Consumer<? super Change<V>> listener, Executor executor);
+
+    /**
+     * Works like {@link #watch(Consumer)}, but only for the keys that start with a prefix. The node keeps a copy of
+     * only those entries.
+     *
+     * @param keyPrefix the prefix, such as <code>room-1/</code>.
+     * @param listener  receives the changes on one of the {@linkplain Hearsay node's threads}.
+     * @return the subscription, which is {@linkplain Subscription#ready() ready} after the existing entries.
+     * @throws IllegalArgumentException if the prefix contains an unpaired surrogate.
+     * @throws NodeClosedException if the node is closed.
+     */
+    Subscription watch(String keyPrefix, Consumer<? super Change<V>> listener);
+
+    /**
+     * Works like {@link #watch(String, Consumer)}, but runs the listener on an executor.
+     *
+     * @param keyPrefix the prefix of the keys.
+     * @param listener  receives the changes in order and one at a time.
+     * @param executor  runs the codec and the listener. The node does not shut it down.
+     * @return the subscription, which is {@linkplain Subscription#ready() ready} after the existing entries.
+     * @throws IllegalArgumentException if the prefix contains an unpaired surrogate.
+     * @throws NodeClosedException if the node is closed.
+     */
+    Subscription watch(String keyPrefix, Consumer<? super Change<V>> listener, Executor executor);
 }

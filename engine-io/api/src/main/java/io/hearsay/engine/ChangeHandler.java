@@ -74,7 +74,7 @@ public interface ChangeHandler
 
     /**
      * Called once, when the node has finished its {@linkplain SharedTable#awaitInitialSync initial sync} and all
-     * existing entries have been delivered.
+     * existing entries have been delivered. It is called again after {@link SharedTable#watchPrefix}.
      */
     default void onInitialSync()
     {

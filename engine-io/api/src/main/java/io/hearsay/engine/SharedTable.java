@@ -97,7 +97,7 @@ public interface SharedTable
         int valueLength);
 
     /**
-     * Removes a key on all nodes asynchronously.
+     * Removes a key on all nodes asynchronously, including the ephemeral values of all its owners.
      *
      * @param key the buffer that contains the key.
      * @param keyOffset the offset of the key in its buffer, in bytes.
@@ -106,6 +106,19 @@ public interface SharedTable
      *     {@linkplain OfferResult result code}.
      */
     long remove(DirectBuffer key, int keyOffset, int keyLength);
+
+    /**
+     * Withdraws this client's {@linkplain #putEphemeral ephemeral value} for a key asynchronously, as closing the
+     * client would. If the key has another owner, that owner's value remains or returns after a moment. The call has no
+     * effect if this client has no such value.
+     *
+     * @param key the buffer that contains the key.
+     * @param keyOffset the offset of the key in its buffer, in bytes.
+     * @param keyLength the key length in bytes, at most {@link #MAX_KEY_LENGTH}.
+     * @return the position after the write, for use with {@link GossipClient#awaitConfirmed}, or a negative
+     *     {@linkplain OfferResult result code}.
+     */
+    long withdraw(DirectBuffer key, int keyOffset, int keyLength);
 
     /**
      * Copies the value of a key from the local replica. The result reflects every earlier write of this client, through
@@ -137,9 +150,22 @@ public interface SharedTable
      *
      * @param changeHandler the handler for values and removals.
      * @param limit the maximum number of changes to deliver.
-     * @return the number of changes delivered, which is 0 if the client is closed.
+     * @return the number of changes delivered, which is 0 if the client is closed. The work of a call is bounded, so
+     *     it returns <code>limit</code> if it has ended early after skipping many entries, such as those of other
+     *     tables.
      */
     int poll(ChangeHandler changeHandler, int limit);
+
+    /**
+     * Limits {@link #poll} to the keys that start with a prefix. The next poll starts a new snapshot, which takes time
+     * in proportion to the whole table. The other methods are not affected.
+     *
+     * @param keyPrefix the buffer that contains the prefix, which is copied.
+     * @param prefixOffset the offset of the prefix in its buffer, in bytes.
+     * @param prefixLength the prefix length in bytes, or 0 for all keys.
+     * @throws IllegalArgumentException if the length is negative.
+     */
+    void watchPrefix(DirectBuffer keyPrefix, int prefixOffset, int prefixLength);
 
     /**
      * Blocks until {@link #poll} may have something to deliver. A change to any table ends the wait.
@@ -153,13 +179,26 @@ public interface SharedTable
     /**
      * Visits the entries of the local replica in no particular order, including this client's earlier writes. A key
      * that exists during the whole call is visited exactly once, and any other key at most once. The time taken is
-     * proportional to the size of all tables.
+     * proportional to the size of this table, including its recently removed keys.
      *
      * @param handler receives each entry through {@link ChangeHandler#onPut}. It may use this table.
      * @return the number of entries visited.
      * @throws IllegalStateException if the application has closed the client.
      */
     int forEach(ChangeHandler handler);
+
+    /**
+     * Works like {@link #forEach(ChangeHandler)} and takes as long, but visits only the keys that start with a prefix.
+     *
+     * @param keyPrefix the buffer that contains the prefix.
+     * @param prefixOffset the offset of the prefix in its buffer, in bytes.
+     * @param prefixLength the prefix length in bytes.
+     * @param handler receives each entry through {@link ChangeHandler#onPut}. It may use this table.
+     * @return the number of entries visited.
+     * @throws IllegalArgumentException if the length is negative.
+     * @throws IllegalStateException if the application has closed the client.
+     */
+    int forEach(DirectBuffer keyPrefix, int prefixOffset, int prefixLength, ChangeHandler handler);
 
     /**
      * Counts the entries that {@link #forEach} would visit, and takes as long.

@@ -96,6 +96,21 @@ final class DisplacedEntries
         return list.isEmpty() ? null : list.get(list.size() - 1);
     }
 
+    /** Returns an owner's entry with the same key as another entry, or null. */
+    Entry find(final Owner owner, final DirectBuffer buffer, final int entry)
+    {
+        final List<Entry> list = listOf(buffer, entry);
+        for (int i = 0; i < list.size(); i++)
+        {
+            if (list.get(i).owner == owner)
+            {
+                return list.get(i);
+            }
+        }
+
+        return null;
+    }
+
     /** Returns true once after an entry could not be kept. */
     boolean pollOverflow()
     {

@@ -52,7 +52,7 @@ public final class EntryFlyweight
     /** Flag of a tombstone: the value has expired. */
     public static final int EXPIRED = 0x02;
 
-    /** Flag of a tombstone: the client that owned an ephemeral value has ended. Other owners of the key remain. */
+    /** Flag of a tombstone: the owner of an ephemeral value has withdrawn it or has ended. Other owners remain. */
     public static final int WITHDRAWN = 0x04;
 
     /** Flag of a value: the entry has an expiry field. */
@@ -260,6 +260,19 @@ public final class EntryFlyweight
         return isEqual;
     }
 
+    /** Returns true if two valid entries in a buffer belong to the same table. */
+    static boolean isSameName(final DirectBuffer buffer, final int offset, final int otherOffset)
+    {
+        final int length = nameLength(buffer, offset);
+        boolean isEqual = length == nameLength(buffer, otherOffset);
+        for (int i = HEADER_LENGTH; isEqual && i < HEADER_LENGTH + length; i++)
+        {
+            isEqual = buffer.getByte(offset + i) == buffer.getByte(otherOffset + i);
+        }
+
+        return isEqual;
+    }
+
     /** Returns true if two entries have the same table name and key. */
     public static boolean isSameKey(
         final DirectBuffer buffer, final int offset, final DirectBuffer otherBuffer, final int otherOffset)
@@ -289,10 +302,23 @@ public final class EntryFlyweight
     /** Hashes the table name and the key. An attacker cannot predict the result if the seed is secret. */
     public static int keyHash(final DirectBuffer buffer, final int offset, final long seed)
     {
-        // The entry's header precedes these fields, so the last 8 bytes can be read even if the key is short.
-        final int last = offset + keyEnd(buffer, offset) - Long.BYTES;
+        return hash(buffer, offset + NAME_LENGTH_OFFSET, offset + keyEnd(buffer, offset), seed);
+    }
+
+    /** Works like {@link #keyHash}, but hashes only the table name. */
+    static int nameHash(final DirectBuffer buffer, final int offset, final long seed)
+    {
+        final int length = nameLength(buffer, offset);
+        final int start = offset + HEADER_LENGTH;
+        return length == 0 ? 0 : hash(buffer, start, start + length, seed + length);
+    }
+
+    private static int hash(final DirectBuffer buffer, final int start, final int end, final long seed)
+    {
+        // The entry's header precedes the fields, so the last 8 bytes can be read even if the fields are short.
+        final int last = end - Long.BYTES;
         long hash = seed;
-        int i = offset + NAME_LENGTH_OFFSET;
+        int i = start;
         for (; i < last; i += Long.BYTES)
         {
             hash = mix(hash ^ buffer.getLong(i, LITTLE_ENDIAN));

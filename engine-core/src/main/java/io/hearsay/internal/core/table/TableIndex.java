@@ -63,12 +63,12 @@ final class TableIndex
         return slot < slotCount ? slot : slot - half;
     }
 
-    static int slotAt(final long cursor, final int slotCount)
+    private static int slotAt(final long cursor, final int slotCount)
     {
         return slot(Integer.reverse((int)cursor), slotCount);
     }
 
-    static long advance(final long cursor, final int slotCount)
+    private static long advance(final long cursor, final int slotCount)
     {
         final int half = Integer.highestOneBit(slotCount);
         final boolean isSplit = (slotAt(cursor, slotCount) & half - 1) < slotCount - half;

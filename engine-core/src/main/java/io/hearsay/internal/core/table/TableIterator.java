@@ -2,43 +2,53 @@ package io.hearsay.internal.core.table;
 
 import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Iterates over the visible values in table memory while the engine modifies the table. A key that exists during the
- * whole iteration is returned exactly once, and any other key at most once. Not thread-safe.
+ * Iterates over the visible values of one table while the engine modifies it, by following its list in
+ * {@link TableLists}. A key that exists during the whole iteration is returned exactly once, and any other key at most
+ * once. Not thread-safe.
+ * <p>
+ * Records move, so the iterator's position is a key. If that key has been purged and its memory may have been reused,
+ * the iterator follows the list from its start, and skips the ordinals that it has already visited.
  */
 public final class TableIterator
 {
     private final TableReader reader;
-    private final DirectBuffer memory;
-    private final byte[] name;
+    private final UnsafeBuffer memory;
+    private final KeyPrefix prefix;
 
-    /** The entries of one index slot, each preceded by its length. */
-    private final ExpandableArrayBuffer copies = new ExpandableArrayBuffer();
-    private long cursor;
-    private int end;
-    private int offset;
+    /** The entry at the position, or only its key if it was skipped. */
+    private ExpandableArrayBuffer current = new ExpandableArrayBuffer();
+    private ExpandableArrayBuffer spare = new ExpandableArrayBuffer();
     private int length;
 
-    /**
-     * Creates an iterator that is positioned before the first entry.
-     *
-     * @param name the name of a table in UTF-8, or null for all tables.
-     */
-    public TableIterator(final TableReader reader, final byte[] name)
+    /** The record at the position, which is valid in {@link #epoch}, or NONE before the first step. */
+    private int record;
+    private long epoch;
+    private long ordinal;
+    private long lowestOrdinal;
+
+    /** The result of a step. */
+    enum Step
+    {
+        VALUE, SKIPPED, END, INCONSISTENT
+    }
+
+    /** Creates an iterator that is positioned before the first entry. */
+    public TableIterator(final TableReader reader, final KeyPrefix prefix)
     {
         this.reader = reader;
-        this.name = name;
+        this.prefix = prefix;
         memory = reader.memory();
+        reset();
     }
 
     /** Positions this iterator before the first entry. */
     public void reset()
     {
-        cursor = 0;
-        end = 0;
-        offset = 0;
-        length = 0;
+        record = TableRecord.NONE;
+        lowestOrdinal = Long.MAX_VALUE;
     }
 
     /**
@@ -48,30 +58,19 @@ public final class TableIterator
      */
     public boolean next()
     {
-        int next = offset + length;
-        while (next == end)
+        Step step = step();
+        while (step == Step.SKIPPED)
         {
-            if (cursor >= TableIndex.END)
-            {
-                return false;
-            }
-            readSlot();
-            next = 0;
+            step = step();
         }
-        length = copies.getInt(next);
-        offset = next + Integer.BYTES;
-        return true;
+
+        return step == Step.VALUE;
     }
 
-    /** Returns the buffer with the current entry, which is valid until the next call of {@link #next()}. */
+    /** Returns the buffer that has the current entry at offset 0, and is valid until the iterator advances. */
     public DirectBuffer buffer()
     {
-        return copies;
-    }
-
-    public int offset()
-    {
-        return offset;
+        return current;
     }
 
     public int length()
@@ -79,56 +78,89 @@ public final class TableIterator
         return length;
     }
 
-    private void readSlot()
+    /** Advances by one record, and never returns {@link Step#INCONSISTENT}. */
+    Step step()
     {
-        offset = 0;
-        length = 0;
         while (true)
         {
-            end = 0;
-            final long epoch = reader.epoch();
-            final int slotCount = reader.slotCount();
-            final boolean isConsistent = slotCount == 0 || copyChain(TableIndex.slotAt(cursor, slotCount), slotCount);
-            if (reader.isUnchanged(epoch))
+            final long startEpoch = reader.epoch();
+            final Step step = tryStep(startEpoch);
+            if (step != Step.INCONSISTENT)
             {
-                if (!isConsistent)
-                {
-                    end = 0;
-                    throw TableReader.corrupt();
-                }
-                cursor = slotCount == 0 ? TableIndex.END : TableIndex.advance(cursor, slotCount);
-                return;
+                return step;
+            }
+            if (reader.isUnchanged(startEpoch))
+            {
+                throw TableReader.corrupt();
             }
         }
     }
 
-    private boolean copyChain(final int slot, final int slotCount)
+    private Step tryStep(final long startEpoch)
     {
-        int record = reader.first(slot);
-        for (int i = reader.maxChainLength(); record != TableRecord.NONE; i--)
+        final int previous = locate(startEpoch);
+        final int next = previous == TableRecord.NONE ?
+            reader.firstOfTable(prefix) : memory.getIntVolatile(previous + TableRecord.OLDER_OFFSET);
+        if (next == TableRecord.NONE)
         {
-            final int entry = TableRecord.entry(record);
-            final int entryLength = reader.entryLength(record);
-            if (entryLength == 0 || i == 0 || end > reader.layout().tableLength / 2)
-            {
-                return false;
-            }
-            if (!EntryFlyweight.isRemoved(memory, entry) && !TableRecord.isHidden(memory, record) &&
-                (name == null || EntryFlyweight.hasName(memory, entry, entryLength, name)))
-            {
-                final int copy = end + Integer.BYTES;
-                copies.putInt(end, entryLength);
-                copies.putBytes(copy, memory, entry, entryLength);
-                if (!EntryFlyweight.isValid(copies, copy, entryLength))
-                {
-                    return false;
-                }
-                // While a slot is being split, its chain also contains the entries of the other half.
-                final boolean isInSlot = TableIndex.slot(reader.hash(copies, copy), slotCount) == slot;
-                end = isInSlot && !reader.isExpired(copies, copy) ? copy + entryLength : end;
-            }
-            record = reader.next(record);
+            return reader.isUnchanged(startEpoch) ? Step.END : Step.INCONSISTENT;
         }
-        return true;
+
+        final int entryLength = reader.entryLength(next);
+        if (entryLength == 0)
+        {
+            return Step.INCONSISTENT;
+        }
+
+        final int entry = TableRecord.entry(next);
+        final long nextOrdinal = TableRecord.ordinal(memory, next);
+        final boolean isWanted = nextOrdinal < lowestOrdinal && !TableRecord.isHidden(memory, next) &&
+            !EntryFlyweight.isRemoved(memory, entry) && prefix.matches(memory, entry, entryLength);
+        final int copiedLength = isWanted ? entryLength : Math.min(entryLength, EntryFlyweight.keyEnd(memory, entry));
+        spare.putBytes(0, memory, entry, copiedLength);
+        final boolean isValid =
+            isWanted ? EntryFlyweight.isValid(spare, 0, copiedLength) : EntryFlyweight.keyEnd(spare, 0) == copiedLength;
+        final boolean isDescending = previous == TableRecord.NONE || nextOrdinal < ordinal;
+        if (!isValid || !isDescending || !reader.isUnchanged(startEpoch))
+        {
+            return Step.INCONSISTENT;
+        }
+
+        moveTo(next, nextOrdinal, startEpoch, copiedLength);
+        return isWanted && !reader.isExpired(current, 0) ? Step.VALUE : Step.SKIPPED;
+    }
+
+    /** Returns the record at the position, or {@link TableRecord#NONE} if the iterator must begin at the start. */
+    private int locate(final long startEpoch)
+    {
+        if (record == TableRecord.NONE)
+        {
+            return TableRecord.NONE;
+        }
+        if (startEpoch == epoch && TableRecord.isCurrent(memory, record))
+        {
+            return record;
+        }
+
+        final int found = reader.find(current, 0);
+        if (reader.entryLength(found) != 0 && TableRecord.ordinal(memory, found) == ordinal)
+        {
+            return found;
+        }
+
+        // The links of a purged record may lead to outdated values, but they remain valid until the epoch changes.
+        return startEpoch == epoch ? record : TableRecord.NONE;
+    }
+
+    private void moveTo(final int next, final long nextOrdinal, final long startEpoch, final int copiedLength)
+    {
+        final ExpandableArrayBuffer copy = spare;
+        spare = current;
+        current = copy;
+        length = copiedLength;
+        record = next;
+        epoch = startEpoch;
+        ordinal = nextOrdinal;
+        lowestOrdinal = Math.min(lowestOrdinal, nextOrdinal);
     }
 }

@@ -7,15 +7,16 @@ import org.agrona.DirectBuffer;
  * Describes table memory for a given <code>tableLength</code>. Fields use native byte order. Segments are allocated in
  * ascending order as the table grows, and memory after the last allocated segment is not accessed.
  * <pre>
- *  +----------+-----------+-----------+-----+-----------+
- *  | metadata | directory | segment 0 | ... | segment n |
- *  +----------+-----------+-----------+-----+-----------+
+ *  +----------+-----------+---------+-----------+-----+-----------+
+ *  | metadata | directory | buckets | segment 0 | ... | segment n |
+ *  +----------+-----------+---------+-----------+-----+-----------+
  *
  *  segment:  | index slots (1/32) | record | record | ... | end marker |
  * </pre>
  * The records form a log. A <em>position</em> in the log is a segment's sequence number times the segment length, plus
  * an offset in that segment. The directory maps sequence numbers, modulo its size, to segments. Each segment also
- * contributes slots to the hash index, so that the index grows with the table.
+ * contributes slots to the hash index, so that the index grows with the table. The buckets lead to the
+ * {@linkplain TableLists lists of the tables}.
  */
 public final class TableLayout
 {
@@ -28,8 +29,11 @@ public final class TableLayout
     /** Contains 1 once the initial sync has finished. */
     static final int COMPLETE_OFFSET = SEGMENT_COUNT_OFFSET + Integer.BYTES;
 
+    /** Contains 1 once the replica has the cluster's tables, which is the first part of the initial sync. */
+    static final int COPIED_OFFSET = COMPLETE_OFFSET + Integer.BYTES;
+
     /** Table time minus the engine's monotonic time, in microseconds. */
-    static final int MONOTONIC_CLOCK_OFFSET = COMPLETE_OFFSET + Long.BYTES;
+    static final int MONOTONIC_CLOCK_OFFSET = COPIED_OFFSET + Integer.BYTES;
 
     /** The position after the newest record. */
     static final int HEAD_OFFSET = BitUtil.CACHE_LINE_LENGTH;
@@ -48,6 +52,8 @@ public final class TableLayout
 
     private static final int MAX_SEGMENT_LENGTH = 256 * 1024;
     private static final int PAGE_LENGTH = 4_096;
+    private static final int TABLE_LENGTH_PER_BUCKET = 8_192;
+    private static final int MIN_BUCKETS = 256;
 
     final int tableLength;
     final int segmentLength;
@@ -55,8 +61,10 @@ public final class TableLayout
     final int indexLength;
     final int slotsPerSegment;
     final int maxRecordLength;
+    final int bucketCount;
     private final int segmentShift;
     private final int slotShift;
+    private final int firstBucket;
     private final int firstSegment;
 
     /**
@@ -74,7 +82,9 @@ public final class TableLayout
         maxRecordLength = Math.min(TableRecord.footprint(EntryFlyweight.MAX_LENGTH), tableLength / 128);
         segmentShift = Integer.numberOfTrailingZeros(segmentLength);
         slotShift = Integer.numberOfTrailingZeros(slotsPerSegment);
-        firstSegment = BitUtil.align(DIRECTORY_OFFSET + maxSegments * Integer.BYTES, PAGE_LENGTH);
+        bucketCount = Math.max(MIN_BUCKETS, tableLength / TABLE_LENGTH_PER_BUCKET);
+        firstBucket = DIRECTORY_OFFSET + maxSegments * Integer.BYTES;
+        firstSegment = BitUtil.align(firstBucket + bucketCount * Integer.BYTES, PAGE_LENGTH);
     }
 
     /** Returns the length of the whole address range, most of which may never be reserved. */
@@ -153,6 +163,11 @@ public final class TableLayout
     int slotOffset(final int slot)
     {
         return segment(slot >> slotShift) + (slot & slotsPerSegment - 1) * Integer.BYTES;
+    }
+
+    int bucketOffset(final int nameHash)
+    {
+        return firstBucket + (nameHash & bucketCount - 1) * Integer.BYTES;
     }
 
     /** Returns true if a record of the given length at an offset lies within one segment, before its end marker. */

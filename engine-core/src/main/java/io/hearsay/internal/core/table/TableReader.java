@@ -1,7 +1,11 @@
 package io.hearsay.internal.core.table;
 
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
 
 import io.hearsay.internal.core.spi.Warning;
 import org.agrona.DirectBuffer;
@@ -144,10 +148,16 @@ public final class TableReader
         return memory.getIntVolatile(TableLayout.COMPLETE_OFFSET) != 0;
     }
 
-    /** Returns a number that changes with every change of the table, and when the initial sync finishes. */
+    /** Returns true if the node has copied the cluster's tables. It may still be catching up on messages. */
+    public boolean isCopied()
+    {
+        return memory.getIntVolatile(TableLayout.COPIED_OFFSET) != 0;
+    }
+
+    /** Returns a number that changes with every change of the table, and with each stage of the initial sync. */
     public long version()
     {
-        return memory.getLongVolatile(TableLayout.HEAD_OFFSET) + (isComplete() ? 1 : 0);
+        return memory.getLongVolatile(TableLayout.HEAD_OFFSET) + (isCopied() ? 1 : 0) + (isComplete() ? 1 : 0);
     }
 
     /**
@@ -214,7 +224,8 @@ public final class TableReader
         }
     }
 
-    private int find(final DirectBuffer key, final int offset)
+    /** Returns the record for a key. The result is only valid if it has an {@link #entryLength}. */
+    int find(final DirectBuffer key, final int offset)
     {
         final int slotCount = slotCount();
         if (slotCount == 0)
@@ -238,6 +249,82 @@ public final class TableReader
             record = next(record);
         }
         return TableRecord.NONE;
+    }
+
+    /** Returns the first record of a table's list, or NONE. It is only valid if it has an {@link #entryLength}. */
+    int firstOfTable(final KeyPrefix table)
+    {
+        int record = firstOfBucket(table.nameHash(memory.getLong(TableLayout.SEED_OFFSET)));
+        for (int i = maxChainLength(); record != TableRecord.NONE; i--)
+        {
+            final int length = entryLength(record);
+            if (length == 0 || i == 0)
+            {
+                return INCONSISTENT;
+            }
+            if (table.hasName(memory, TableRecord.entry(record), length))
+            {
+                return record;
+            }
+            record = memory.getIntVolatile(record + TableRecord.NEWER_OFFSET);
+        }
+
+        return TableRecord.NONE;
+    }
+
+    /**
+     * Passes the name of each table to a handler, in UTF-8. A table may contain only removed keys.
+     *
+     * @throws IllegalStateException if the table memory is corrupt.
+     */
+    public void forEachName(final Consumer<byte[]> handler)
+    {
+        final Set<ByteBuffer> names = new HashSet<>();
+        for (int bucket = 0; bucket < layout.bucketCount;)
+        {
+            names.clear();
+            final long epoch = epoch();
+            final boolean isConsistent = copyNames(bucket, names);
+            if (isUnchanged(epoch))
+            {
+                if (!isConsistent)
+                {
+                    throw corrupt();
+                }
+                names.forEach(name -> handler.accept(name.array()));
+                bucket++;
+            }
+        }
+    }
+
+    private boolean copyNames(final int bucket, final Set<ByteBuffer> names)
+    {
+        int record = firstOfBucket(bucket);
+        for (int i = maxChainLength(); record != TableRecord.NONE; i--)
+        {
+            final int length = entryLength(record);
+            if (length == 0 || i == 0)
+            {
+                return false;
+            }
+
+            final int entry = TableRecord.entry(record);
+            final byte[] name = new byte[EntryFlyweight.nameLength(memory, entry)];
+            if (EntryFlyweight.HEADER_LENGTH + name.length > length)
+            {
+                return false;
+            }
+            memory.getBytes(entry + EntryFlyweight.HEADER_LENGTH, name);
+            names.add(ByteBuffer.wrap(name));
+            record = memory.getIntVolatile(record + TableRecord.NEWER_OFFSET);
+        }
+
+        return true;
+    }
+
+    private int firstOfBucket(final int nameHash)
+    {
+        return memory.getIntVolatile(layout.bucketOffset(nameHash));
     }
 
     private int read(final int record, final boolean isForEntryLength)
@@ -288,7 +375,7 @@ public final class TableReader
     }
 
     /** Returns the number of index slots, which is 0 until the engine has initialized the table. */
-    int slotCount()
+    private int slotCount()
     {
         final int count = memory.getIntVolatile(TableLayout.SLOT_COUNT_OFFSET);
         if (count < 0 || count > layout.maxSegments * layout.slotsPerSegment)
@@ -298,17 +385,17 @@ public final class TableReader
         return count;
     }
 
-    int hash(final DirectBuffer buffer, final int entry)
+    private int hash(final DirectBuffer buffer, final int entry)
     {
         return EntryFlyweight.keyHash(buffer, entry, memory.getLong(TableLayout.SEED_OFFSET));
     }
 
-    int first(final int slot)
+    private int first(final int slot)
     {
         return memory.getIntVolatile(layout.slotOffset(slot));
     }
 
-    int next(final int record)
+    private int next(final int record)
     {
         return memory.getIntVolatile(record + TableRecord.NEXT_OFFSET);
     }
@@ -321,7 +408,7 @@ public final class TableReader
     }
 
     /** Returns a bound on the length of a hash chain, which reused or corrupt memory could turn into a cycle. */
-    int maxChainLength()
+    private int maxChainLength()
     {
         return layout.tableLength / TableRecord.footprint(EntryFlyweight.HEADER_LENGTH);
     }

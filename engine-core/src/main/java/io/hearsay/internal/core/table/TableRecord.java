@@ -6,14 +6,17 @@ import org.agrona.MutableDirectBuffer;
 
 /**
  * Accessors for a record in table memory. Records use native byte order and are aligned to 4 bytes. Only the flags, the
- * link and the mark of a published record can change.
+ * links and the mark of a published record can change.
  * <pre>
  *  offset  length  field
  *       0       4  entry length (upper 24 bits) and flags (lower 8 bits)
  *       4       4  offset of the next record in the hash chain, or 0
- *       8       2  mark: the last sync session in which the entry was confirmed to be alive
- *      10       8  digest of the entry
- *      18          entry (see {@link EntryFlyweight})
+ *       8       4  offset of the older neighbor in the table's list, or 0 (see {@link TableLists})
+ *      12       4  offset of the newer neighbor, or in a first record that of the bucket's next table, or 0
+ *      16       6  ordinal of the key: the lower 32 bits, followed by the upper 16 bits
+ *      22       2  mark: the last sync session in which the entry was confirmed to be alive
+ *      24       8  digest of the entry
+ *      32          entry (see {@link EntryFlyweight})
  * </pre>
  * An end marker has only the first two fields.
  */
@@ -34,11 +37,17 @@ final class TableRecord
     /** Flag: readers treat the key as absent, although the entry is still replicated. */
     static final int HIDDEN = 8;
 
+    /** Flag: the record is the first in the list of its table. */
+    static final int FIRST = 16;
+
     static final int NEXT_OFFSET = Integer.BYTES;
-    static final int MARK_OFFSET = NEXT_OFFSET + Integer.BYTES;
+    static final int OLDER_OFFSET = NEXT_OFFSET + Integer.BYTES;
+    static final int NEWER_OFFSET = OLDER_OFFSET + Integer.BYTES;
+    static final int ORDINAL_OFFSET = NEWER_OFFSET + Integer.BYTES;
+    static final int MARK_OFFSET = ORDINAL_OFFSET + Integer.BYTES + Short.BYTES;
     static final int DIGEST_OFFSET = MARK_OFFSET + Short.BYTES;
     static final int ENTRY_OFFSET = DIGEST_OFFSET + Long.BYTES;
-    static final int END_MARKER_LENGTH = MARK_OFFSET;
+    static final int END_MARKER_LENGTH = OLDER_OFFSET;
     static final int ALIGNMENT = 4;
 
     /** The entry length of an end marker. */
@@ -76,6 +85,23 @@ final class TableRecord
     static void addFlag(final MutableDirectBuffer memory, final int record, final int flag)
     {
         memory.putInt(record, memory.getInt(record) | flag);
+    }
+
+    static void removeFlag(final MutableDirectBuffer memory, final int record, final int flag)
+    {
+        memory.putInt(record, memory.getInt(record) & ~flag);
+    }
+
+    static long ordinal(final DirectBuffer memory, final int record)
+    {
+        final long upper = Short.toUnsignedLong(memory.getShort(record + ORDINAL_OFFSET + Integer.BYTES));
+        return upper << Integer.SIZE | Integer.toUnsignedLong(memory.getInt(record + ORDINAL_OFFSET));
+    }
+
+    static void putOrdinal(final MutableDirectBuffer memory, final int record, final long ordinal)
+    {
+        memory.putInt(record + ORDINAL_OFFSET, (int)ordinal);
+        memory.putShort(record + ORDINAL_OFFSET + Integer.BYTES, (short)(ordinal >>> Integer.SIZE));
     }
 
     /** Returns true if the record is the one to which the index refers for its key. */

@@ -6,8 +6,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Stores one record for each key in a {@link SegmentLog} with a {@link TableIndex}, and allocates memory on demand. The
- * store knows nothing about replication.
+ * Stores one record for each key in a {@link SegmentLog}, with a {@link TableIndex} and {@link TableLists}. It
+ * allocates memory on demand, and knows nothing about replication.
  * <p>
  * Only values count toward the capacity. A value is admitted only if all values fit into the allocated segments with
  * enough segments to spare for compaction. Replacing a record with a shorter one or with a tombstone therefore always
@@ -34,6 +34,7 @@ final class TableStore
     private final Listener listener;
     private final SegmentLog log;
     private final TableIndex index;
+    private final TableLists lists;
     private final WorkBudget budget;
 
     /** The number of bytes in a segment that are available to the log. */
@@ -79,6 +80,7 @@ final class TableStore
         memory = tableMemory.buffer();
         log = new SegmentLog(memory, layout);
         index = new TableIndex(memory, layout, log.segmentCount(), tableMemory.hashSeed(), budget);
+        lists = new TableLists(memory, layout, tableMemory.hashSeed(), budget);
         segmentCapacity = layout.segmentLength - layout.indexLength;
         compacted = log.head();
     }
@@ -236,7 +238,9 @@ final class TableStore
             tableMemory.onRecordReplaced();
             account(old, false);
         }
+        final int listLink = lists.prepare(record, old);
         index.replace(link, record);
+        lists.insert(listLink, record);
         budget.spend(WorkBudget.copyCost(footprint(record)));
         largestRecord = Math.max(largestRecord, footprint(record));
         account(record, true);
@@ -344,6 +348,7 @@ final class TableStore
             if (isTombstone(record) && listener.purge(record, tombstoneLength > tombstoneBudget(), isOutOfSpace))
             {
                 TableRecord.addFlag(memory, record, TableRecord.RELOCATED);
+                lists.remove(record);
                 index.remove(link);
                 account(record, false);
             }

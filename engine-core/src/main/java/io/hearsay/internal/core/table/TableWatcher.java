@@ -15,7 +15,10 @@ public final class TableWatcher
 {
     private static final long NO_POSITION = -1;
 
-    private final byte[] name;
+    /** The number of records that a poll may skip, such as those of other tables. */
+    private static final int MAX_SKIPPED = 1_024;
+
+    private final KeyPrefix prefix;
     private final ExpandableArrayBuffer copy = new ExpandableArrayBuffer();
     private TableReader reader;
     private UnsafeBuffer memory;
@@ -29,6 +32,7 @@ public final class TableWatcher
     /** The position that includes the whole initial sync, or {@link #NO_POSITION} while the sync is in progress. */
     private long syncedPosition = NO_POSITION;
     private boolean isSyncReported;
+    private int skippedCount;
 
     /** Receives the events of a watcher. The buffers are valid only during the call. */
     public interface Handler
@@ -55,7 +59,7 @@ public final class TableWatcher
      */
     public TableWatcher(final byte[] name)
     {
-        this.name = name;
+        prefix = new KeyPrefix(name);
     }
 
     /**
@@ -68,16 +72,25 @@ public final class TableWatcher
         reader = newReader;
         memory = newReader.memory();
         layout = newReader.layout();
-        snapshot = new TableIterator(newReader, name);
+        snapshot = new TableIterator(newReader, prefix);
         position = isSameEngine && !isInSnapshot ? position : NO_POSITION;
         syncedPosition = isSameEngine ? syncedPosition : NO_POSITION;
         isInSnapshot = false;
     }
 
+    /** Limits this watcher to the keys with a prefix, and makes the next poll start a new snapshot. */
+    public void prefix(final DirectBuffer buffer, final int offset, final int length)
+    {
+        prefix.set(buffer, offset, length);
+        position = NO_POSITION;
+        isInSnapshot = false;
+        isSyncReported = false;
+    }
+
     /**
-     * Delivers up to <code>limit</code> entries, and returns their number. Entries that have already been replaced are
-     * skipped.
+     * Delivers up to <code>limit</code> entries. Entries that have already been replaced are skipped.
      *
+     * @return the number of entries, or the limit if the call has ended early after skipping many records.
      * @throws IllegalStateException if the table memory is corrupt.
      */
     public int poll(final Handler handler, final int limit)
@@ -86,6 +99,7 @@ public final class TableWatcher
         {
             syncedPosition = head();
         }
+        skippedCount = 0;
         int count = isInSnapshot || position == NO_POSITION ? 0 : readChanges(handler, limit);
         if (position == NO_POSITION)
         {
@@ -94,16 +108,21 @@ public final class TableWatcher
             isInSnapshot = true;
             handler.onSnapshotStart();
         }
-        while (isInSnapshot && count < limit)
+        while (isInSnapshot && count < limit && skippedCount < MAX_SKIPPED)
         {
-            isInSnapshot = snapshot.next();
-            if (isInSnapshot)
+            final TableIterator.Step step = snapshot.step();
+            if (step == TableIterator.Step.VALUE)
             {
                 count++;
-                handler.onEntry(snapshot.buffer(), snapshot.offset(), snapshot.length(), false);
+                handler.onEntry(snapshot.buffer(), 0, snapshot.length(), false);
+            }
+            else if (step == TableIterator.Step.SKIPPED)
+            {
+                skippedCount++;
             }
             else
             {
+                isInSnapshot = false;
                 handler.onSnapshotEnd();
             }
         }
@@ -112,7 +131,7 @@ public final class TableWatcher
             isSyncReported = true;
             handler.onInitialSync();
         }
-        return count;
+        return skippedCount < MAX_SKIPPED ? count : limit;
     }
 
     /** Returns true if {@link #poll} may have something to report. */
@@ -125,15 +144,14 @@ public final class TableWatcher
     {
         final long head = head();
         int count = 0;
-        while (count < limit && position < head && position != NO_POSITION)
+        while (count < limit && skippedCount < MAX_SKIPPED && position < head && position != NO_POSITION)
         {
             final int record = layout.offset(memory, position);
             final int flags = TableRecord.flags(memory, record);
             final boolean isEnd = TableRecord.entryLength(memory, record) == TableRecord.END;
             final int length = reader.entryLength(record);
             final boolean isChange =
-                (flags & TableRecord.COPY) == 0 &&
-                EntryFlyweight.hasName(memory, TableRecord.entry(record), length, name);
+                (flags & TableRecord.COPY) == 0 && prefix.matches(memory, TableRecord.entry(record), length);
             final boolean isWanted = isChange && (flags & TableRecord.REPLACED) == 0;
             if (isChange && !isWanted && position < syncedPosition)
             {
@@ -166,6 +184,10 @@ public final class TableWatcher
                 {
                     count++;
                     handler.onEntry(copy, 0, length, (flags & TableRecord.HIDDEN) != 0 || reader.isExpired(copy, 0));
+                }
+                else
+                {
+                    skippedCount++;
                 }
             }
         }

@@ -45,14 +45,14 @@ public final class TableWriter
         final int payload = at + BatchFlyweight.ENTRY_HEADER_LENGTH;
         if (!BatchFlyweight.isFragment(buffer, at))
         {
-            return stamp(buffer, payload, length, nodeId) && store(clientId, buffer, payload, length);
+            return stamp(buffer, payload, length, nodeId, clientId) && store(clientId, buffer, payload, length);
         }
 
         if (FragmentFlyweight.offsetInMessage(buffer, payload) == 0)
         {
             final int entry = payload + FragmentFlyweight.HEADER_LENGTH;
             if (FragmentFlyweight.messageLength(buffer, payload) > EntryFlyweight.MAX_LENGTH ||
-                !stamp(buffer, entry, length - FragmentFlyweight.HEADER_LENGTH, nodeId))
+                !stamp(buffer, entry, length - FragmentFlyweight.HEADER_LENGTH, nodeId, clientId))
             {
                 return false;
             }
@@ -79,7 +79,8 @@ public final class TableWriter
         }
     }
 
-    private boolean stamp(final MutableDirectBuffer buffer, final int entry, final int length, final long nodeId)
+    private boolean stamp(
+        final MutableDirectBuffer buffer, final int entry, final int length, final long nodeId, final long clientId)
     {
         if (!EntryFlyweight.isValid(buffer, entry, length))
         {
@@ -93,6 +94,14 @@ public final class TableWriter
             EntryFlyweight.expiry(buffer, entry, Math.max(0, replica.clock().wallUs() + remainingUs));
         }
 
+        final long version = EntryFlyweight.isWithdrawn(buffer, entry) ?
+            replica.withdrawalVersion(clientId, buffer, entry, nodeId) : nextVersion(buffer, entry);
+        EntryFlyweight.stamp(buffer, entry, version, nodeId, replica.nextCounter(nodeId));
+        return true;
+    }
+
+    private long nextVersion(final DirectBuffer buffer, final int entry)
+    {
         long version = Math.max(replica.clock().wallUs(), replica.version(buffer, entry) + 1);
         if (pendingVersion >= version && pendingKeyHash == EntryFlyweight.keyHash(buffer, entry, 0))
         {
@@ -104,8 +113,8 @@ public final class TableWriter
         {
             version = Math.max(restored, replica.isVacant(buffer, entry) ? replica.version(buffer, entry) : 0) + 1;
         }
-        EntryFlyweight.stamp(buffer, entry, version, nodeId, replica.nextCounter(nodeId));
-        return true;
+
+        return version;
     }
 
     private boolean store(final long clientId, final DirectBuffer buffer, final int entry, final int length)

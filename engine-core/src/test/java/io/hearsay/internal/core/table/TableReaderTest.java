@@ -118,11 +118,11 @@ class TableReaderTest
     {
         IntStream.range(0, 1_000).forEach(i -> replica.put("key-" + i, "v"));
         final long initialLength = replica.table.allocatedLength();
-        final TableIterator iterator = new TableIterator(replica.table.newReader(), NAME);
+        final TableIterator iterator = new TableIterator(replica.table.newReader(), new KeyPrefix(NAME));
         final Set<String> keys = new HashSet<>();
         for (int i = 0; iterator.next(); i++)
         {
-            assertTrue(keys.add(TestReplica.key(iterator.buffer(), iterator.offset())));
+            assertTrue(keys.add(TestReplica.key(iterator.buffer(), 0)));
             replica.put("new-" + i, "v".repeat(1_000));
         }
 
@@ -178,10 +178,10 @@ class TableReaderTest
             try
             {
                 IntStream.range(0, 20).forEach(i -> small.get("key-" + i));
-                final TableIterator iterator = new TableIterator(small.table.newReader(), null);
+                final TableIterator iterator = new TableIterator(small.table.newReader(), new KeyPrefix(NAME));
                 while (iterator.next())
                 {
-                    assertTrue(EntryFlyweight.isValid(iterator.buffer(), iterator.offset(), iterator.length()));
+                    assertTrue(EntryFlyweight.isValid(iterator.buffer(), 0, iterator.length()));
                 }
             }
             catch (final IllegalStateException ex)

@@ -214,10 +214,10 @@ final class TestReplica implements TableMemory
     static Map<String, String> values(final TableReader reader)
     {
         final Map<String, String> values = new TreeMap<>();
-        for (final TableIterator entries = new TableIterator(reader, NAME); entries.next();)
+        for (final TableIterator entries = new TableIterator(reader, new KeyPrefix(NAME)); entries.next();)
         {
             assertNull(values.put(
-                key(entries.buffer(), entries.offset()), value(entries.buffer(), entries.offset(), entries.length())));
+                key(entries.buffer(), 0), value(entries.buffer(), 0, entries.length())));
         }
         return values;
     }

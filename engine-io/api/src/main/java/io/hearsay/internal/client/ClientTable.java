@@ -30,9 +30,12 @@ public final class ClientTable implements SharedTable
     /** About 146 years, so that the difference between a deadline and any reading of the clock cannot overflow. */
     private static final long MAX_TTL_NS = Long.MAX_VALUE / 2;
 
+    private static final DirectBuffer EMPTY = new UnsafeBuffer(new byte[0]);
+
     private final Attachment attachment;
     private final Wait wait;
-    private final LongSupplier syncState = () -> state(false);
+    private final LongSupplier syncState = () -> state(Awaited.SYNC);
+    private final LongSupplier copyState = () -> state(Awaited.COPY);
     private final byte[] name;
 
     /** Every member may write the rates of its listeners. They are rewritten regularly, and need no recovery. */
@@ -42,7 +45,7 @@ public final class ClientTable implements SharedTable
     private final TableChanges changes = new TableChanges();
     private final TableWatcher watcher;
     private final TableScan scan;
-    private final LongSupplier changeState = () -> state(true);
+    private final LongSupplier changeState = () -> state(Awaited.CHANGE);
 
     /**
      * The engine connection whose shared memory the table reader uses. When the client reattaches with a new
@@ -63,6 +66,11 @@ public final class ClientTable implements SharedTable
 
     /** The version of the latest read's slot of pending writes, or -1 if its value must not be cached. */
     private long pendingVersion;
+
+    private enum Awaited
+    {
+        CHANGE, COPY, SYNC
+    }
 
     ClientTable(final Attachment attachment, final String name, final Wait wait)
     {
@@ -172,6 +180,14 @@ public final class ClientTable implements SharedTable
             offer(EntryFlyweight.put(entry, 0, EntryFlyweight.REMOVED, name, key, keyOffset, keyLength));
     }
 
+    @Override
+    public long withdraw(final DirectBuffer key, final int keyOffset, final int keyLength)
+    {
+        final int flags = EntryFlyweight.REMOVED | EntryFlyweight.WITHDRAWN;
+        return keyLength > MAX_KEY_LENGTH ?
+            GossipClient.TOO_LONG : offer(EntryFlyweight.put(entry, 0, flags, name, key, keyOffset, keyLength));
+    }
+
     /**
      * Runs several writes only if all of them fit without a wait for the engine. Excludes other writers meanwhile.
      *
@@ -253,13 +269,39 @@ public final class ClientTable implements SharedTable
         if (position > 0)
         {
             EntryFlyweight.pendingDeadlineNs(entry, 0, deadlineNs);
-            pendingWrites.add(entry, length, position);
+            if (isVisible(pendingWrites, replica))
+            {
+                pendingWrites.add(entry, length, position);
+                if (replica != null)
+                {
+                    replica.writes.add(entry, length, position);
+                }
+            }
             if (!isRates)
             {
                 attachment.tables.onWrite(connection, entry, length, position);
             }
         }
         return position;
+    }
+
+    /** Returns false if a write is a withdrawal that does not change what this client reads. */
+    private boolean isVisible(final PendingWrites pendingWrites, final LastReplica replica)
+    {
+        if (!EntryFlyweight.isWithdrawn(entry, 0))
+        {
+            return true;
+        }
+        if ((replica == null ? pendingWrites : replica.writes).copyNewest(entry, pendingValue))
+        {
+            return EntryFlyweight.isEphemeral(pendingValue, 0);
+        }
+
+        // The table shows only the node that has written a value. Another client's value is hidden for a moment.
+        final TableReader stored = replica == null ? reader : replica.reader;
+        final long nodeId = replica == null ? connection.nodeId() : replica.nodeId;
+        return stored.copyEntry(entry, pendingValue) != NO_VALUE && EntryFlyweight.isEphemeral(pendingValue, 0) &&
+            EntryFlyweight.writer(pendingValue, 0) == nodeId;
     }
 
     @Override
@@ -308,6 +350,12 @@ public final class ClientTable implements SharedTable
     }
 
     @Override
+    public void watchPrefix(final DirectBuffer keyPrefix, final int prefixOffset, final int prefixLength)
+    {
+        watcher.prefix(keyPrefix, prefixOffset, prefixLength);
+    }
+
+    @Override
     public int poll(final ChangeHandler changeHandler, final int limit)
     {
         if (!enterForRead())
@@ -353,6 +401,13 @@ public final class ClientTable implements SharedTable
     @Override
     public int forEach(final ChangeHandler handler)
     {
+        return forEach(EMPTY, 0, 0, handler);
+    }
+
+    @Override
+    public int forEach(
+        final DirectBuffer keyPrefix, final int prefixOffset, final int prefixLength, final ChangeHandler handler)
+    {
         if (!enterForRead())
         {
             throw closed();
@@ -362,7 +417,7 @@ public final class ClientTable implements SharedTable
         final LastReplica replica = last;
         try
         {
-            return scan.forEach(source, unappliedWrites(), handler);
+            return scan.forEach(source, unappliedWrites(), keyPrefix, prefixOffset, prefixLength, handler);
         }
         finally
         {
@@ -382,8 +437,14 @@ public final class ClientTable implements SharedTable
         return wait.await(1, timeoutNs, syncState);
     }
 
-    /** Returns 1 if the table has changes or has finished its initial sync, depending on the argument. */
-    private long state(final boolean isForChange)
+    /** Works like {@link #awaitInitialSync}, but waits only until the replica that it reads has the tables. */
+    public boolean awaitCopy(final long timeoutNs)
+    {
+        return wait.await(1, timeoutNs, copyState);
+    }
+
+    /** Returns 1 if the awaited event has occurred. */
+    private long state(final Awaited awaited)
     {
         attachment.keepAlive();
         if (!enterForRead())
@@ -393,8 +454,12 @@ public final class ClientTable implements SharedTable
 
         try
         {
-            final boolean isReady = isForChange ? attachWatcher().hasChanges() :
-                !attachment.tables.isRecovering() && reader.isComplete();
+            final boolean isReady = switch (awaited)
+            {
+                case CHANGE -> attachWatcher().hasChanges();
+                case COPY -> source.isCopied();
+                case SYNC -> !attachment.tables.isRecovering() && reader.isComplete();
+            };
             return isReady ? 1 : attachment.isTerminated() ? Wait.CLOSED : 0;
         }
         finally

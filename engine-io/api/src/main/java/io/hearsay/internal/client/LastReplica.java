@@ -13,6 +13,7 @@ final class LastReplica
 {
     final TableReader reader;
     final int engineGeneration;
+    final long nodeId;
     final UseCount uses;
 
     /** The client's writes to later engines, which this replica never applies. */
@@ -27,6 +28,7 @@ final class LastReplica
         table = lost.handle.table().share();
         reader = newReader();
         engineGeneration = lost.engineGeneration();
+        nodeId = lost.nodeId();
         uses = new UseCount(table::close);
         writes = new PendingWrites(() -> 0, host);
     }

@@ -157,6 +157,27 @@ final class PendingWrites
         return NOT_PENDING;
     }
 
+    /**
+     * Copies the newest pending write to a key, and returns false if there is none. The caller must hold the write
+     * lock, and must have called {@link #update()}.
+     */
+    boolean copyNewest(final DirectBuffer key, final ExpandableArrayBuffer copy)
+    {
+        for (long position = newestBySlot.get(slot(key));
+            position >= tail;
+            position = buffer.getLong(offset(position) + PREVIOUS_OFFSET))
+        {
+            final int entry = offset(position) + ENTRY_OFFSET;
+            if (EntryFlyweight.isSameKey(key, 0, buffer, entry))
+            {
+                copy.putBytes(0, buffer, entry, buffer.getInt(offset(position) + LENGTH_OFFSET));
+                return true;
+            }
+        }
+
+        return false;
+    }
+
     /** Passes each pending write to the handler in the given buffer. For each key, newer writes come first. */
     void forEach(final ExpandableArrayBuffer copy, final EntryHandler handler)
     {

@@ -85,10 +85,6 @@ final class TableRecovery
     /** Records an accepted write. The caller must hold this object's lock, and have entered the connection. */
     void onWrite(final ClientConnection connection, final DirectBuffer buffer, final int length, final long position)
     {
-        if (last != null)
-        {
-            last.writes.add(buffer, length, position);
-        }
         if (!reattaches || !EntryFlyweight.isEphemeral(buffer, 0))
         {
             owned.remove(buffer);

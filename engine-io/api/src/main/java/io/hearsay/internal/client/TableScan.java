@@ -3,6 +3,7 @@ package io.hearsay.internal.client;
 import io.hearsay.engine.ChangeHandler;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.EntryHandler;
+import io.hearsay.internal.core.table.KeyPrefix;
 import io.hearsay.internal.core.table.TableIterator;
 import io.hearsay.internal.core.table.TableReader;
 import org.agrona.DirectBuffer;
@@ -21,6 +22,7 @@ final class TableScan
     private static final int ENTRY_OFFSET = LENGTH_OFFSET + Integer.BYTES;
 
     private final byte[] name;
+    private final KeyPrefix prefix;
     private final ExpandableArrayBuffer scratch = new ExpandableArrayBuffer();
     private final EntryHandler onPendingWrite = this::onPendingWrite;
 
@@ -38,18 +40,26 @@ final class TableScan
     TableScan(final byte[] name)
     {
         this.name = name;
+        prefix = new KeyPrefix(name);
     }
 
-    /** Passes each value to the handler, and returns the number of values. */
-    int forEach(final TableReader source, final PendingWrites pendingWrites, final ChangeHandler handler)
+    /** Passes each value whose key has a prefix to the handler, and returns the number of values. */
+    int forEach(
+        final TableReader source,
+        final PendingWrites pendingWrites,
+        final DirectBuffer keyPrefix,
+        final int prefixOffset,
+        final int prefixLength,
+        final ChangeHandler handler)
     {
         if (isActive)
         {
             nested = nested == null ? new TableScan(name) : nested;
-            return nested.forEach(source, pendingWrites, handler);
+            return nested.forEach(source, pendingWrites, keyPrefix, prefixOffset, prefixLength, handler);
         }
 
-        iterator = source == reader ? iterator : new TableIterator(source, name);
+        prefix.set(keyPrefix, prefixOffset, prefixLength);
+        iterator = source == reader ? iterator : new TableIterator(source, prefix);
         reader = source;
         iterator.reset();
         lastByHash.clear();
@@ -72,10 +82,10 @@ final class TableScan
         int count = 0;
         while (iterator.next())
         {
-            if (!isPending(iterator.buffer(), iterator.offset()))
+            if (!isPending(iterator.buffer(), 0))
             {
                 count++;
-                TableChanges.deliver(handler, iterator.buffer(), iterator.offset(), iterator.length());
+                TableChanges.deliver(handler, iterator.buffer(), 0, iterator.length());
             }
         }
         for (int write = 0; write < end; write += ENTRY_OFFSET + writes.getInt(write + LENGTH_OFFSET))
@@ -91,7 +101,7 @@ final class TableScan
 
     private void onPendingWrite(final DirectBuffer buffer, final int entry, final int length)
     {
-        if (EntryFlyweight.hasName(buffer, entry, length, name) && !isPending(buffer, entry))
+        if (prefix.matches(buffer, entry, length) && !isPending(buffer, entry))
         {
             writes.putInt(end + PREVIOUS_OFFSET, lastByHash.put(EntryFlyweight.keyHash(buffer, entry, 0), end));
             writes.putInt(end + LENGTH_OFFSET, length);

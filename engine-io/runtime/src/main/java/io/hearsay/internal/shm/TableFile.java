@@ -57,7 +57,7 @@ public final class TableFile implements TableMemory, AutoCloseable
 
     // The magic number that identifies a table file: the ASCII bytes of "HEARSAYT" as a big-endian long.
     private static final long MAGIC = 0x4845_4152_5341_5954L;
-    private static final int LAYOUT_VERSION = 3;
+    private static final int LAYOUT_VERSION = 4;
     private static final int MAGIC_OFFSET = 0;
     private static final int VERSION_OFFSET = MAGIC_OFFSET + Long.BYTES;
     private static final int LENGTH_OFFSET = VERSION_OFFSET + Integer.BYTES;

@@ -1,15 +1,17 @@
 package io.hearsay.internal.status;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.table.KeyPrefix;
 import io.hearsay.internal.core.table.TableIterator;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.shm.TableFile;
+import org.agrona.collections.MutableLong;
 
 /**
  * The sizes of an engine's replicated tables.
@@ -36,27 +38,38 @@ public record TableSizes(List<Size> tables, long unlistedKeyCount, boolean isCom
      */
     public static TableSizes read(final Path directory, final int maxTables) throws IOException
     {
-        final Map<String, Size> sizes = new TreeMap<>();
-        long unlistedKeyCount = 0;
         try (TableFile file = TableFile.openReadOnly(directory))
         {
             final TableReader reader = file.newReader();
             final boolean isComplete = reader.isComplete();
-            for (final TableIterator entries = new TableIterator(reader, null); entries.next();)
+            final Map<String, Size> sizes = new TreeMap<>();
+            final MutableLong unlistedKeyCount = new MutableLong();
+            reader.forEachName(name ->
             {
-                final String name = entries.buffer().getStringWithoutLengthUtf8(
-                    entries.offset() + EntryFlyweight.HEADER_LENGTH,
-                    EntryFlyweight.nameLength(entries.buffer(), entries.offset()));
-                if (sizes.size() >= maxTables && !sizes.containsKey(name))
+                final Size size = measure(reader, name);
+                if (sizes.size() >= maxTables)
                 {
-                    unlistedKeyCount++;
+                    unlistedKeyCount.addAndGet(size.keyCount);
                 }
-                else if (!name.isEmpty())
+                else if (name.length > 0 && size.keyCount > 0)
                 {
-                    sizes.merge(name, new Size(name, 1, TableReader.storedLength(entries.length())), Size::plus);
+                    sizes.merge(size.name, size, Size::plus);
                 }
-            }
-            return new TableSizes(List.copyOf(sizes.values()), unlistedKeyCount, isComplete);
+            });
+            return new TableSizes(List.copyOf(sizes.values()), unlistedKeyCount.get(), isComplete);
         }
+    }
+
+    private static Size measure(final TableReader reader, final byte[] name)
+    {
+        long keyCount = 0;
+        long length = 0;
+        for (final TableIterator entries = new TableIterator(reader, new KeyPrefix(name)); entries.next();)
+        {
+            keyCount++;
+            length += TableReader.storedLength(entries.length());
+        }
+
+        return new Size(new String(name, StandardCharsets.UTF_8), keyCount, length);
     }
 }

@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import io.hearsay.internal.core.rings.Fragmenter;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.table.KeyPrefix;
 import io.hearsay.internal.core.table.TableIterator;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
@@ -94,11 +95,11 @@ public final class TableClient implements PublishingClient
     public static Map<String, String> values(final SimulatedNode node)
     {
         final Map<String, String> values = new TreeMap<>();
-        final TableIterator entries = new TableIterator(node.agent().state().table.newReader(), NAME);
+        final TableIterator entries = new TableIterator(node.agent().state().table.newReader(), new KeyPrefix(NAME));
         while (entries.next())
         {
             final DirectBuffer buffer = entries.buffer();
-            final int offset = entries.offset();
+            final int offset = 0;
             final int valueOffset = EntryFlyweight.valueOffset(buffer, offset);
             values.put(
                 buffer.getStringWithoutLengthAscii(

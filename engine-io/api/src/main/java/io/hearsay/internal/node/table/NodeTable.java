@@ -3,6 +3,8 @@ package io.hearsay.internal.node.table;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,7 +41,7 @@ public final class NodeTable<V> implements Table<V>
     private final Operations operations;
     private final Watchers watchers;
     private final TableReads<V> reads;
-    private final Map<String, V> view;
+    private final TableMap<V> view;
 
     /** The table through which all threads write, which is created on first use and guarded by {@link #reads}. */
     private SharedTable writer;
@@ -56,7 +58,8 @@ public final class NodeTable<V> implements Table<V>
         final NodeClient client,
         final Operations operations,
         final Watchers watchers,
-        final TableCache cache)
+        final TableCache cache,
+        final InitialCopy initialCopy)
     {
         TableLimits.requireValidName(name);
         this.name = name;
@@ -64,7 +67,7 @@ public final class NodeTable<V> implements Table<V>
         this.operations = operations;
         this.watchers = watchers;
         encoding = new Encoding<>(codec, () -> "a value of table \"" + name + "\"");
-        reads = new TableReads<>(name, encoding, client, cache);
+        reads = new TableReads<>(name, encoding, client, cache, initialCopy);
         view = new TableMap<>(
             reads,
             (key, value) -> writeOrThrow(key, encoding.encode(value), NodeTable::offerPut),
@@ -83,6 +86,14 @@ public final class NodeTable<V> implements Table<V>
     public V get(final String key)
     {
         return reads.get(key);
+    }
+
+    @Override
+    public Map<String, V> entries(final String keyPrefix)
+    {
+        final Map<String, V> entries = new LinkedHashMap<>();
+        view.decodeAll(keyBytes(keyPrefix)).forEachOrdered(entry -> entries.put(entry.getKey(), entry.getValue()));
+        return Collections.unmodifiableMap(entries);
     }
 
     @Override
@@ -107,6 +118,12 @@ public final class NodeTable<V> implements Table<V>
     {
         return write(key, encoding.encode(value), (table, keyBytes, bytes) ->
             table.putEphemeral(keyBytes, 0, keyBytes.capacity(), bytes, 0, bytes.capacity()));
+    }
+
+    @Override
+    public CompletableFuture<Receipt> withdraw(final String key)
+    {
+        return write(key, EMPTY, (table, keyBytes, ignored) -> table.withdraw(keyBytes, 0, keyBytes.capacity()));
     }
 
     @Override
@@ -184,19 +201,40 @@ public final class NodeTable<V> implements Table<V>
     @Override
     public Subscription watch(final Consumer<? super Change<V>> listener)
     {
-        return add(listener, null);
+        return watch("", listener);
     }
 
     @Override
     public Subscription watch(final Consumer<? super Change<V>> listener, final Executor executor)
     {
-        return add(listener, Objects.requireNonNull(executor, "executor"));
+        return watch("", listener, executor);
     }
 
-    private Subscription add(final Consumer<? super Change<V>> listener, final Executor executor)
+    @Override
+    public Subscription watch(final String keyPrefix, final Consumer<? super Change<V>> listener)
+    {
+        return add(keyPrefix, listener, null);
+    }
+
+    @Override
+    public Subscription watch(
+        final String keyPrefix, final Consumer<? super Change<V>> listener, final Executor executor)
+    {
+        return add(keyPrefix, listener, Objects.requireNonNull(executor, "executor"));
+    }
+
+    private Subscription add(
+        final String keyPrefix, final Consumer<? super Change<V>> listener, final Executor executor)
     {
         Objects.requireNonNull(listener, "listener");
-        return watchers.watch(name, () -> client.reservedTable(name), encoding, executor, listener);
+        final DirectBuffer prefix = new UnsafeBuffer(keyBytes(keyPrefix));
+        final Supplier<ClientTable> tableFactory = () ->
+        {
+            final ClientTable table = client.reservedTable(name);
+            table.watchPrefix(prefix, 0, prefix.capacity());
+            return table;
+        };
+        return watchers.watch(name, tableFactory, encoding, executor, listener);
     }
 
     private static long offerPut(final SharedTable table, final DirectBuffer key, final DirectBuffer value)

@@ -1,5 +1,6 @@
 package io.hearsay.internal.node.table;
 
+import java.nio.charset.StandardCharsets;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
@@ -16,9 +17,11 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.hearsay.CodecException;
 import io.hearsay.Table;
+import io.hearsay.engine.SharedTable;
 
 /**
  * The view of a table that {@link Table#asMap()} returns. It rejects every operation whose write depends on a value
@@ -78,7 +81,7 @@ final class TableMap<V> extends AbstractMap<String, V>
     @Override
     public V put(final String key, final V value)
     {
-        final byte[] previous = bytes(key);
+        final byte[] previous = key == null ? null : reads.localBytes(key);
         putAction.accept(key, value);
         return previous == null ? null : tryDecode(key, previous);
     }
@@ -193,14 +196,37 @@ final class TableMap<V> extends AbstractMap<String, V>
         return key instanceof String text ? reads.bytes(text) : null;
     }
 
+    /** Before the initial copy, a key that seems absent may exist, so it is removed in any case. */
     private byte[] removeIfPresent(final Object key)
     {
-        final byte[] previous = bytes(key);
-        if (previous != null)
+        if (!isKey(key))
+        {
+            return null;
+        }
+
+        final boolean hasAllKeys = reads.hasAllKeys();
+        final byte[] previous = reads.localBytes((String)key);
+        if (previous != null || !hasAllKeys)
         {
             removeAction.accept(List.of((String)key));
         }
+
         return previous;
+    }
+
+    private static boolean isKey(final Object key)
+    {
+        return key instanceof String text && TableReads.isValidKey(text) &&
+            text.getBytes(StandardCharsets.UTF_8).length <= SharedTable.MAX_KEY_LENGTH;
+    }
+
+    /** Copies the entries whose keys have a prefix, and decodes them lazily. Skips those that cannot be decoded. */
+    Stream<Entry<String, V>> decodeAll(final byte[] keyPrefix)
+    {
+        return reads.copyAll(keyPrefix).entrySet().stream()
+            .<Entry<String, V>>map(
+                entry -> new ReadOnlyEntry<>(entry.getKey(), tryDecode(entry.getKey(), entry.getValue())))
+            .filter(entry -> entry.getValue() != null);
     }
 
     /** Returns null and notifies the error handler if the value cannot be decoded. */
@@ -259,7 +285,9 @@ final class TableMap<V> extends AbstractMap<String, V>
         @Override
         public boolean removeAll(final Collection<?> keys)
         {
-            return removeKeys(keys.stream().filter(this::contains).map(String.class::cast).distinct().toList());
+            final boolean hasAllKeys = reads.hasAllKeys();
+            return removeKeys(keys.stream().filter(TableMap::isKey).map(String.class::cast).distinct()
+                .filter(key -> !hasAllKeys || reads.localBytes(key) != null).toList());
         }
 
         @Override
@@ -342,9 +370,7 @@ final class TableMap<V> extends AbstractMap<String, V>
         @Override
         public Iterator<E> iterator()
         {
-            final Iterator<E> elements = reads.copyAll().entrySet().stream()
-                .map(entry -> new ReadOnlyEntry<>(entry.getKey(), tryDecode(entry.getKey(), entry.getValue())))
-                .filter(entry -> entry.getValue() != null).map(mapper).iterator();
+            final Iterator<E> elements = decodeAll(new byte[0]).map(mapper).iterator();
             return new Iterator<>()
             {
                 @Override

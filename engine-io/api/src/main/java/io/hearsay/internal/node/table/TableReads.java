@@ -9,6 +9,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
+import io.hearsay.engine.ChangeHandler;
 import io.hearsay.engine.SharedTable;
 import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.node.message.Encoding;
@@ -28,6 +29,7 @@ final class TableReads<V>
     private final Encoding<V> encoding;
     private final NodeClient client;
     private final TableCache cache;
+    private final InitialCopy initialCopy;
     private final TableCache.Section<V> section;
     private final ConcurrentHashMap<String, Cached<V>> values;
 
@@ -35,8 +37,14 @@ final class TableReads<V>
     {
     }
 
-    TableReads(final String name, final Encoding<V> encoding, final NodeClient client, final TableCache cache)
+    TableReads(
+        final String name,
+        final Encoding<V> encoding,
+        final NodeClient client,
+        final TableCache cache,
+        final InitialCopy initialCopy)
     {
+        this.initialCopy = initialCopy;
         this.name = name;
         this.encoding = encoding;
         this.client = client;
@@ -67,18 +75,33 @@ final class TableReads<V>
     /** Returns a copy of the encoded value, or null. */
     byte[] bytes(final String key)
     {
+        final Copy copy = copyOrAwait(key);
+        return copy == null ? null : copy.bytes;
+    }
+
+    /** Works like {@link #bytes}, but does not wait for the initial copy. */
+    byte[] localBytes(final String key)
+    {
         final Copy copy = copy(key);
         return copy == null ? null : copy.bytes;
     }
 
+    /** Returns true if a key that a later read does not find is absent. */
+    boolean hasAllKeys()
+    {
+        return initialCopy.isDone();
+    }
+
     int size()
     {
+        initialCopy.await(name);
         return read(reader -> reader.table().size());
     }
 
     /** Copies the keys in their natural order. */
     Set<String> copyKeys()
     {
+        initialCopy.await(name);
         final Set<String> keys = new TreeSet<>();
         read(reader -> reader.table().forEach((buffer, keyOffset, keyLength, valueOffset, valueLength) ->
             keys.add(buffer.getStringWithoutLengthUtf8(keyOffset, keyLength))));
@@ -86,11 +109,13 @@ final class TableReads<V>
     }
 
     /** Copies the encoded entries in key order, so that no application code runs while shared memory is in use. */
-    Map<String, byte[]> copyAll()
+    Map<String, byte[]> copyAll(final byte[] keyPrefix)
     {
+        initialCopy.await(name);
         final Map<String, byte[]> entries = new TreeMap<>();
-        read(reader -> reader.table().forEach((buffer, keyOffset, keyLength, valueOffset, valueLength) -> entries.put(
-            buffer.getStringWithoutLengthUtf8(keyOffset, keyLength), Encoding.copy(buffer, valueOffset, valueLength))));
+        final ChangeHandler handler = (buffer, keyOffset, keyLength, valueOffset, valueLength) -> entries.put(
+            buffer.getStringWithoutLengthUtf8(keyOffset, keyLength), Encoding.copy(buffer, valueOffset, valueLength));
+        read(reader -> reader.table().forEach(new UnsafeBuffer(keyPrefix), 0, keyPrefix.length, handler));
         return entries;
     }
 
@@ -104,7 +129,7 @@ final class TableReads<V>
 
     private V refresh(final String key)
     {
-        final Copy copy = copy(key);
+        final Copy copy = copyOrAwait(key);
         if (copy == null)
         {
             return null;
@@ -117,6 +142,19 @@ final class TableReads<V>
         final V value = decode(key, copy.bytes.clone());
         cache.offer(new Cached<>(section, key, copy.stamp, copy.bytes, value));
         return value;
+    }
+
+    private Copy copyOrAwait(final String key)
+    {
+        final boolean hadAllKeys = hasAllKeys();
+        final Copy copy = copy(key);
+        if (copy != null || hadAllKeys)
+        {
+            return copy;
+        }
+
+        initialCopy.await(name);
+        return copy(key);
     }
 
     private Copy copy(final String key)
