@@ -24,7 +24,7 @@ public interface Change<V>
         /** The entry's time to live has ended. */
         EXPIRED,
 
-        /** The entry is ephemeral, and its owner has left or failed. */
+        /** The entry is ephemeral, and its owner has withdrawn it, has left or has failed. */
         OWNER_ABSENT,
 
         /**

@@ -430,7 +430,8 @@ public interface HearsayBuilder
 
     /**
      * Sets how long publishing, table writes and requests may block during back pressure. The default of 10 s
-     * outlasts the detection of a crashed member.
+     * outlasts the detection of a crashed member. The time also limits how long a {@link Table} read waits for the
+     * initial copy.
      *
      * @param time the time, or zero to fail instead of blocking.
      * @return this builder.

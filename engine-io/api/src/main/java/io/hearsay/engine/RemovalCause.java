@@ -9,6 +9,9 @@ public enum RemovalCause
     /** The entry's time to live has passed. */
     EXPIRED,
 
-    /** The entry is ephemeral, and its owner has left or failed. It returns if the owner was only unreachable. */
+    /**
+     * The entry is ephemeral, and its owner has withdrawn it, has left or has failed. It returns if the owner was only
+     * unreachable.
+     */
     OWNER_ABSENT
 }

@@ -31,8 +31,8 @@ public final class CycleEvents
     static final List<List<String>> GROUPS = List.of(
         List.of("idle", "paced", "first-touch", "flood"), List.of("large"), List.of("journal"),
         List.of("certificates"), List.of("loss"), List.of("32-members"),
-        List.of("bulk-load", "overwrite", "sync", "checkpoint"), List.of("growth"), List.of("expiry"),
-        List.of("join", "fail", "detach", "rotation"));
+        List.of("bulk-load", "overwrite", "sync", "checkpoint"), List.of("growth"), List.of("many-tables"),
+        List.of("expiry"), List.of("join", "fail", "detach", "rotation"));
 
     private static final int SMALL_LENGTH = 64;
     private static final int LARGE_LENGTH = 16 << 20;
@@ -40,6 +40,7 @@ public final class CycleEvents
     private static final int UNLIMITED = Integer.MAX_VALUE;
     private static final long PACED_INTERVAL_NS = 100_000;
     private static final long MAX_PUT_NS = 8_000;
+    private static final int MAX_TABLES = 20_000;
     private static final String TABLE = "table";
     private static final String OLD_KEY = "0123456789abcdef".repeat(4);
     private static final String NEW_KEY = "fedcba9876543210".repeat(4);
@@ -71,7 +72,7 @@ public final class CycleEvents
         warmUp.run("warm-up");
         ChildJvm.serve(group ->
         {
-            if (List.of("bulk-load", "growth", "expiry").contains(group))
+            if (List.of("bulk-load", "growth", "many-tables", "expiry").contains(group))
             {
                 warmUp.run(group);
             }
@@ -107,6 +108,7 @@ public final class CycleEvents
                     start(1, i -> tableContext());
                     measure(group, () -> put(entries, entries, 16, null));
                 }
+                case "many-tables" -> manyTables();
                 case "expiry" -> expiry();
                 case "join" -> administration();
                 default -> throw new IllegalArgumentException("Unknown group of events " + group + ".");
@@ -185,6 +187,31 @@ public final class CycleEvents
             measure("sync", () -> cluster.runUntil(() -> joiner.counter("table-used") >= length));
             measure("checkpoint", () -> cluster.runUntil(() -> file.length() >= (long)entries * VALUE_LENGTH));
         }
+    }
+
+    /** Adds and removes keys in many small tables, so that lists begin, end and share buckets all the time. */
+    private void manyTables()
+    {
+        start(1, i -> tableContext());
+        final GossipClient client = cluster.node(0).client();
+        final List<SharedTable> tables =
+            IntStream.range(0, Math.min(entries, MAX_TABLES)).mapToObj(i -> client.table(TABLE + i)).toList();
+        final UnsafeBuffer key = new UnsafeBuffer(new byte[Long.BYTES]);
+        measure("many-tables", () ->
+        {
+            for (int i = 0; i < entries;)
+            {
+                final SharedTable table = tables.get(i % tables.size());
+                final int round = i / tables.size();
+                key.putLong(0, round / 2);
+                final long result = round % 2 == 0 ?
+                    table.put(key, 0, Long.BYTES, payload, 0, VALUE_LENGTH) : table.remove(key, 0, Long.BYTES);
+                if (!isAccepted(result) || ++i % 16 == 0)
+                {
+                    cluster.cycle();
+                }
+            }
+        });
     }
 
     /** Lets all entries expire at the same time. */

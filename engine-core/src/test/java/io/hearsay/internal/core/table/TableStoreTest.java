@@ -34,7 +34,7 @@ class TableStoreTest
         final TestReplica replica = new TestReplica(1, tableLength);
         final SplittableRandom random = new SplittableRandom(tableLength);
         final Map<String, String> expected = new TreeMap<>();
-        final int maxValueLength = Math.min(EntryFlyweight.MAX_VALUE_LENGTH, tableLength / 128 - 70);
+        final int maxValueLength = Math.min(EntryFlyweight.MAX_VALUE_LENGTH, tableLength / 128 - 84);
         int rejectedCount = 0;
         for (int i = 0; i < 6_000; i++)
         {
@@ -53,7 +53,7 @@ class TableStoreTest
             else
             {
                 rejectedCount++;
-                assertTrue(replica.table.usedLength() + value.length() + 70 > tableLength / 8 * 5);
+                assertTrue(replica.table.usedLength() + value.length() + 84 > tableLength / 8 * 5);
             }
             assertEquals(expected.get(key), replica.get(key));
         }
@@ -70,7 +70,7 @@ class TableStoreTest
     }
 
     @Test
-    void shouldGrowOnDemandWithLessThan64BytesOfOverheadPerEntry()
+    void shouldGrowOnDemandWithAtMost72BytesOfOverheadPerEntry()
     {
         final TestReplica replica = new TestReplica(1, DEFAULT);
         final long emptyLength = replica.table.allocatedLength();
@@ -83,7 +83,7 @@ class TableStoreTest
         assertEquals(1024 * 1024, emptyLength);
         assertTrue(replica.table.usedLength() < DEFAULT / 2);
         final long overhead = (replica.table.allocatedLength() - emptyLength) / count - NAME.length - 10 - 100;
-        assertTrue(overhead <= 64, overhead + " bytes");
+        assertTrue(overhead <= 72, overhead + " bytes");
         assertEquals(count, replica.values().size());
     }
 

@@ -130,6 +130,36 @@ class EngineAllocationTest
         assertTrue(changes[0] >= sent);
     }
 
+    @Test
+    void shouldAllocateNothingForWithdrawalsAndKeyPrefixes(@TempDir final Path directory)
+    {
+        start(directory);
+        final SharedTable writer = clients.get(0).table("online");
+        final SharedTable reader = clients.get(1).table("online");
+        final UnsafeBuffer key = new UnsafeBuffer(new byte[8]);
+        final long[] changes = {0};
+        final ChangeHandler handler = (buffer, keyOffset, keyLength, valueOffset, valueLength) -> changes[0]++;
+        assertNoAllocation(() ->
+        {
+            for (int i = 0; i < MESSAGES / 10; i++)
+            {
+                key.putLong(0, i / 2 % 50);
+                final boolean isPut = i % 2 == 0;
+                final long position = isPut ? writer.putEphemeral(key, 0, 8, key, 0, 8) : writer.withdraw(key, 0, 8);
+                assertTrue(position > 0);
+                for (long cycles = 0; !clients.get(0).isConfirmed(position); cycles++)
+                {
+                    assertTrue(cycles < MAX_IDLE_CYCLES, "The cluster stopped making progress.");
+                    cycle();
+                }
+                assertEquals(isPut ? 1 : 0, reader.forEach(key, 0, 8, handler));
+                reader.watchPrefix(key, 0, 8);
+                assertEquals(isPut ? 1 : 0, reader.poll(handler, 10));
+            }
+        });
+        assertTrue(changes[0] > 0);
+    }
+
     @Tag("long")
     @Test
     void shouldAllocateNothingWhenPausesCauseRetransmissions(@TempDir final Path directory)

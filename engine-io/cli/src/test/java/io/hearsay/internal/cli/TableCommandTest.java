@@ -107,9 +107,9 @@ class TableCommandTest
             assertEquals(0, run("put", "flags", "c", "3", "--dir", directory));
 
             assertEquals(0, run("list", "--dir", directory));
-            assertEquals("TABLE KEYS BYTES\nflags 1 56\nlimits 2 112\n", out.toString().replaceAll(" +", " "));
+            assertEquals("TABLE KEYS BYTES\nflags 1 68\nlimits 2 136\n", out.toString().replaceAll(" +", " "));
             assertEquals(0, run("list", "--json", "--dir", directory));
-            assertTrue(out.toString().startsWith("{\"table\":\"flags\",\"keys\":1,\"bytes\":56}\n"), out::toString);
+            assertTrue(out.toString().startsWith("{\"table\":\"flags\",\"keys\":1,\"bytes\":68}\n"), out::toString);
         }
     }
 

@@ -90,6 +90,12 @@ public final class History
         {
             node.publications.add(operation);
         }
+        else if (type == Operation.Type.WITHDRAW)
+        {
+            operations.stream()
+                .filter(put -> put.type() == Operation.Type.PUT_EPHEMERAL && put.node() == node)
+                .filter(put -> put.key().equals(key)).forEach(put -> put.onWithdrawn(operation));
+        }
         return operation;
     }
 

@@ -20,6 +20,8 @@ import io.hearsay.internal.core.spi.Warning;
 /** The observations of one process, from its start until it is closed or killed. */
 public final class NodeHistory
 {
+    public static final String KEY_PREFIX = "key-1";
+
     public record HealthSample(long timeNs, List<String> problems)
     {
     }
@@ -84,6 +86,9 @@ public final class NodeHistory
     /** The times at which a listener received a message that the authorization rules forbid. */
     public final List<Long> unauthorizedDeliveries = new ArrayList<>();
     public final List<String> addresses = new ArrayList<>();
+
+    /** The final entries with {@link #KEY_PREFIX}, as listed and as reported to a watcher of that prefix. */
+    public final List<Map<String, String>> prefixViews = new ArrayList<>();
     /** The node IDs that a step of the clock may have ended. */
     final Set<Long> formerIds = new HashSet<>();
     public final List<OneWayMessage.Arrival> oneWayArrivals = new ArrayList<>();

@@ -2,7 +2,9 @@ package io.hearsay.system.check;
 
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
@@ -22,6 +24,9 @@ public final class Operation
         PUT_EXPIRING,
         PUT_EPHEMERAL,
         REMOVE,
+
+        /** The withdrawal of the ephemeral values that the same node has put earlier. */
+        WITHDRAW,
         /** The invalidation of one key of a cache. */
         INVALIDATE,
         REQUEST
@@ -33,6 +38,7 @@ public final class Operation
     private final String key;
     private final int length;
     private final long startNs;
+    private final List<Operation> withdrawals = new ArrayList<>(0);
     private long endNs = History.NEVER;
     private long nodeId;
     private Throwable failure;
@@ -209,7 +215,17 @@ public final class Operation
     /** Returns true if this write leaves its key without a value at the end of the history. */
     boolean isRemoval()
     {
-        return type == Type.REMOVE || type == Type.PUT_EXPIRING || type == Type.PUT_EPHEMERAL && !node.isRunning();
+        if (type == Type.PUT_EPHEMERAL)
+        {
+            return !node.isRunning() || withdrawals.stream().anyMatch(withdrawal -> !withdrawal.isRejected());
+        }
+
+        return type == Type.REMOVE || type == Type.PUT_EXPIRING;
+    }
+
+    void onWithdrawn(final Operation withdrawal)
+    {
+        withdrawals.add(withdrawal);
     }
 
     /** Records the time to live of this put. */

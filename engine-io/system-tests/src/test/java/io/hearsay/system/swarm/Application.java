@@ -52,6 +52,7 @@ import io.hearsay.system.check.Operation;
 import io.hearsay.system.check.Responder;
 import io.hearsay.system.check.Subscriber;
 import io.hearsay.system.workload.ClientObserver;
+import io.hearsay.system.workload.Reads;
 import org.agrona.LangUtil;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -98,6 +99,7 @@ final class Application
     private final Map<String, Fault> slowListeners = new HashMap<>();
     private final Map<Callback, Runnable> injected = new EnumMap<>(Callback.class);
     private final Map<String, String> watchedTable = new TreeMap<>();
+    private final Map<String, String> watchedPrefix = new TreeMap<>();
     private final Set<Long> addressedIds = new HashSet<>();
     /** The keys that have had a value with a time to live since they were last read without one. */
     private final Set<String> expiringKeys = new TreeSet<>();
@@ -105,6 +107,7 @@ final class Application
     private final ClientObserver clientObserver;
     private final Table<String> table;
     private final NearCache<String, String> cache;
+    private String ephemeralKey;
     private long sampleNs;
     /** The latest time at which the cache had the sentinel. */
     private long cachedNs = History.NEVER;
@@ -183,6 +186,8 @@ final class Application
                 change.cause() == Change.Cause.EXPIRED ? change.oldValue() : null);
             enter(Callback.WATCHER);
         });
+        table.watch(
+            NodeHistory.KEY_PREFIX, change -> watchedPrefix.compute(change.key(), (ignore, old) -> change.newValue()));
         hearsay.topic(Subscriber.EVENTS).subscribe(message -> enter(Callback.SECOND_LISTENER), named("second"));
         hearsay.onMember((event, member) -> enter(Callback.MEMBER_LISTENER));
         if (host.property(EngineProperty.AUTHORIZATION_FILE.key()) != null)
@@ -372,7 +377,16 @@ final class Application
 
     void putEphemeral(final String key, final int length)
     {
+        ephemeralKey = key;
         write(Operation.Type.PUT_EPHEMERAL, key, length, value -> table.putEphemeral(key, value));
+    }
+
+    /** Withdraws the latest ephemeral value if it has not been withdrawn yet, and otherwise the given key. */
+    void withdraw(final String otherKey)
+    {
+        final String key = ephemeralKey == null ? otherKey : ephemeralKey;
+        ephemeralKey = null;
+        write(Operation.Type.WITHDRAW, key, 0, value -> table.withdraw(key));
     }
 
     void putConstantForClients()
@@ -397,12 +411,15 @@ final class Application
         }
     }
 
-    /** Returns the entries of this node's replica. */
+    /** Returns the entries of this node's replica, which only its watcher reveals before the initial copy. */
     Map<String, String> values()
     {
-        final Map<String, String> values = new TreeMap<>();
-        table.asMap().forEach(values::put);
-        return values;
+        return new TreeMap<>(Reads.withoutWaiting(() -> table.entries(""), watchedTable));
+    }
+
+    private String peek(final String key)
+    {
+        return Reads.withoutWaiting(() -> table.get(key), null);
     }
 
     /** Returns the entries that this node has now, or has reported to its watcher if it is closing. */
@@ -423,12 +440,12 @@ final class Application
         submit(() ->
         {
             final Operation operation = begin(type, key, length);
-            final String before = table.get(key);
+            final String before = peek(key);
             operation.onReplacing(before == null ? null : history.find(before));
             track(operation, action.apply(operation.payload()));
             if (type == Operation.Type.PUT)
             {
-                node.ownReads.add(new NodeHistory.OwnRead(operation, before, table.get(key)));
+                node.ownReads.add(new NodeHistory.OwnRead(operation, before, peek(key)));
             }
         });
     }
@@ -602,6 +619,8 @@ final class Application
                 values(),
                 watchedTable,
                 findings()));
+            node.prefixViews.add(watchedPrefix);
+            node.prefixViews.add(Reads.withoutWaiting(() -> table.entries(NodeHistory.KEY_PREFIX), watchedPrefix));
             if (clientObserver != null)
             {
                 clientObserver.recordOwnership(history.clients.stream().map(Object::toString).toList());
@@ -702,7 +721,7 @@ final class Application
         for (final String key : List.copyOf(expiringKeys))
         {
             expiringKeys.remove(key);
-            onSeen(NodeHistory.Sighting.Kind.READ, table.get(key));
+            onSeen(NodeHistory.Sighting.Kind.READ, peek(key));
         }
         if (cache.getIfPresent(SENTINEL) == null && cachedNs != History.NEVER)
         {

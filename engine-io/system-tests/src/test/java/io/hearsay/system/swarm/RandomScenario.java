@@ -39,6 +39,7 @@ final class RandomScenario
     private final long seed;
     private Certificates certificates;
     private boolean hasViolator;
+    private int deletionCount;
 
     RandomScenario(final Cluster cluster, final long seed)
     {
@@ -230,7 +231,7 @@ final class RandomScenario
                 case 0, 1, 2 -> node.publish(dice.logUniform(1, 20), dice.logUniform(10, 1_000));
                 case 3 -> node.publish(1, dice.logUniform(1_000, 20_000));
                 case 4, 5 -> put(node, "key-" + dice.below(KEYS), dice.logUniform(10, 1_500));
-                case 6 -> node.remove("key-" + dice.below(KEYS));
+                case 6 -> removeOrWithdraw(node, "key-" + dice.below(KEYS));
                 default -> node.request(
                     otherNode(node), dice.oneOf(List.of(Responder.values())), dice.logUniform(10, 5_000));
             }
@@ -245,6 +246,18 @@ final class RandomScenario
             case 1 -> node.put(key, length, ofDays(365));
             case 2, 3 -> node.putEphemeral(key, length);
             default -> node.put(key, length);
+        }
+    }
+
+    private void removeOrWithdraw(final Application node, final String key)
+    {
+        if (deletionCount++ % 2 == 0)
+        {
+            node.remove(key);
+        }
+        else
+        {
+            node.withdraw(key);
         }
     }
 

@@ -137,6 +137,7 @@ enum Scenario
     REMOVED_KEYS_STAY_REMOVED(TableScripts::removedKeysStayRemoved),
     EPHEMERAL_ENTRIES_FOLLOW_THEIR_OWNER(TableScripts::ephemeralEntriesFollowTheirOwner),
     OWNERS_SHARE_AN_EPHEMERAL_KEY(TableScripts::ownersShareAnEphemeralKey),
+    OWNERS_WITHDRAW_AN_EPHEMERAL_KEY(TableScripts::ownersWithdrawAnEphemeralKey),
     EXPIRING_PUTS_ARRIVE_LATE(TableScripts::expiringPutsArriveLate),
     EXPIRING_PUT_IS_DELAYED(TableScripts::expiringPutIsDelayed),
     EXPIRY_WITH_SKEWED_CLOCKS(TableScripts::expiryWithSkewedClocks),

@@ -214,6 +214,25 @@ final class TableScripts
         assertEquals(100, cluster.node(0).values().get("key").length());
     }
 
+    static void ownersWithdrawAnEphemeralKey(final Cluster cluster)
+    {
+        cluster.start(4);
+        for (final int slot : List.of(1, 2, 3))
+        {
+            cluster.node(slot).putEphemeral("key", 100 * slot);
+            cluster.run(ofSeconds(1));
+        }
+        cluster.node(0).withdraw("key");
+        cluster.node(2).withdraw("key");
+        cluster.run(ofSeconds(1));
+        assertEquals(300, cluster.node(0).values().get("key").length());
+
+        cluster.node(3).withdraw("key");
+        cluster.run(ofSeconds(1));
+        assertEquals(100, cluster.node(0).values().get("key").length());
+        cluster.node(1).withdraw("key");
+    }
+
     private static void load(final Application node, final int count)
     {
         IntStream.range(0, count).forEach(i -> node.put(node + "-" + i, 1_000));

@@ -152,6 +152,29 @@ class AttachedTableTest extends PollingFixture
         assertEquals("1.09", get(peer.endpoint("quote").requestAny("EURUSD", LONG)));
     }
 
+    @Test
+    void shouldNotRestoreAValueThatWasWithdrawnDuringARestart()
+    {
+        final Hearsay service = service("service");
+        final Table<String> table = service.table(TABLE);
+        get(table.putEphemeral("own", "up"));
+        get(table.putEphemeral("shared", "service"));
+        get(remote.putEphemeral("shared", "peer"));
+
+        restartInIsolation(true);
+        List.of("own", "shared", "fixed").forEach(table::withdraw);
+        final Map<String, String> expected = Map.of("fixed", "1", "shared", "peer");
+        assertNull(table.get("own"));
+        assertEquals(expected, table.entries(""));
+
+        recover(service);
+        simulation.run(ofSeconds(6));
+        assertEquals(expected, remote.entries(""));
+        get(remote.withdraw("shared"));
+        simulation.run(ofSeconds(5));
+        assertEquals(Map.of("fixed", "1"), table.entries(""));
+    }
+
     @ParameterizedTest
     @CsvSource({"false, -30", "false, 30", "true, -30", "true, 30"})
     void shouldExpireEntryOnTimeWhenClockStepsWithoutEngine(final boolean isRestarted, final int stepSeconds)

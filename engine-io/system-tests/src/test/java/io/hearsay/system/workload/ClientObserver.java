@@ -41,7 +41,8 @@ public final class ClientObserver
     /** Records the ephemeral entries and endpoints of the clients with the given names. */
     public void recordOwnership(final List<String> names)
     {
-        Stream.concat(names.stream(), Stream.of(ClientTraces.SHARED_KEY)).filter(key -> table.get(key) != null)
+        Stream.concat(names.stream(), Stream.of(ClientTraces.SHARED_KEY))
+            .filter(key -> Reads.withoutWaiting(() -> table.get(key), null) != null)
             .forEach(key -> recorder.accept(ClientTraces.Kind.ENTRY, key));
         names.stream().filter(name -> !hearsay.endpoint(name).servers().isEmpty())
             .forEach(name -> recorder.accept(ClientTraces.Kind.ENDPOINT, name));
@@ -52,7 +53,7 @@ public final class ClientObserver
         if (!isSynced && (state == Hearsay.State.RUNNING || state == Hearsay.State.DEGRADED))
         {
             isSynced = true;
-            if (table.get(ClientWorkload.CONSTANT_KEY) == null)
+            if (Reads.withoutWaiting(() -> table.get(ClientWorkload.CONSTANT_KEY), null) == null)
             {
                 recorder.accept(ClientTraces.Kind.SYNCED_WITHOUT_KEY, ClientWorkload.CONSTANT_KEY);
             }

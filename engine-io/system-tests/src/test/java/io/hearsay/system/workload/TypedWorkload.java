@@ -42,7 +42,7 @@ final class TypedWorkload extends ClientWorkload
     @Override
     String get(final String key)
     {
-        return table.get(key);
+        return Reads.withoutWaiting(() -> table.get(key), null);
     }
 
     @Override
