@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 import io.hearsay.internal.node.NodeBuilder;
 import io.hearsay.internal.node.callback.DirectCallbacks;
@@ -254,14 +255,35 @@ public interface Hearsay extends AutoCloseable
     Optional<Member> member(String name);
 
     /**
-     * Returns the live member that started first. It is a convenient choice for work that one member should do, but is
-     * <strong>unsuitable for mutual exclusion</strong>: during a partition, a pause or a change of membership, several
-     * members or none may consider themselves the oldest.
+     * Returns whether this node is the live member that started first, which selects one member for periodic work:
+     * <pre>{@code
+     * if (node.isOldest())
+     * {
+     *     deleteExpiredOrders();
+     * }
+     * }</pre>
+     * The result is <strong>unsuitable for mutual exclusion</strong>: during a partition, a pause or a change of
+     * membership, several members or none may consider themselves the oldest. Nodes that share an engine are one
+     * member, so they all get the same result. This method does not block.
      *
-     * @return the oldest member in this node's current view.
-     * @throws IllegalStateException if the node has not been started.
+     * @return true if this member is the oldest in this node's current view. The result is false until
+     *     {@link #awaitInitialSync} would succeed, while an attached node has no engine, and after {@link #close()}.
      */
-    Member oldest();
+    default boolean isOldest()
+    {
+        return isOldest(member -> true);
+    }
+
+    /**
+     * Works like {@link #isOldest()}, but considers only some members, such as the instances of one service:
+     * <pre>{@code
+     * node.isOldest(member -> "billing".equals(member.tags().get("service")))
+     * }</pre>
+     *
+     * @param candidates selects the members to consider. It is called on the calling thread.
+     * @return true if this member matches, and no older live member does.
+     */
+    boolean isOldest(Predicate<? super Member> candidates);
 
     /**
      * Adds a listener for membership changes.

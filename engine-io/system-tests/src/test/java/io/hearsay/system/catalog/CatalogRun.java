@@ -287,7 +287,8 @@ final class CatalogRun
 
         final List<Participant> others = healthy.stream().filter(other -> other != member).toList();
         final List<String> followers = others.stream()
-            .filter(other -> Participant.nameOf(other.node().oldest()).equals(member.name))
+            .filter(other -> other.node().members().stream().limit(1).map(Participant::nameOf)
+                .anyMatch(member.name::equals))
             .map(other -> other.name).toList();
         if (!followers.isEmpty() && others.stream().noneMatch(other -> other.namesAnyOf(List.of(member.name))))
         {

@@ -87,7 +87,6 @@ class NodeLifecycleTest extends SimulatedFixture
         final Hearsay b = join("b", context -> context.tags(Map.of("zone", "1")));
         final Hearsay c = join("c");
         await(() -> c.members().stream().map(Member::name).toList().equals(List.of("a", "b", "c")), "the names");
-        assertEquals(a.self(), c.oldest());
         assertEquals(Map.of("zone", "1"), c.member("b").orElseThrow().tags());
         c.onMember((event, member) -> events.add(event + " " + member.name() + " " + member.tags()));
 
@@ -97,7 +96,7 @@ class NodeLifecycleTest extends SimulatedFixture
         a.close();
         await(() -> events.contains("LEFT a {}") && c.members().size() == 2, "a to leave");
 
-        assertEquals(b.self(), c.oldest());
+        assertEquals(List.of(b.self(), c.self()), c.members());
         assertEquals(List.of(former), c.formerMembers());
         assertEquals(Optional.empty(), c.member("a"));
     }
