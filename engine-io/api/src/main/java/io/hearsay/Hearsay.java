@@ -25,8 +25,9 @@ import io.hearsay.internal.node.callback.DirectCallbacks;
  * <p>
  * Each listener and request handler is called in order and one event at a time, on a pool of threads or on its own
  * executor. Different listeners run concurrently, so state that they share must be thread-safe. A slow or blocked
- * callback delays no other callback, and may wait for a future. If it blocks for more than a second, the node becomes
- * {@linkplain State#DEGRADED degraded}. Anything that it throws goes to the
+ * callback delays no other callback, and may wait for a future. If it blocks for more than a second, the node's
+ * {@linkplain #health() health} has a notice. The node becomes {@linkplain State#DEGRADED degraded} only if the
+ * callback keeps requesters or publishers waiting, or loses messages. Anything that a callback throws goes to the
  * {@linkplain HearsayBuilder#errorHandler error handler}. A callback can trade this isolation for lower latency with
  * {@link #directExecutor()}.
  */
@@ -122,8 +123,8 @@ public interface Hearsay extends AutoCloseable
     Subscription onState(Consumer<? super State> listener);
 
     /**
-     * Lists the problems that prevent this node from delivering or storing data, such as a blocked callback, a stuck
-     * engine, a failed journal or a full table. The reachability of other members is not considered.
+     * Lists the problems that prevent this node from delivering or storing data, such as a blocked request handler, a
+     * stuck engine, a failed journal or a full table. The reachability of other members is not considered.
      *
      * @return the current health.
      */

@@ -81,7 +81,8 @@ public final class SubscriptionOptions
 
     /**
      * Makes a slow listener skip its backlog with a {@link GapCause#SLOW_CONSUMER} gap whenever its mailbox is full,
-     * instead of slowing the topic's publishers down. Such gaps are not reported to the error handler.
+     * instead of slowing the topic's publishers down. Such gaps are not reported to the error handler, and the
+     * listener does not make its node unhealthy, however long it blocks.
      *
      * @param isEnabled true to skip. The default is false.
      * @return the modified options.

@@ -265,11 +265,12 @@ class TestClusterTest
             IntStream.range(0, 50).forEach(i -> a.topic("x").publish(""));
 
             cluster.run(Duration.ofSeconds(7));
-            final String problem = "a listener for topic \"x\" is slow, and more than five seconds behind";
-            assertEquals(List.of(problem), a.health().problems());
+            final String notice = "a listener for topic \"x\" is slow, and more than five seconds behind";
+            assertEquals(List.of(notice), a.health().notices());
+            assertEquals(Hearsay.State.RUNNING, a.state());
 
             cluster.run(Duration.ofSeconds(7));
-            assertEquals(Hearsay.State.RUNNING, a.state());
+            assertEquals(List.of(), a.health().notices());
         });
     }
 

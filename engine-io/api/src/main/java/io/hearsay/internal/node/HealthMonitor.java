@@ -1,8 +1,6 @@
 package io.hearsay.internal.node;
 
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -50,6 +48,7 @@ final class HealthMonitor implements Component
     private final BooleanSupplier isSynced;
     private final Supplier<List<String>> featureNotices;
     private List<String> reported = new ArrayList<>();
+    private List<String> reportedNotices = List.of();
     private boolean hasFailedSinceTimer;
     private String lastFailure;
     private Hearsay.State timerState;
@@ -104,13 +103,14 @@ final class HealthMonitor implements Component
     {
         if (!lifecycle.phase().isClosing())
         {
+            reportCallbackNotices();
             update(nowNs);
         }
         timerState = publishState();
         states.update(timerState);
         lastFailure = hasFailedSinceTimer ? lastFailure : null;
         hasFailedSinceTimer = false;
-        return !reported.isEmpty() || !isReceiving;
+        return !reported.isEmpty() || !reportedNotices.isEmpty() || !isReceiving;
     }
 
     @Override
@@ -152,6 +152,20 @@ final class HealthMonitor implements Component
         return state;
     }
 
+    private void reportCallbackNotices()
+    {
+        final List<String> notices = mailboxes.notices();
+        for (final String notice : notices)
+        {
+            if (!reportedNotices.contains(notice) && !reported.contains(notice))
+            {
+                errors.onError(new Warning(Warning.Code.SLOW_LISTENER, "A callback is delayed: " + notice +
+                    ". The node stays ready while this delays nothing else. Take a thread dump to find the cause."));
+            }
+        }
+        reportedNotices = notices;
+    }
+
     private void update(final long nowNs)
     {
         isPollFailing = hasFailedSinceTimer;
@@ -172,10 +186,9 @@ final class HealthMonitor implements Component
             return;
         }
 
-        for (final String problem : new LinkedHashSet<>(problems))
+        for (final String problem : problems)
         {
-            // Two listeners of the same topic have the same description.
-            if (Collections.frequency(problems, problem) > Collections.frequency(reported, problem))
+            if (!reported.contains(problem))
             {
                 final Warning.Code code = callbackProblems.contains(problem) ? Warning.Code.CALLBACK_STALLED :
                     problem.equals(ENGINE_STUCK) ? Warning.Code.ENGINE_STUCK : Warning.Code.DELIVERY_IMPAIRED;

@@ -64,6 +64,12 @@ class BlockedCallbackTest extends SimulatedFixture
         assertEquals(1, blockedCount());
         get(b.topic("other").publish(""));
         awaitError("topic \"slow\" has been blocked");
+        assertTrue(b.health().isHealthy());
+        assertTrue(page.status().isReady());
+
+        b.endpoint("slow").serveSync(request -> block());
+        request(a, "b", "slow", "", NEVER);
+        awaitError("endpoint \"slow\" has been blocked");
         assertFalse(b.health().isHealthy());
         assertFalse(page.status().isReady());
         assertTrue(page.status().text().startsWith("delivery to the application is impaired"));

@@ -48,7 +48,7 @@ class NodeLifecycleTest extends SimulatedFixture
     {
         final Hearsay a = build("a", context -> context);
         a.onState(state -> events.add(state.name()));
-        a.topic("x").subscribe(message -> block());
+        a.endpoint("x").serveSync(request -> block());
         assertEquals(Hearsay.State.CREATED, a.state());
         assertThrows(IllegalStateException.class, () -> a.topic("x").publish(""));
         assertFalse(Files.exists(simulation.directory().resolve("node-a")));
@@ -58,7 +58,7 @@ class NodeLifecycleTest extends SimulatedFixture
         await(() -> events.remove("RUNNING"), "the initial sync");
         events.remove("SYNCING");
         assertEquals(List.of(), List.copyOf(events));
-        a.topic("x").publish("");
+        a.endpoint("x").request(a.self(), "", NEVER);
         assertEquals("DEGRADED", take(events));
         release();
         assertEquals("RUNNING", take(events));

@@ -701,13 +701,15 @@ final class Application
         return run(tasks);
     }
 
-    /** Returns the health problems, and the notices that replace them for durable subscriptions. */
+    /** Returns the health problems, and the notices about durable subscriptions and blocked or slow listeners. */
     private List<String> findings()
     {
         final Health health = hearsay.health();
         final Predicate<String> isDurable = finding -> finding.contains("durable subscription");
         assertTrue(health.problems().stream().noneMatch(isDurable), health::toString);
-        return Stream.concat(health.problems().stream(), health.notices().stream().filter(isDurable)).toList();
+        final Predicate<String> isListener = finding -> finding.matches("a (\\w+ )?listener .*(second|behind)");
+        return Stream.concat(health.problems().stream(), health.notices().stream().filter(isDurable.or(isListener)))
+            .toList();
     }
 
     private void sample()

@@ -19,7 +19,8 @@ import io.hearsay.internal.host.Service;
  * <p>
  * Tasks start in order, and at most <code>parallelism</code> of them run at a time. A task that is still running at two
  * consecutive checks no longer counts toward that limit, as if it had used a
- * {@link java.util.concurrent.ForkJoinPool.ManagedBlocker}.
+ * {@link java.util.concurrent.ForkJoinPool.ManagedBlocker}. While several tasks block together, the limit nearly doubles
+ * with each check, so that a task does not wait long behind hundreds of tasks that all block.
  */
 public final class CallbackPool implements Executor
 {
@@ -42,6 +43,7 @@ public final class CallbackPool implements Executor
     private final List<Thread> threads = new ArrayList<>();
     private volatile int waitingCount;
     private int activeCount;
+    private int activeLimit;
     private long checkNs;
     private boolean isClosed;
 
@@ -105,6 +107,7 @@ public final class CallbackPool implements Executor
         this.isEngineThread = isEngineThread;
         this.threadName = threadName;
         this.parallelism = parallelism;
+        activeLimit = parallelism;
         this.host = host;
         this.onWaiting = onWaiting;
         checkNs = host.nanoTime();
@@ -228,7 +231,7 @@ public final class CallbackPool implements Executor
 
     private synchronized Worker assignNext()
     {
-        if (tasks.isEmpty() || activeCount >= parallelism || isSaturated())
+        if (tasks.isEmpty() || activeCount >= activeLimit || isSaturated())
         {
             return null;
         }
@@ -250,6 +253,10 @@ public final class CallbackPool implements Executor
         worker.isBlocked = false;
         waitingCount = tasks.size();
         activeCount++;
+        if (tasks.isEmpty())
+        {
+            activeLimit = parallelism;
+        }
     }
 
     private Worker start()
@@ -270,7 +277,7 @@ public final class CallbackPool implements Executor
     private synchronized void onFinished(final Worker worker)
     {
         activeCount -= worker.isBlocked ? 0 : 1;
-        if (!tasks.isEmpty() && activeCount < parallelism)
+        if (!tasks.isEmpty() && activeCount < activeLimit)
         {
             assignTo(worker);
             return;
@@ -293,6 +300,7 @@ public final class CallbackPool implements Executor
         if (nowNs - checkNs >= CHECK_INTERVAL_NS)
         {
             checkNs = nowNs;
+            final int previousCount = activeCount;
             for (final Worker worker : workers)
             {
                 if (worker.task != null && worker.wasChecked && !worker.isBlocked)
@@ -302,6 +310,8 @@ public final class CallbackPool implements Executor
                 }
                 worker.wasChecked = true;
             }
+            final int newlyBlockedCount = previousCount - activeCount;
+            activeLimit = Math.max(parallelism, 2 * newlyBlockedCount - 1);
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
@@ -50,6 +51,7 @@ public final class Mailbox
     private boolean isRejected;
     private boolean isEnded;
     private volatile boolean affectsHealth = true;
+    private volatile BooleanSupplier harmsOthers = () -> false;
     private Suspension suspension = Suspension.NONE;
 
     /** The time at which a {@linkplain #sleep sleep} ends. */
@@ -193,7 +195,7 @@ public final class Mailbox
         return suspension != Suspension.NONE;
     }
 
-    /** Keeps this listener's {@link #problem()} from making the node unhealthy. */
+    /** Keeps this listener's {@link #problem()} out of the node's health, because its owner reports it. */
     public void excludeFromHealth()
     {
         affectsHealth = false;
@@ -202,6 +204,23 @@ public final class Mailbox
     boolean affectsHealth()
     {
         return affectsHealth;
+    }
+
+    /** Sets the thread-safe condition under which a slow listener delays others or loses messages. */
+    public void harmsOthersIf(final BooleanSupplier condition)
+    {
+        harmsOthers = condition;
+    }
+
+    /** Returns true if a {@link #problem()} makes the node unhealthy, and false if it is only a notice. */
+    boolean isHarmful()
+    {
+        return direct != null || isWaitingForThread() || harmsOthers.getAsBoolean();
+    }
+
+    private synchronized boolean isWaitingForThread()
+    {
+        return running == null && direct == null && owner.isPoolSaturated();
     }
 
     /** Releases the resources of a call that will never run. */
@@ -321,15 +340,28 @@ public final class Mailbox
 
     synchronized boolean isIdleOrBlocked()
     {
-        return !isBusy() || wakeNs != NEVER || stalledNs() > BLOCKED_NS;
+        return !isBusy() || wakeNs != NEVER || isBlocked();
+    }
+
+    public boolean isBlocked()
+    {
+        return stalledNs() > BLOCKED_NS;
     }
 
     /** Describes the listener if it is blocked or far behind, and otherwise returns null. */
     public synchronized String problem()
     {
-        return !isBusy() || isEnded && isSuspended() ? null :
-            stalledNs() > BLOCKED_NS ? description + " has been blocked for more than a second" :
-            delayNs() > LAG_NS ? description + " is slow, and more than five seconds behind" : null;
+        if (!isBusy() || isEnded && isSuspended())
+        {
+            return null;
+        }
+        if (isBlocked())
+        {
+            return description + (isWaitingForThread() ?
+                " cannot run, because blocked callbacks occupy all threads" :
+                " has been blocked for more than a second");
+        }
+        return delayNs() > LAG_NS ? description + " is slow, and more than five seconds behind" : null;
     }
 
     /** Ends a sleep, and repeats a rejected turn. Returns false if the mailbox no longer needs the timer. */

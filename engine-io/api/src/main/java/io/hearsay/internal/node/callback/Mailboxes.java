@@ -127,15 +127,26 @@ public final class Mailboxes
         }
     }
 
-    /** Describes the first few listeners that are blocked or far behind. */
+    /** Describes the first few callbacks that are blocked or far behind, and thereby delay others or lose messages. */
     public List<String> problems()
+    {
+        return describe(true);
+    }
+
+    /** Describes the first few callbacks that are blocked or far behind without harming anything else. */
+    public List<String> notices()
+    {
+        return describe(false);
+    }
+
+    private List<String> describe(final boolean isHarmful)
     {
         // Every timer calls this, so it avoids the garbage of a stream.
         final List<String> problems = new ArrayList<>();
         for (final Mailbox mailbox : active)
         {
             final String problem = problems.size() < MAX_PROBLEMS && mailbox.affectsHealth() ? mailbox.problem() : null;
-            if (problem != null)
+            if (problem != null && mailbox.isHarmful() == isHarmful && !problems.contains(problem))
             {
                 problems.add(problem);
             }

@@ -138,6 +138,7 @@ public final class Responders implements MessageHandler
         }
         final Registration registration =
             registrations.create("the handler of endpoint \"" + name + "\"", executor).deferReady();
+        registration.mailbox().harmsOthersIf(() -> true); // A requester waits for each call.
         final DeferredRequests<Request> deferred = new DeferredRequests<>(
             operations::isQueueFull, request -> Mailbox.CALL_OVERHEAD + request.message.value().length);
         responders.put(name, new Responder<>(

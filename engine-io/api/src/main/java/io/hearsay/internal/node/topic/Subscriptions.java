@@ -124,6 +124,10 @@ public final class Subscriptions implements MessageHandler
     public void onTimer(final boolean isNodeBlocked)
     {
         backlogged.removeIf(subscriber -> !subscriber.onTimer(isNodeBlocked));
+        if (context.mailboxes().excess() >= 0) // The next message, which would make the listeners skip, may not arrive.
+        {
+            subscribers.values().forEach(list -> list.forEach(TopicSubscription::skipIfBlocked));
+        }
     }
 
     public void clear()

@@ -72,11 +72,11 @@ public final class TopicSubscription
     private Throttle throttle;
 
     /** The times at which the listener began to hold back its topic and the whole node, or {@link #NONE}. */
-    private long limitingSinceNs = NONE;
+    private volatile long limitingSinceNs = NONE;
     private long blockingSinceNs = NONE;
     private long nextReportNs;
     private long processedWhenBlocking;
-    private long processedWhenStalled = NONE;
+    private volatile long processedWhenStalled = NONE;
 
     /** The components that all subscriptions of a node share. */
     public record Context(
@@ -127,6 +127,17 @@ public final class TopicSubscription
         this.handler = handler;
         this.context = context;
         mailbox = registration.mailbox();
+        mailbox.harmsOthersIf(this::isFullOrStalled);
+    }
+
+    /** Returns true while the listener slows the publishers down, or loses messages against its will. Thread-safe. */
+    private boolean isFullOrStalled()
+    {
+        if (options.skipsWhenSlow() || registration.isEnded())
+        {
+            return false;
+        }
+        return limitingSinceNs != NONE || mailbox.processedLength() == processedWhenStalled;
     }
 
     /** Returns the topic and the name, or null if the subscription is not durable. */
@@ -313,7 +324,23 @@ public final class TopicSubscription
         {
             skip();
         }
+        else
+        {
+            skipIfBlocked();
+        }
         return true;
+    }
+
+    /**
+     * Discards the backlog of a blocked listener that may not limit its publishers. It keeps only as much as a limiting
+     * listener, because many such backlogs would otherwise use up the budget that the other listeners need.
+     */
+    void skipIfBlocked()
+    {
+        if (durable == null && mailbox.pressure() >= 1 && !mayLimit() && mailbox.isBlocked())
+        {
+            skip();
+        }
     }
 
     /** Returns true if a replay of a durable subscription will include the record that is being received. */
@@ -420,7 +447,14 @@ public final class TopicSubscription
         skipped.forEach(Mailbox::discard);
         final List<MessageGap> earlier =
             skipped.stream().filter(GapCall.class::isInstance).map(call -> ((GapCall)call).gap).toList();
-        onSkipped(skipped.size() - earlier.size(), earlier);
+        if (skipped.size() > earlier.size())
+        {
+            onSkipped(skipped.size() - earlier.size(), earlier);
+        }
+        else
+        {
+            earlier.stream().reduce(MessageGap::merge).ifPresent(this::onGap);
+        }
     }
 
     private void onSkipped(final int count, final List<MessageGap> earlier)

@@ -50,10 +50,10 @@ class ListenerBacklogTest
 
         mailboxes.advanceClock(0);
         mailboxes.advanceClock(TimeUnit.HOURS.toNanos(1));
-        assertEquals(List.of(), mailboxes.problems());
+        assertEquals(List.of(), mailboxes.notices());
 
         IntStream.rangeClosed(1, 2).forEach(i -> mailboxes.advanceClock(TimeUnit.HOURS.toNanos(1) + i * 400_000_000L));
-        assertEquals(List.of("the listener has been blocked for more than a second"), mailboxes.problems());
+        assertEquals(List.of("the listener has been blocked for more than a second"), mailboxes.notices());
     }
 
     @Test
