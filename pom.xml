@@ -81,6 +81,7 @@
         <jackson2.version>2.21.8</jackson2.version>
         <jackson3.version>3.1.8</jackson3.version>
         <jspecify.version>1.0.1</jspecify.version>
+        <kotlin.version>2.4.21</kotlin.version>
         <h2.version>2.3.232</h2.version>
         <hibernate.version>7.4.15.Final</hibernate.version>
         <hazelcast.version>5.7.0</hazelcast.version>
@@ -569,11 +570,12 @@
                 </plugins>
             </build>
         </profile>
-        <!-- mvn -Pci verify also runs Checkstyle, and the tests that need root or other programs. -->
+        <!-- mvn -Pci verify also runs Checkstyle, the Kotlin tests, and the tests that need root or other programs. -->
         <profile>
             <id>ci</id>
             <modules>
                 <module>.build</module>
+                <module>engine-io/kotlin-tests</module>
                 <module>perf</module>
             </modules>
             <properties>

@@ -17,6 +17,7 @@ module io.hearsay
     exports io.hearsay;
     exports io.hearsay.engine;
 
+    exports io.hearsay.internal.codec to io.hearsay.spring;
     exports io.hearsay.internal.launch to io.hearsay.cache, io.hearsay.monitoring, io.hearsay.spring;
     exports io.hearsay.internal.member to io.hearsay.cli;
     exports io.hearsay.internal.node to io.hearsay.cache, io.hearsay.hibernate, io.hearsay.spring;

@@ -4,8 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 import io.hearsay.internal.codec.DefaultCodecs;
-import io.hearsay.internal.codec.ImmutableTypes;
-import io.hearsay.internal.codec.JsonMapping;
+import io.hearsay.internal.codec.JsonCodecs;
 
 /**
  * Converts the values of a topic, table or endpoint to and from bytes. All nodes must use compatible codecs for the
@@ -80,7 +79,9 @@ public interface Codec<T>
     }
 
     /**
-     * Returns a codec for JSON, which needs the <code>jackson-databind</code> artifact of Jackson 2 or 3.
+     * Returns a codec for JSON, which needs the <code>jackson-databind</code> artifact of Jackson 2 or 3. The codec uses
+     * the Jackson modules that are on the class path. For a list or another generic type, use
+     * {@link #json(GenericType)}.
      * <p>
      * A rolling upgrade can add and remove fields at any depth. Unknown properties are ignored. A missing property is
      * null, zero or false in a record, and keeps its initial value in a bean.
@@ -92,11 +93,12 @@ public interface Codec<T>
      * @param <T>  the type of the values.
      * @param type the class of the values, such as a record.
      * @return the JSON codec.
-     * @throws IllegalStateException if Jackson is not on the class path.
+     * @throws IllegalStateException if Jackson is not on the class path, or if the type is or contains a Kotlin class
+     *     and <code>jackson-module-kotlin</code> is not on the class path.
      */
     static <T> Codec<T> json(final Class<T> type)
     {
-        return DefaultCodecs.get(type, () -> json(type, JsonMapping.newMapper(type)));
+        return DefaultCodecs.get(type, () -> JsonCodecs.create(type));
     }
 
     /**
@@ -109,11 +111,42 @@ public interface Codec<T>
      *     <code>Object</code>, because both versions are optional.
      * @return the JSON codec.
      * @throws IllegalArgumentException if the mapper is not an <code>ObjectMapper</code>.
+     * @throws IllegalStateException if the type is or contains a Kotlin class, and the mapper has no Kotlin module.
      */
     static <T> Codec<T> json(final Class<T> type, final Object mapper)
     {
-        final JsonMapping<T> mapping = JsonMapping.of(type, mapper);
-        return of(mapping::encode, mapping::decode, ImmutableTypes.contains(type));
+        return JsonCodecs.create(type, mapper);
+    }
+
+    /**
+     * Works like {@link #json(Class)} for a type with type arguments, whose values count as mutable.
+     * <pre>{@code
+     * Codec<List<Flag>> codec = Codec.json(new GenericType<List<Flag>>() {});
+     * }</pre>
+     *
+     * @param <T>  the type of the values.
+     * @param type captures the type of the values.
+     * @return the JSON codec.
+     * @throws IllegalStateException if Jackson, or the Kotlin module that the type needs, is not on the class path.
+     */
+    static <T> Codec<T> json(final GenericType<T> type)
+    {
+        return DefaultCodecs.get(type.getClass(), () -> JsonCodecs.create(type.type()));
+    }
+
+    /**
+     * Works like {@link #json(Class, Object)} for a type with type arguments, whose values count as mutable.
+     *
+     * @param <T>    the type of the values.
+     * @param type   captures the type of the values.
+     * @param mapper an <code>ObjectMapper</code> of Jackson 2 or 3, which is not modified.
+     * @return the JSON codec.
+     * @throws IllegalArgumentException if the mapper is not an <code>ObjectMapper</code>.
+     * @throws IllegalStateException if the type contains a Kotlin class, and the mapper has no Kotlin module.
+     */
+    static <T> Codec<T> json(final GenericType<T> type, final Object mapper)
+    {
+        return JsonCodecs.create(type.type(), mapper);
     }
 
     /**

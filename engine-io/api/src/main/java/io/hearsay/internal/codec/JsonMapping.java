@@ -1,6 +1,7 @@
 package io.hearsay.internal.codec;
 
 import java.io.IOException;
+import java.lang.reflect.Type;
 import java.util.Objects;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -15,8 +16,12 @@ import com.fasterxml.jackson.databind.util.LRUMap;
 import com.fasterxml.jackson.databind.util.LookupCache;
 
 /**
- * Converts the values of one class to and from JSON. Each version of Jackson is confined to a nested class, because
+ * Converts the values of one type to and from JSON. Each version of Jackson is confined to a nested class, because
  * both versions are optional.
+ * <p>
+ * A value is written as an instance of its own class, so that a subclass keeps its properties. The declared type adds
+ * the type arguments, without which Jackson would omit the type IDs of polymorphic elements. A serializer that is
+ * fetched eagerly would ignore the type arguments of a polymorphic root.
  */
 public interface JsonMapping<T>
 {
@@ -25,7 +30,7 @@ public interface JsonMapping<T>
     T decode(byte[] bytes) throws IOException;
 
     /** Creates a mapper of the newest available version of Jackson. The type is needed only for the error message. */
-    static Object newMapper(final Class<?> type)
+    static Object newMapper(final Type type)
     {
         if (find(Jackson3.MAPPER_CLASS) != null)
         {
@@ -35,12 +40,13 @@ public interface JsonMapping<T>
         {
             return Jackson2.newMapper();
         }
-        throw new IllegalStateException("Cannot create a JSON codec for " + type.getName() + ", because Jackson is " +
-            "missing. Add the dependency tools.jackson.core:jackson-databind, or use Codec.of with another library.");
+        throw new IllegalStateException("Cannot create a JSON codec for " + type.getTypeName() +
+            ", because Jackson is missing. Add the dependency tools.jackson.core:jackson-databind, or use Codec.of " +
+            "with another library.");
     }
 
     /** Creates a mapping that accepts added and removed fields, regardless of the mapper's settings. */
-    static <T> JsonMapping<T> of(final Class<T> type, final Object mapper)
+    static <T> JsonMapping<T> of(final Type type, final Object mapper)
     {
         Objects.requireNonNull(type, "type");
         Objects.requireNonNull(mapper, "mapper");
@@ -79,19 +85,26 @@ public interface JsonMapping<T>
     {
         private static final String MAPPER_CLASS = "tools.jackson.databind.ObjectMapper";
 
+        private final tools.jackson.databind.JavaType javaType;
         private final tools.jackson.databind.ObjectReader reader;
         private final tools.jackson.databind.ObjectWriter writer;
 
-        private Jackson3(final Class<T> type, final Object untypedMapper)
+        private Jackson3(final Type type, final Object untypedMapper)
         {
             final tools.jackson.databind.ObjectMapper mapper = (tools.jackson.databind.ObjectMapper)untypedMapper;
-            writer = mapper.writer().without(tools.jackson.databind.SerializationFeature.FAIL_ON_EMPTY_BEANS);
+            KotlinClasses.requireModule(
+                type, mapper.deserializationConfig().getAnnotationIntrospector().allIntrospectors(),
+                "tools.jackson.module");
+            javaType = mapper.constructType(type);
+            writer = mapper.writer().without(
+                tools.jackson.databind.SerializationFeature.FAIL_ON_EMPTY_BEANS,
+                tools.jackson.databind.SerializationFeature.EAGER_SERIALIZER_FETCH);
             reader = mapper.reader().withoutFeatures(
                 tools.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
                 tools.jackson.databind.DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES,
                 tools.jackson.databind.DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
                 tools.jackson.databind.DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
-                tools.jackson.databind.DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES).forType(type);
+                tools.jackson.databind.DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES).forType(javaType);
         }
 
         /** Replaces the default components that have static caches of the application's classes. */
@@ -100,6 +113,7 @@ public interface JsonMapping<T>
             return tools.jackson.databind.json.JsonMapper.builder()
                 .typeFactory(tools.jackson.databind.type.TypeFactory.createDefaultInstance())
                 .annotationIntrospector(new tools.jackson.databind.introspect.JacksonAnnotationIntrospector())
+                .findAndAddModules()
                 .disable(tools.jackson.databind.cfg.DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
                 .enable(tools.jackson.databind.cfg.DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
                 .build();
@@ -108,7 +122,12 @@ public interface JsonMapping<T>
         @Override
         public byte[] encode(final T value)
         {
-            return writer.writeValueAsBytes(value);
+            if (!javaType.hasGenericTypes())
+            {
+                return writer.writeValueAsBytes(value);
+            }
+            return writer.forType(javaType.isContainerType() ? javaType :
+                writer.typeFactory().constructSpecializedType(javaType, value.getClass())).writeValueAsBytes(value);
         }
 
         @Override
@@ -124,19 +143,25 @@ public interface JsonMapping<T>
         private static final String MAPPER_CLASS = "com.fasterxml.jackson.databind.ObjectMapper";
         private static final int TYPE_CACHE_SIZE = 200;
 
+        private final JavaType javaType;
         private final ObjectReader reader;
         private final ObjectWriter writer;
 
-        private Jackson2(final Class<T> type, final Object untypedMapper)
+        private Jackson2(final Type type, final Object untypedMapper)
         {
             final ObjectMapper mapper = (ObjectMapper)untypedMapper;
-            writer = mapper.writer().without(SerializationFeature.FAIL_ON_EMPTY_BEANS);
+            KotlinClasses.requireModule(
+                type, mapper.getDeserializationConfig().getAnnotationIntrospector().allIntrospectors(),
+                "com.fasterxml.jackson.module");
+            javaType = mapper.constructType(type);
+            writer = mapper.writer().without(
+                SerializationFeature.FAIL_ON_EMPTY_BEANS, SerializationFeature.EAGER_SERIALIZER_FETCH);
             reader = mapper.reader().withoutFeatures(
                 DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
                 DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES,
                 DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
                 DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
-                DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES).forType(type);
+                DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES).forType(javaType);
         }
 
         /**
@@ -160,7 +185,12 @@ public interface JsonMapping<T>
         @Override
         public byte[] encode(final T value) throws IOException
         {
-            return writer.writeValueAsBytes(value);
+            if (!javaType.hasGenericTypes())
+            {
+                return writer.writeValueAsBytes(value);
+            }
+            return writer.forType(javaType.isContainerType() ? javaType :
+                writer.getTypeFactory().constructSpecializedType(javaType, value.getClass())).writeValueAsBytes(value);
         }
 
         @Override

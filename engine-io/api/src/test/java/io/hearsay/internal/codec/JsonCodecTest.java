@@ -10,10 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hearsay.Codec;
+import io.hearsay.GenericType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,6 +30,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -81,6 +86,26 @@ class JsonCodecTest
     {
     }
 
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+    @JsonSubTypes(@JsonSubTypes.Type(value = Circle.class, name = "circle"))
+    interface Shape
+    {
+    }
+
+    record Circle(int radius) implements Shape
+    {
+    }
+
+    @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
+    @JsonSubTypes(@JsonSubTypes.Type(value = Success.class, name = "success"))
+    interface Result<T>
+    {
+    }
+
+    record Success<T>(T value) implements Result<T>
+    {
+    }
+
     /** Returns the default mappers, the libraries' own defaults, and the strictest settings. */
     static List<Object> mappers()
     {
@@ -130,6 +155,44 @@ class JsonCodecTest
         assertEquals(new ItemV1(null), convert(mapper, new Empty(), ItemV1.class));
         assertNotNull(convert(mapper, new Bean(), EmptyBean.class));
         assertEquals(7, convert(mapper, new EmptyBean(), Bean.class).count);
+    }
+
+    @ParameterizedTest
+    @MethodSource("mappers")
+    void shouldConvertGenericTypes(final Object mapper) throws Exception
+    {
+        final ItemV1 item = new ItemV1("a");
+        final Shape shape = new Circle(1);
+
+        assertRoundTrip(Codec.json(new GenericType<List<ItemV1>>() {}, mapper), List.of(item));
+        assertRoundTrip(Codec.json(new GenericType<List<? extends Shape>>() {}, mapper), List.of(shape));
+        assertRoundTrip(Codec.json(new GenericType<Box<Shape>>() {}, mapper), new Box<>(shape));
+        assertRoundTrip(Codec.json(new GenericType<Result<Shape>>() {}, mapper), new Success<>(shape));
+        assertRoundTrip(
+            Codec.json(new GenericType<Map<Long, List<Shape>>>() {}, mapper), Map.of(1L, List.of(shape, shape)));
+    }
+
+    @Test
+    void shouldShareTheDefaultCodecOfAGenericType() throws Exception
+    {
+        final Supplier<Codec<List<Long>>> factory = () -> Codec.json(new GenericType<>() {});
+        final Codec<List<Long>> codec = factory.get();
+
+        assertRoundTrip(codec, List.of(1L));
+        assertSame(codec, factory.get());
+        assertFalse(codec.hasImmutableValues());
+    }
+
+    @Test
+    <T> void shouldRejectTypeVariables()
+    {
+        assertThrows(IllegalArgumentException.class, () -> new GenericType<T>() {});
+        assertThrows(IllegalArgumentException.class, () -> new GenericType<Map<String, List<? extends T[]>>>() {});
+    }
+
+    private static <T> void assertRoundTrip(final Codec<T> codec, final T value) throws Exception
+    {
+        assertEquals(value, codec.decode(codec.encode(value)));
     }
 
     private static <T> T convert(final Object mapper, final Object value, final Class<T> type) throws Exception

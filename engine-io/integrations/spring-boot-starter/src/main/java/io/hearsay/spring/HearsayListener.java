@@ -17,6 +17,7 @@ import java.lang.annotation.Target;
  * <p>
  * If the application has a bean of type <code>Codec&lt;T&gt;</code>, that codec decodes the payload. Otherwise, types
  * other than <code>String</code> and <code>byte[]</code> are decoded with {@link io.hearsay.Codec#json(Class)}.
+ * The type may be generic, such as <code>List&lt;Order&gt;</code>.
  */
 @Documented
 @Target(ElementType.METHOD)

@@ -1,5 +1,7 @@
 package io.hearsay.spring;
 
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
@@ -15,6 +17,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Tests how listeners decode their payloads. The codec bean is created while the listeners start. */
@@ -53,9 +56,58 @@ class ListenerCodecTest
         assertEquals(new Refund("a", 0), shop.received.take());
     }
 
-    static class Shop
+    @Test
+    void shouldDecodeGenericPayloads() throws InterruptedException
     {
-        private final BlockingQueue<Object> received = new LinkedBlockingQueue<>();
+        final Order order = new Order("a", true);
+        node.topic("batches").publish("[{\"orderId\":\"a\",\"isUrgent\":true}]");
+        assertEquals(List.of(order), shop.received.take());
+
+        node.topic("groups").publish("{\"k\":[{\"orderId\":\"a\",\"isUrgent\":true}]}");
+        assertEquals(Map.of("k", List.of(order)), shop.received.take());
+    }
+
+    @Test
+    void shouldUseTheCodecBeanOfAGenericType() throws InterruptedException
+    {
+        node.topic("names").publish("a,b");
+
+        assertEquals(List.of("a", "b"), shop.received.take());
+    }
+
+    abstract static class Batches<T>
+    {
+        final BlockingQueue<Object> received = new LinkedBlockingQueue<>();
+
+        @HearsayListener("batches")
+        void onBatch(final List<T> batch)
+        {
+            received.add(batch);
+        }
+    }
+
+    static class Shop extends Batches<Order>
+    {
+        @Bean
+        @Lazy
+        Codec<List<String>> namesCodec()
+        {
+            return Codec.of(
+                names -> String.join(",", names).getBytes(UTF_8),
+                bytes -> List.of(new String(bytes, UTF_8).split(",")));
+        }
+
+        @HearsayListener("names")
+        void onNames(final List<String> names)
+        {
+            received.add(names);
+        }
+
+        @HearsayListener("groups")
+        void onGroups(final Message<Map<String, ? extends List<? extends Order>>> message)
+        {
+            received.add(message.value());
+        }
 
         @Bean
         @Lazy

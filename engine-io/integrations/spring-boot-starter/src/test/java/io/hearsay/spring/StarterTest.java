@@ -249,7 +249,7 @@ class StarterTest
         final Object bean = new Object()
         {
             @HearsayListener("limits.changed")
-            void onNumbers(final List<Integer> numbers)
+            void onNumbers(final List<?> numbers)
             {
                 throw new AssertionError(numbers);
             }

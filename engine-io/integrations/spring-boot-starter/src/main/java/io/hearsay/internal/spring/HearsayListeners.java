@@ -4,6 +4,7 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -23,6 +24,7 @@ import io.hearsay.Message;
 import io.hearsay.Subscription;
 import io.hearsay.SubscriptionOptions;
 import io.hearsay.Topic;
+import io.hearsay.internal.codec.JsonCodecs;
 import org.agrona.LangUtil;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.BeanFactory;
@@ -100,10 +102,11 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
             ResolvableType.forMethodParameter(method, 0, bean.getClass()) : ResolvableType.NONE;
         final boolean isMessage = parameter.resolve() == Message.class;
         final ResolvableType payload = isMessage ? parameter.getGeneric() : parameter;
-        if (payload.resolve(Object.class) == Object.class || payload.hasGenerics())
+        if (payload.resolve(Object.class) == Object.class || payload.hasUnresolvableGenerics())
         {
             throw new IllegalStateException("@HearsayListener method " + method + " must have one parameter of type " +
-                "T or Message<T>, where T is String, byte[] or a class without type parameters, such as a record.");
+                "T or Message<T>, where T is String, byte[], a class such as a record, or a generic type with all of " +
+                "its type arguments, such as List<Order>.");
         }
 
         final String name = attribute(listener, "value");
@@ -115,7 +118,7 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
             message -> call(bean, method, isMessage ? message : message.value());
         subscribers.add(() ->
         {
-            final Topic<?> topic = node.getObject().topic(name, codec(payload.toClass()));
+            final Topic<?> topic = node.getObject().topic(name, codec(resolved(payload)));
             final SubscriptionOptions options =
                 executor.isEmpty() ? durability : durability.executor(beans.getBean(executor, Executor.class));
             return method.getReturnType() == void.class ?
@@ -186,12 +189,31 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
      * Returns the application's codec bean for a type, or the default codec. The application's mapper bean is not a
      * suitable default, because its settings would not match publishers that use {@link Codec#json(Class)}.
      */
-    private Codec<?> codec(final Class<?> type)
+    private Codec<?> codec(final ResolvableType type)
     {
-        final ResolvableType codecType =
-            ResolvableType.forClassWithGenerics(Codec.class, ClassUtils.resolvePrimitiveIfNecessary(type));
-        return beans.<Codec<?>>getBeanProvider(codecType).getIfAvailable(() ->
-            type == String.class ? Codec.text() : type == byte[].class ? Codec.bytes() : Codec.json(type));
+        return beans.<Codec<?>>getBeanProvider(ResolvableType.forClassWithGenerics(Codec.class, type))
+            .getIfAvailable(() -> defaultCodec(type));
+    }
+
+    private static Codec<?> defaultCodec(final ResolvableType payload)
+    {
+        if (payload.hasGenerics())
+        {
+            return JsonCodecs.create(payload.getType());
+        }
+        final Class<?> type = payload.toClass();
+        return type == String.class ? Codec.text() : type == byte[].class ? Codec.bytes() : Codec.json(type);
+    }
+
+    /** Replaces the type variables of the bean's superclasses, and the wildcards that Kotlin adds, with classes. */
+    private static ResolvableType resolved(final ResolvableType type)
+    {
+        if (!type.hasGenerics())
+        {
+            return ResolvableType.forClass(ClassUtils.resolvePrimitiveIfNecessary(type.toClass()));
+        }
+        return ResolvableType.forClassWithGenerics(type.toClass(),
+            Arrays.stream(type.getGenerics()).map(HearsayListeners::resolved).toArray(ResolvableType[]::new));
     }
 
     private void addGapListener(final Object bean, final Method method)

@@ -1,0 +1,110 @@
+package io.hearsay.kotlin;
+
+import java.util.List;
+import java.util.Map;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.hearsay.Codec;
+import io.hearsay.GenericType;
+import io.hearsay.internal.codec.JsonMapping;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.json.JsonMapper;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Tests the JSON codecs with Kotlin classes and both versions of Jackson. */
+class KotlinCodecTest
+{
+    private static final String JACKSON_2_MODULE = "com.fasterxml.jackson.module:jackson-module-kotlin";
+    private static final String JACKSON_3_MODULE = "tools.jackson.module:jackson-module-kotlin";
+    private static final Settings SETTINGS = new Settings(true, 5);
+
+    record Tenant(Tenant parent, Map<String, Settings[]> settings)
+    {
+    }
+
+    record Paint(Color color, @JsonIgnore Settings ignored)
+    {
+    }
+
+    static List<Object> defaultMappers()
+    {
+        return List.of(JsonMapping.Jackson2.newMapper(), JsonMapping.Jackson3.newMapper());
+    }
+
+    static List<Arguments> mappersWithoutModule()
+    {
+        return List.of(
+            Arguments.of(new ObjectMapper(), JACKSON_2_MODULE), Arguments.of(new JsonMapper(), JACKSON_3_MODULE));
+    }
+
+    @Test
+    void shouldConvertDataClassesWithTheDefaultCodecs() throws Exception
+    {
+        assertRoundTrip(Codec.json(Settings.class), SETTINGS);
+        assertRoundTrip(SettingsKt.flagsCodec(), List.of(new Flag("dark", true)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("defaultMappers")
+    void shouldUseTheSameFormatWithBothVersions(final Object mapper) throws Exception
+    {
+        final Codec<Settings> codec = Codec.json(Settings.class, mapper);
+
+        assertEquals("{\"isEnabled\":true,\"percent\":5}", new String(codec.encode(SETTINGS), UTF_8));
+        assertRoundTrip(codec, SETTINGS);
+        assertRoundTrip(Codec.json(Flag.class, mapper), new Flag("dark", true));
+        assertEquals(new Settings(false, 5), codec.decode("{\"percent\":5,\"removed\":1}".getBytes(UTF_8)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("mappersWithoutModule")
+    void shouldRejectKotlinClassesWithoutTheModule(final Object mapper, final String dependency)
+    {
+        assertRejected(dependency, () -> Codec.json(Settings.class, mapper));
+        assertRejected(dependency, () -> Codec.json(Tenant.class, mapper));
+        assertRejected(dependency, () -> Codec.json(new GenericType<List<? extends Settings>>() {}, mapper));
+    }
+
+    @ParameterizedTest
+    @MethodSource("mappersWithoutModule")
+    void shouldAcceptEnumsAndIgnoredFieldsWithoutTheModule(final Object mapper) throws Exception
+    {
+        assertRoundTrip(Codec.json(Paint.class, mapper), new Paint(Color.RED, null));
+    }
+
+    @Test
+    void shouldRejectKotlinClassesIfTheDefaultMapperFindsNoModule()
+    {
+        final Thread thread = Thread.currentThread();
+        final ClassLoader loader = thread.getContextClassLoader();
+        thread.setContextClassLoader(ClassLoader.getPlatformClassLoader());
+        try
+        {
+            assertRejected(JACKSON_3_MODULE, () -> Codec.json(Tenant.class));
+        }
+        finally
+        {
+            thread.setContextClassLoader(loader);
+        }
+    }
+
+    private static void assertRejected(final String dependency, final Executable creation)
+    {
+        final String message = assertThrows(IllegalStateException.class, creation).getMessage();
+        assertTrue(message.contains(Settings.class.getName()) && message.contains(dependency), message);
+    }
+
+    private static <T> void assertRoundTrip(final Codec<T> codec, final T value) throws Exception
+    {
+        assertEquals(value, codec.decode(codec.encode(value)));
+    }
+}
