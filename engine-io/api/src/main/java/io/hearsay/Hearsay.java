@@ -141,7 +141,7 @@ public interface Hearsay extends AutoCloseable
     /**
      * Returns a topic for text messages.
      *
-     * @param name the name, 1 to 200 bytes in UTF-8.
+     * @param name the name, 1 to 200 bytes in UTF-8. It is not a pattern, so <code>*</code> has no special meaning.
      * @return the topic.
      * @throws IllegalArgumentException if the name is empty or too long.
      */
@@ -154,7 +154,7 @@ public interface Hearsay extends AutoCloseable
      * Returns a topic.
      *
      * @param <T>   the type of the values.
-     * @param name  the name, 1 to 200 bytes in UTF-8.
+     * @param name  the name, 1 to 200 bytes in UTF-8. It is not a pattern, so <code>*</code> has no special meaning.
      * @param codec converts the values.
      * @return the topic.
      * @throws IllegalArgumentException if the name is empty or too long.

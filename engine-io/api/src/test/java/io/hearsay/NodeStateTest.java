@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -88,6 +89,36 @@ class NodeStateTest extends HearsayFixture
             assertTrue(events.toString()
                 .contains("at " + GossipEngine.of(nodes.get(0)).localAddress() + " with directory"));
             assertEquals(1, events.stream().filter(event -> event.contains("no discovery")).count());
+        }
+        finally
+        {
+            logger.setFilter(null);
+        }
+    }
+
+    @Test
+    void shouldLogTheCallbackAndTheTraceWithAnException()
+    {
+        final String traceId = "4bf92f3577b34da6a3ce929d0e0e4736";
+        final Map<String, String> headers = Map.of("traceparent", "00-" + traceId + "-00f067aa0ba902b7-01");
+        final Logger logger = Logger.getLogger("io.hearsay");
+        logger.setFilter(record -> record.getThrown() != null && !events.add(record.getMessage()));
+        try (Hearsay node = TestEngines.builder(parent.resolve("a")).build().start())
+        {
+            node.endpoint("quote").serveSync(request -> "" + Integer.parseInt(request.value())).ready().join();
+            node.topic("orders").subscribe(message -> Integer.parseInt(message.value()));
+            node.table("flags").watch(change -> Integer.parseInt(change.key()));
+
+            node.endpoint("quote").request(node.self(), "boom", headers, LONG);
+            node.topic("orders").publish("boom");
+            node.table("flags").put("boom", "");
+
+            final String sender = ", called by member " + node.self();
+            Await.until(() -> events.containsAll(Stream.of(
+                "the handler of endpoint \"quote\"" + sender + " in trace " + traceId,
+                "a listener for topic \"orders\"" + sender, "a listener for table \"flags\"")
+                .map(call -> "Exception in " + call + ": java.lang.NumberFormatException: For input string: \"boom\"")
+                .toList()), "the log");
         }
         finally
         {

@@ -3,6 +3,7 @@ package io.hearsay.examples;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -11,16 +12,18 @@ import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
 import org.agrona.IoUtil;
 
-/** Runs the nodes of an example in one JVM. In production, each node would be a separate process with a shared key. */
+/** Runs the nodes of an example in one JVM. In production, each node would be a separate process with a key file. */
 final class ExampleCluster implements AutoCloseable
 {
     static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Deque<Hearsay> nodes = new ArrayDeque<>();
+    private final byte[] key = new byte[32];
     private final Path directory;
 
     ExampleCluster() throws IOException
     {
+        new SecureRandom().nextBytes(key);
         directory = Files.createTempDirectory("hearsay-example-");
     }
 
@@ -33,7 +36,7 @@ final class ExampleCluster implements AutoCloseable
         {
             builder.discovery(nodes.getLast().self().address());
         }
-        nodes.push(builder.insecure(true).build());
+        nodes.push(builder.key(key).build());
         return nodes.getFirst();
     }
 

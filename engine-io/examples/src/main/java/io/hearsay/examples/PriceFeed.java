@@ -2,6 +2,7 @@ package io.hearsay.examples;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -20,10 +21,11 @@ import org.agrona.concurrent.CompositeAgent;
  *  (attached process)                  (embedded)                (one AgentRunner)
  * </pre>
  * The example measures the latency, kills the publisher's process, and repeats both with a new publisher. In
- * production, the two engines would run on different machines and share a key.
+ * production, the two engines would run on different machines and read their shared key from a file.
  */
 public final class PriceFeed
 {
+    private static final int KEY_LENGTH = 32;
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(60);
 
     private PriceFeed()
@@ -39,8 +41,11 @@ public final class PriceFeed
     static void run(final Consumer<String> out) throws IOException, InterruptedException
     {
         final BlockingQueue<PriceService.Report> reports = new LinkedBlockingQueue<>();
-        try (GossipEngine gateway = GossipEngine.launch(context());
-            GossipEngine trader = GossipEngine.launch(context().discovery(gateway.localAddress()).externalAgent(true));
+        final byte[] key = new byte[KEY_LENGTH];
+        new SecureRandom().nextBytes(key);
+        try (GossipEngine gateway = GossipEngine.launch(context(key));
+            GossipEngine trader =
+                GossipEngine.launch(context(key).discovery(gateway.localAddress()).externalAgent(true));
             AgentRunner runner = new AgentRunner(
                 new BackoffIdleStrategy(), Throwable::printStackTrace, null,
                 new CompositeAgent(new PriceService(trader.newClient(), reports::add), trader.agent())))
@@ -68,9 +73,9 @@ public final class PriceFeed
         }
     }
 
-    private static GossipEngine.Context context()
+    private static GossipEngine.Context context(final byte[] key)
     {
-        return new GossipEngine.Context().bind("127.0.0.1:0").insecure(true);
+        return new GossipEngine.Context().bind("127.0.0.1:0").key(key);
     }
 
     private static Process startPublisher(final Path directory) throws IOException

@@ -50,6 +50,7 @@ public final class Warning extends IllegalStateException
         CLOSED_BEFORE_HANDOVER(Level.ERROR),
         OPERATIONS_FAILED(Level.ERROR),
         SLOW_LISTENER(Level.WARNING),
+        TOPIC_PATTERN(Level.WARNING),
         CALLBACK_STALLED(Level.ERROR),
         ERRORS_DISCARDED(Level.ERROR),
         ENGINE_STUCK(Level.ERROR),

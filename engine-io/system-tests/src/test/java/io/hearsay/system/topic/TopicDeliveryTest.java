@@ -28,6 +28,8 @@ import io.hearsay.engine.TopicName;
 import io.hearsay.system.fixture.SimulatedFixture;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -145,6 +147,21 @@ class TopicDeliveryTest extends SimulatedFixture
         release();
         await(() -> accounted.get() == 1_500, "each message or its gap");
         awaitHealthy(a);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"room.*", "room*", "room.>", "room/#", "room/+/users"})
+    void shouldWarnOnceAboutATopicNameThatLooksLikeAPattern(final String pattern)
+    {
+        final Hearsay node = build("a", context -> context);
+        List.of("room.1", "#general", "c++", pattern, "other.*")
+            .forEach(name -> node.topic(name).subscribe(message -> events.add(message.topic())));
+
+        node.start().topic(pattern).publish("");
+
+        assertEquals(pattern, take(events));
+        assertTrue(take(errors).getMessage().contains("not patterns, so a listener for topic \"" + pattern + "\""));
+        assertEquals(List.of(), List.copyOf(errors));
     }
 
     @Test

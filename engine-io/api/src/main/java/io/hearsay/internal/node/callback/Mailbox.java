@@ -484,7 +484,7 @@ public final class Mailbox
         {
             if (onRejected() && reportsRejection)
             {
-                owner.callbackErrors.onError(ex);
+                owner.callbackErrors.onError("the executor of " + description, ex);
             }
         }
     }
@@ -521,7 +521,7 @@ public final class Mailbox
         {
             try
             {
-                owner.callbackErrors.onError(ex);
+                owner.callbackErrors.onError(description, ex);
             }
             catch (final Throwable ignore)
             {

@@ -12,8 +12,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-import org.agrona.ErrorHandler;
-
 /**
  * Creates {@link Mailbox}es, and tracks the memory that they share. Thread-safe, except that only the
  * {@code Conductor} may call {@link #advanceClock} and {@link #onTimer}.
@@ -32,7 +30,7 @@ public final class Mailboxes
     private static final long MAX_STEP_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     public final CallbackPool pool;
-    public final ErrorHandler callbackErrors;
+    public final CallbackErrorHandler callbackErrors;
     private final long budget;
     private final AtomicLong length = new AtomicLong();
 
@@ -53,7 +51,7 @@ public final class Mailboxes
      *
      * @param budget the estimated bytes of heap that the queued calls should not exceed.
      */
-    public Mailboxes(final CallbackPool pool, final long budget, final ErrorHandler callbackErrors)
+    public Mailboxes(final CallbackPool pool, final long budget, final CallbackErrorHandler callbackErrors)
     {
         this.pool = pool;
         this.budget = budget;

@@ -37,7 +37,7 @@ public final class Reporter implements EventLog
         this.handler = handler == null ? ErrorLogger.BLOCKING : handler;
         callbackErrorHandler = handler == null ? host.errorHandler() : handler;
         logsEvents = host == Host.REAL;
-        mailboxes = new Mailboxes(pool, BUDGET, ErrorLogger.BLOCKING);
+        mailboxes = new Mailboxes(pool, BUDGET, (callback, error) -> ErrorLogger.BLOCKING.onError(error));
         handlerCalls = mailboxes.create("the error handler", null);
         loggerCalls = mailboxes.create("the logger", null);
     }
@@ -66,10 +66,15 @@ public final class Reporter implements EventLog
         }
     }
 
-    /** Reports an exception that application code has thrown. */
-    public void onCallbackError(final Throwable error)
+    /** Reports an exception of application code. An application's handler receives the exception unchanged. */
+    public void onCallbackError(final String callback, final Throwable error)
     {
-        if (callbackErrorHandler == handler)
+        if (callbackErrorHandler == ErrorLogger.BLOCKING)
+        {
+            onError(new Warning(Warning.Code.LISTENER_FAILED,
+                "Exception in " + callback + ": " + ErrorLogger.describe(error), error));
+        }
+        else if (callbackErrorHandler == handler)
         {
             onError(error);
         }

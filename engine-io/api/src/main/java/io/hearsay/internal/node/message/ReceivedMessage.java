@@ -1,7 +1,10 @@
 package io.hearsay.internal.node.message;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 import io.hearsay.Codec;
 import io.hearsay.CodecException;
@@ -22,6 +25,10 @@ public record ReceivedMessage<T>(
     boolean isRedelivered, boolean isShared)
     implements Message<T>
 {
+    /** The W3C header <code>traceparent</code> has a version before the trace ID, and the B3 headers do not. */
+    private static final Pattern TRACE_ID = Pattern.compile("(?:\\p{XDigit}{2}-)?(\\p{XDigit}{16,32})\\b");
+    private static final List<String> TRACE_HEADERS = List.of("traceparent", "b3", "X-B3-TraceId");
+
     /** Copies a payload, which must start with the prefix of the name, out of shared memory. */
     public static ReceivedMessage<byte[]> copyOf(
         final TopicName name, final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
@@ -66,6 +73,18 @@ public record ReceivedMessage<T>(
     {
         return isRepeat ?
             new ReceivedMessage<>(topic, value, headers, sender, isLocal, publishedMs, true, isShared) : this;
+    }
+
+    /** Describes the call of a callback with this message, including the sender and any trace ID, for the log. */
+    public String describeCall(final Object callback)
+    {
+        final String call = callback + ", called by member " + sender;
+        if (headers == null)
+        {
+            return call;
+        }
+        return call + TRACE_HEADERS.stream().map(name -> TRACE_ID.matcher(headers.getOrDefault(name, "")))
+            .filter(Matcher::lookingAt).map(id -> " in trace " + id.group(1)).findFirst().orElse("");
     }
 
     @Override

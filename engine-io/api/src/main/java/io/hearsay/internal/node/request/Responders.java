@@ -371,14 +371,14 @@ public final class Responders implements MessageHandler
                 responder.handler.apply(ReceivedMessage.decode(request.message, responder.requests));
             if (stage == null)
             {
-                onResult(request, responder.responses, null, null);
+                onResult(responder, request, null, null);
                 return;
             }
-            stage.whenComplete((response, failure) -> onResult(request, responder.responses, response, failure));
+            stage.whenComplete((response, failure) -> onResult(responder, request, response, failure));
         }
         catch (final Throwable ex)
         {
-            onFailure(request.header, ex);
+            onFailure(responder, request, ex);
             request.accepted.count.decrementAndGet();
         }
         finally
@@ -388,14 +388,14 @@ public final class Responders implements MessageHandler
     }
 
     private <R> void onResult(
-        final Request request, final Encoding<R> encoding, final R response, final Throwable failure)
+        final Responder<?, R> responder, final Request request, final R response, final Throwable failure)
     {
         try
         {
             if (failure != null)
             {
                 final boolean isWrapped = failure instanceof CompletionException && failure.getCause() != null;
-                onFailure(request.header, isWrapped ? failure.getCause() : failure);
+                onFailure(responder, request, isWrapped ? failure.getCause() : failure);
             }
             else if (response == null)
             {
@@ -404,7 +404,7 @@ public final class Responders implements MessageHandler
             else
             {
                 // The response may be queued, and a codec may return an array that the application reuses.
-                final byte[] value = encoding.encode(response);
+                final byte[] value = responder.responses.encode(response);
                 final byte[] block = response instanceof Response<?> full && !full.headers().isEmpty() ?
                     HeaderBlock.encode(full.headers()) : ArrayUtil.EMPTY_BYTE_ARRAY;
                 final UnsafeBuffer body = new UnsafeBuffer(Arrays.copyOf(block, block.length + value.length));
@@ -414,7 +414,7 @@ public final class Responders implements MessageHandler
         }
         catch (final Throwable ex) // The stage would swallow the exception.
         {
-            onFailure(request.header, ex);
+            onFailure(responder, request, ex);
         }
         finally
         {
@@ -456,10 +456,10 @@ public final class Responders implements MessageHandler
         }
     }
 
-    private void onFailure(final MessageHeader request, final Throwable failure)
+    private void onFailure(final Responder<?, ?> responder, final Request request, final Throwable failure)
     {
-        fail(request, "the handler failed with " + ErrorLogger.describe(failure));
-        mailboxes.callbackErrors.onError(failure);
+        fail(request.header, "the handler failed with " + ErrorLogger.describe(failure));
+        mailboxes.callbackErrors.onError(request.message.describeCall(responder.registration.mailbox()), failure);
     }
 
     private void decline(final Request request, final String reason)

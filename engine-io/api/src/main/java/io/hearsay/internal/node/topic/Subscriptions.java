@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.hearsay.Subscription;
@@ -13,6 +15,7 @@ import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.DeliveredHeader;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.journal.StoredPosition;
 import io.hearsay.internal.node.callback.MessageGap;
 import io.hearsay.internal.node.callback.Registrations;
@@ -26,6 +29,10 @@ import org.agrona.DirectBuffer;
  */
 public final class Subscriptions implements MessageHandler
 {
+    /** The wildcards of Redis, NATS, AMQP and MQTT. */
+    private static final Pattern WILDCARD = Pattern.compile("\\*|(^|[./])[>#+]($|[./])");
+
+    private final AtomicBoolean hasWarnedOfWildcard = new AtomicBoolean();
     private final Registrations registrations;
     private final TopicSubscription.Context context;
     private final DurableSubscriptions journal;
@@ -55,6 +62,13 @@ public final class Subscriptions implements MessageHandler
         if (options.durableName() != null)
         {
             onDurablesChanged();
+        }
+        // Such a name is valid, and may come from the application's users, so it is neither rejected nor logged often.
+        if (WILDCARD.matcher(name.toString()).find() && hasWarnedOfWildcard.compareAndSet(false, true))
+        {
+            context.errors().onError(new Warning(Warning.Code.TOPIC_PATTERN, "Topic names are not patterns, so " +
+                description + " receives only the messages that are published under exactly that name. Subscribe to " +
+                "each topic, or publish to one topic and filter the messages by a header."));
         }
         return registration.onClose(() -> subscribers.computeIfPresent(name.number(), (number, old) ->
             old.equals(List.of(subscriber)) ? null : old.stream().filter(other -> other != subscriber).toList()));

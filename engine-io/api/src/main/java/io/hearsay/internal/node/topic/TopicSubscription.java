@@ -53,7 +53,6 @@ public final class TopicSubscription
     private final Registration registration;
     private final Handler handler;
     private final Context context;
-    private final Consumer<Throwable> reportFailure = this::reportFailure;
 
     /** These are null unless the subscription reads the journal. */
     private JournalSource source;
@@ -191,7 +190,7 @@ public final class TopicSubscription
         else
         {
             cursor.onProcessed(broadcast);
-            call(broadcast.message(), reportFailure);
+            call(broadcast.message());
         }
     }
 
@@ -233,12 +232,15 @@ public final class TopicSubscription
         });
     }
 
-    private void reportFailure(final Throwable failure)
+    private void call(final ReceivedMessage<byte[]> message)
     {
-        if (failure != null)
+        call(message, failure ->
         {
-            context.mailboxes.callbackErrors.onError(failure);
-        }
+            if (failure != null)
+            {
+                context.mailboxes.callbackErrors.onError(message.describeCall(mailbox), failure);
+            }
+        });
     }
 
     void callGapListener(final MessageGap gap)
@@ -261,7 +263,7 @@ public final class TopicSubscription
 
         if (header.isPointToPoint())
         {
-            context.oneWayCalls.submit(registration, publisherId, length, () -> call(message, reportFailure));
+            context.oneWayCalls.submit(registration, publisherId, length, () -> call(message));
         }
         else if (cursor != null)
         {
@@ -271,7 +273,7 @@ public final class TopicSubscription
         }
         else
         {
-            registration.submit(length, () -> call(message, reportFailure));
+            registration.submit(length, () -> call(message));
         }
 
         if (throttle == null && (load < Throttle.MEASURED_LOAD || options.skipsWhenSlow()))

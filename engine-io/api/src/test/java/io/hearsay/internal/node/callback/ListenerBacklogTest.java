@@ -40,12 +40,12 @@ class ListenerBacklogTest
 
     /** Each mailbox is full as soon as it holds one call. */
     private final Registrations registrations =
-        new Registrations(host, new Mailboxes(pool, 1, errors::add), null, pool, () -> {});
+        new Registrations(host, new Mailboxes(pool, 1, (callback, error) -> errors.add(error)), null, pool, () -> {});
 
     @Test
     void shouldNotMistakeProcessPauseForBlockedListener()
     {
-        final Mailboxes mailboxes = new Mailboxes(pool, 1 << 20, errors::add);
+        final Mailboxes mailboxes = new Mailboxes(pool, 1 << 20, (callback, error) -> errors.add(error));
         mailboxes.create("the listener", turn -> {}).submit(0, () -> {});
 
         mailboxes.advanceClock(0);
@@ -59,7 +59,7 @@ class ListenerBacklogTest
     @Test
     void shouldGiveOneListenerAQuarterOfTheBudgetAndLeaveSpaceForMore()
     {
-        final Mailboxes mailboxes = new Mailboxes(pool, 1 << 20, errors::add);
+        final Mailboxes mailboxes = new Mailboxes(pool, 1 << 20, (callback, error) -> errors.add(error));
         for (int i = 0; i < 6; i++)
         {
             final Mailbox mailbox = mailboxes.create("listener", null);
