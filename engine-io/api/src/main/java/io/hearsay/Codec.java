@@ -79,8 +79,8 @@ public interface Codec<T>
     }
 
     /**
-     * Returns a codec for JSON, which needs the <code>jackson-databind</code> artifact of Jackson 2 or 3. The codec uses
-     * the Jackson modules that are on the class path. For a list or another generic type, use
+     * Returns a codec for JSON, which needs the <code>jackson-databind</code> artifact of Jackson 2 or 3. The codec
+     * uses the Jackson modules that are on the class path. For a list or another generic type, use
      * {@link #json(GenericType)}.
      * <p>
      * A rolling upgrade can add and remove fields at any depth. Unknown properties are ignored. A missing property is

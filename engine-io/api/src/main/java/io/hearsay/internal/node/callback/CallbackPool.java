@@ -19,8 +19,8 @@ import io.hearsay.internal.host.Service;
  * <p>
  * Tasks start in order, and at most <code>parallelism</code> of them run at a time. A task that is still running at two
  * consecutive checks no longer counts toward that limit, as if it had used a
- * {@link java.util.concurrent.ForkJoinPool.ManagedBlocker}. While several tasks block together, the limit nearly doubles
- * with each check, so that a task does not wait long behind hundreds of tasks that all block.
+ * {@link java.util.concurrent.ForkJoinPool.ManagedBlocker}. While several tasks block together, the limit nearly
+ * doubles with each check, so that a task does not wait long behind hundreds of tasks that all block.
  */
 public final class CallbackPool implements Executor
 {

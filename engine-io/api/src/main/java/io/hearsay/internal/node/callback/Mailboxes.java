@@ -169,6 +169,7 @@ public final class Mailboxes
     {
         isClosed = true;
         active.forEach(mailbox -> mailbox.clear().forEach(Mailbox::discard));
+        active.clear(); // A mailbox references its listener.
     }
 
     public boolean isClosed()

@@ -70,8 +70,14 @@ public final class Subscriptions implements MessageHandler
                 description + " receives only the messages that are published under exactly that name. Subscribe to " +
                 "each topic, or publish to one topic and filter the messages by a header."));
         }
-        return registration.onClose(() -> subscribers.computeIfPresent(name.number(), (number, old) ->
-            old.equals(List.of(subscriber)) ? null : old.stream().filter(other -> other != subscriber).toList()));
+        return registration.onClose(() -> remove(subscriber));
+    }
+
+    private void remove(final TopicSubscription subscriber)
+    {
+        subscriber.mailbox.harmsOthersIf(() -> false); // Its last call may still be blocked.
+        subscribers.computeIfPresent(subscriber.name.number(), (number, old) ->
+            old.equals(List.of(subscriber)) ? null : old.stream().filter(other -> other != subscriber).toList());
     }
 
     @Override

@@ -132,7 +132,7 @@ public final class TopicSubscription
     /** Returns true while the listener slows the publishers down, or loses messages against its will. Thread-safe. */
     private boolean isFullOrStalled()
     {
-        if (options.skipsWhenSlow() || registration.isEnded())
+        if (options.skipsWhenSlow())
         {
             return false;
         }
