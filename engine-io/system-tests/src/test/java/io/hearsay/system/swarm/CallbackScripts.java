@@ -68,7 +68,8 @@ final class CallbackScripts
         cluster.node(0).publishBulk(40, 10);
         Traffic.small(cluster, ofMillis(200));
         cluster.run(ofSeconds(10));
-        assertFalse(node.hearsay().health().isHealthy());
+        assertTrue(node.hearsay().health().isHealthy());
+        assertTrue(node.hearsay().health().notices().toString().contains("more than five seconds behind"));
         assertFalse(node.node().errors.isEmpty());
     }
 
