@@ -482,7 +482,7 @@
             </build>
         </profile>
         <!-- mvn -q -Prun,NAME builds without tests and checks, and runs the program of a module's profile: bench,
-             stress, swarm, faults, upgrade, api, example, example-spring or demo-aeron. -->
+             stress, swarm, faults, upgrade, api, chat, example, example-spring or demo-aeron. -->
         <profile>
             <id>run</id>
             <modules>

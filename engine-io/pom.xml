@@ -41,6 +41,7 @@
                 <module>cli</module>
                 <module>test-kit</module>
                 <module>examples</module>
+                <module>examples/chat</module>
                 <module>examples/spring</module>
                 <module>system-tests</module>
             </modules>

@@ -37,10 +37,23 @@
             <artifactId>hearsay-system-tests</artifactId>
             <version>${project.version}</version>
         </dependency>
-        <!-- These two make this module the last one of a build, so that nothing runs beside a benchmark. -->
+        <!-- These three make this module the last one of a build, so that nothing runs beside a benchmark. -->
         <dependency>
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay-examples</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.hearsay</groupId>
+            <artifactId>hearsay-chat-example</artifactId>
             <version>${project.version}</version>
             <type>pom</type>
             <scope>test</scope>

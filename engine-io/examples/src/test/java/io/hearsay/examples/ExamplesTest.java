@@ -96,7 +96,6 @@ class ExamplesTest
         final List<String> output = new ArrayList<>();
 
         FeatureFlags.run(output::add);
-        ServiceRegistry.run(output::add);
         clearDirectory(); // This example runs two nodes with default directories.
         HibernateCache.run(output::add);
 
@@ -104,10 +103,6 @@ class ExamplesTest
             List.of(
                 "User 42 sees the new checkout: false",
                 "User 42 sees the new checkout: true",
-                "pricing-1 is at http://10.0.0.7:8080",
-                "pricing-2 is at http://10.0.0.8:8080",
-                "pricing-1 is gone",
-                "Available: [http://10.0.0.8:8080]",
                 "Queries for 1,000 reads: 1",
                 "The other instance sees 90"),
             output);

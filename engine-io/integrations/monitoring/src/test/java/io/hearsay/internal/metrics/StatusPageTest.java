@@ -6,13 +6,11 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 import com.sun.net.httpserver.HttpServer;
 import io.hearsay.ClearCause;
@@ -21,6 +19,7 @@ import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.testing.Chromium;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.launch.OwnerView;
 import org.agrona.concurrent.SystemEpochClock;
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
  * Renders the status page in a headless browser. The test is skipped unless <code>chromium</code> is on the path.
@@ -52,7 +50,7 @@ class StatusPageTest
     @Test
     void shouldRenderHealthyCluster() throws IOException, InterruptedException
     {
-        final Path browser = browser();
+        final Chromium browser = Chromium.find();
         try (GossipEngine a = launch("a");
             GossipEngine b = launch("b", a.localAddress());
             MetricsServer server = MetricsServer.start(
@@ -89,7 +87,7 @@ class StatusPageTest
     @Test
     void shouldShowHostileNamesWithoutClippingAtBothWidths() throws Exception
     {
-        final Path browser = browser();
+        final Chromium browser = Chromium.find();
         try (EngineFileFixture engine = new EngineFileFixture(directory, 1))
         {
             engine.member(0, 1, MemberEntry.STATE_ALIVE, entry("a", "west").with(MemberEntry.UNREACHABLE, HOSTILE));
@@ -138,14 +136,6 @@ class StatusPageTest
         }
     }
 
-    private static Path browser()
-    {
-        final Path browser = Stream.of(System.getenv("PATH").split(":")).map((folder) -> Path.of(folder, "chromium"))
-            .filter(Files::isExecutable).findFirst().orElse(null);
-        assumeTrue(browser != null, "chromium is not on the path");
-        return browser;
-    }
-
     private static MemberEntry entry(final String name, final String zone)
     {
         return MemberEntry.UNKNOWN.with(MemberEntry.NAME, name).with(MemberEntry.ZONE, zone)
@@ -153,7 +143,7 @@ class StatusPageTest
     }
 
     /** Serves the page of a busy engine inside <code>frames.html</code>, and returns the report of that file. */
-    private String measure(final Path browser, final EngineFileFixture engine) throws Exception
+    private String measure(final Chromium browser, final EngineFileFixture engine) throws Exception
     {
         final OwnerView.CacheCounts cache =
             new OwnerView.CacheCounts(HOSTILE, 3, 1, 7, Map.of(ClearCause.GAP, 1L, ClearCause.INVALIDATION, 2L));
@@ -208,19 +198,12 @@ class StatusPageTest
     }
 
     /** Returns the DOM after the browser has run the page for five seconds of virtual time. */
-    private String render(final Path browser, final String address) throws IOException, InterruptedException
+    private String render(final Chromium browser, final String address) throws IOException, InterruptedException
     {
-        final List<String> command = new ArrayList<>(List.of(
-            browser.toString(), "--headless", "--disable-gpu", "--disable-quic", "--no-first-run",
-            "--disable-background-networking", "--disable-component-update", "--disable-sync",
-            "--user-data-dir=" + directory.resolve("profile"), "--virtual-time-budget=5000", "--dump-dom", address));
-        if ("root".equals(System.getProperty("user.name")))
-        {
-            command.add(1, "--no-sandbox"); // Chromium requires this flag when it runs as root.
-        }
         final Path page = directory.resolve("page");
-        final Process process = new ProcessBuilder(command)
-            .redirectOutput(page.toFile()).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+        final Process process = browser
+            .command(directory.resolve("profile"), "--virtual-time-budget=5000", "--dump-dom", address)
+            .redirectOutput(page.toFile()).start();
         assertEquals(0, process.waitFor());
         return Files.readString(page, StandardCharsets.UTF_8);
     }
