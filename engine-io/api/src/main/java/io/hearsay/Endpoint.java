@@ -17,6 +17,9 @@ import java.util.function.Function;
  * quote.serve(request -> pricer.quoteAsync(request.value()));
  * Price price = quote.requestAny("EURUSD", Duration.ofSeconds(1)).join();
  * }</pre>
+ * The requests to one endpoint of a member arrive in order. Different endpoints take turns, so a small request or
+ * response does not wait for the backlog of another endpoint.
+ * <p>
  * A request is executed at most once. Sending it blocks like {@link Topic#publish}, but not beyond its timeout. Its
  * future completes within the timeout, and can fail with these exceptions:
  * <ul>

@@ -32,6 +32,10 @@ public interface Topic<T>
      * Publishes a message to the subscribers on all members, including this one. If members cannot keep up, this method
      * applies back pressure by blocking for at most {@link HearsayBuilder#maxBlockTime}.
      * <p>
+     * The message is queued behind the table writes and cache invalidations that this node has already accepted, so a
+     * subscriber that reads the table or the cache sees their effect. This method does not wait for them, and the
+     * message is sent even if they fail.
+     * <p>
      * The future completes at the latest after <code>deliveryTimeout</code> + 20 s,
      * which is 30 s by default. It can fail with these exceptions:
      * <ul>
@@ -61,7 +65,8 @@ public interface Topic<T>
     CompletableFuture<Receipt> publish(T value, Map<String, String> headers);
 
     /**
-     * Publishes a message unless that would block. The message is as reliable as any other, but has no receipt.
+     * Publishes a message unless that would block. The message is delivered and ordered like any other, but has no
+     * receipt.
      *
      * @param value the value, as described for {@link #publish(Object)}.
      * @return true if the message was accepted, or false during back pressure.
@@ -74,9 +79,10 @@ public interface Topic<T>
     boolean tryPublish(T value);
 
     /**
-     * Sends a one-way message to the subscribers on one member. Blocks like {@link #publish(Object)}. Messages to one
-     * member arrive once and in order, but are not ordered relative to published messages. If the member leaves or
-     * stays unreachable, the error handler receives a {@link MemberUnreachableException}.
+     * Sends a one-way message to the subscribers on one member. Blocks like {@link #publish(Object)}. The messages of
+     * this topic to one member arrive once and in order. They are not ordered relative to other topics, requests,
+     * published messages or table writes. If the member leaves or stays unreachable, the error handler receives a
+     * {@link MemberUnreachableException}.
      *
      * @param member the destination, which may be this member.
      * @param value  the value, as described for {@link #publish(Object)}.

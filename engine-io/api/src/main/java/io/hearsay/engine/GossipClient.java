@@ -21,6 +21,9 @@ import org.agrona.DirectBuffer;
  * although the message was published. An offer, a commit, a request or a table write that the engine's authorization
  * rules forbid throws a {@link io.hearsay.NotAuthorizedException}.
  * <p>
+ * A client's broadcasts and table writes are published in the order in which it has accepted them. A receiver's tables
+ * therefore reflect a write when it receives a later broadcast of the same client, unless it has missed the write.
+ * <p>
  * Any number of threads may publish concurrently, and any thread may close the client. Only one thread at a time may
  * poll for messages.
  * <p>

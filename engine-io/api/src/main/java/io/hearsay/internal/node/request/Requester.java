@@ -98,9 +98,11 @@ public final class Requester
         {
             permit = newPermit;
             return operations.offerTo(
-                member.nodeId(), request.payload.capacity(), request.startNs + request.timeoutNs, false, this);
+                member.nodeId(), request.name.number(), request.payload.capacity(), request.startNs + request.timeoutNs,
+                false, this);
         }
 
+        /** The request gets its ID here, so that IDs increase in the stream although endpoints overtake each other. */
         @Override
         public long offer()
         {
@@ -319,8 +321,8 @@ public final class Requester
     }
 
     /**
-     * Returns a future for each member that is not lagging, which succeeds when the member has read its messages so
-     * far, or has left.
+     * Returns a future for each member that is not lagging, which succeeds when the member has read the broadcasts
+     * that it has received so far, or has left.
      */
     public Map<Member, CompletableFuture<?>> pingAll(final Duration timeout, final List<Long> laggingIds)
     {

@@ -87,6 +87,9 @@ public final class Responders implements MessageHandler
 
         /** Is true if the handler itself is waiting for the node to close. */
         private volatile boolean isCloser;
+
+        /** The length of the latest response, which is the estimate for the next response. */
+        private volatile int responseLength;
     }
 
     /** The flag is set while the responder is in {@link #deferring}, or has a call queued that resumes it. */
@@ -139,10 +142,12 @@ public final class Responders implements MessageHandler
         final Registration registration =
             registrations.create("the handler of endpoint \"" + name + "\"", executor).deferReady();
         registration.mailbox().harmsOthersIf(() -> true); // A requester waits for each call.
+        final Accepted accepted = new Accepted();
         final DeferredRequests<Request> deferred = new DeferredRequests<>(
-            operations::isQueueFull, request -> Mailbox.CALL_OVERHEAD + request.message.value().length);
+            requesterId -> operations.isQueueFull(requesterId, topic.number(), accepted.responseLength),
+            request -> Mailbox.CALL_OVERHEAD + request.message.value().length);
         responders.put(name, new Responder<>(
-            registration, requests, responses, handler, deferred, new AtomicBoolean(), new Accepted()));
+            registration, requests, responses, handler, deferred, new AtomicBoolean(), accepted));
         directory.add(topic, registration::completeReady);
         return registration.onClose(() -> remove(name));
     }
@@ -273,7 +278,9 @@ public final class Responders implements MessageHandler
     {
         if (notified != null && nodeId != client.nodeId() && notified.add(nodeId))
         {
-            operations.offerTo(nodeId, 0, operations.noDeadlineNs(), true, client.closingNotice(nodeId)::getAsLong);
+            // The notice may overtake responses, because it covers every request that has been received.
+            final FairQueue.Outgoing notice = client.closingNotice(nodeId)::getAsLong;
+            operations.offerTo(nodeId, FairQueue.DEFAULT_LANE, 0, operations.noDeadlineNs(), true, notice);
         }
     }
 
@@ -440,10 +447,13 @@ public final class Responders implements MessageHandler
             }
         };
 
+        request.accepted.responseLength = bytes.capacity();
+
         // An interrupted thread would not retry during back pressure.
         final boolean isInterrupted = Thread.interrupted();
         final long result = bytes.capacity() > client.maxResponseLength() ? GossipClient.TOO_LONG : operations.offer(
-            () -> operations.offerTo(request.header.nodeId(), bytes.capacity(), request.deadlineNs, true, response),
+            () -> operations.offerTo(
+                request.header.nodeId(), request.header.topic(), bytes.capacity(), request.deadlineNs, true, response),
             request.deadlineNs - host.nanoTime());
         if (result < 0)
         {
@@ -481,6 +491,6 @@ public final class Responders implements MessageHandler
     /** Never blocks. If the requester's queue is full, it gets a timeout instead. */
     private void sendFailure(final MessageHeader request, final String reason, final FairQueue.Outgoing failure)
     {
-        operations.offerTo(request.nodeId(), reason.length(), operations.noDeadlineNs(), true, failure);
+        operations.offerTo(request.nodeId(), request.topic(), reason.length(), operations.noDeadlineNs(), true, failure);
     }
 }

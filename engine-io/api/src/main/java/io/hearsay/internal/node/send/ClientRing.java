@@ -17,6 +17,13 @@ record ClientRing(RingClient client, int index) implements FairQueue.Ring
         return 8L * client.maxMessageLength();
     }
 
+    /** Only destinations have several lanes. */
+    @Override
+    public long reserve()
+    {
+        return index == ClientFileDescriptor.POINT_TO_POINT_RING ? client.maxMessageLength() : 0;
+    }
+
     @Override
     public boolean isConnected()
     {

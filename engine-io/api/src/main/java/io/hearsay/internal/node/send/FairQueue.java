@@ -5,24 +5,39 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 import io.hearsay.engine.GossipClient;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.node.callback.Mailbox;
+import org.agrona.collections.Int2ObjectHashMap;
 
 /**
  * Feeds one publication ring from the queues of many flows by deficit round robin (Shreedhar and Varghese, SIGCOMM
- * 1995). A flow is a topic or a destination, and has state only while it has a backlog. Thread-safe.
+ * 1995). A flow is a topic or a destination, and has state only while it has a backlog. A destination has one
+ * <i>lane</i> for each topic or endpoint, and passes its turns to its lanes in rotation. Only the messages of one lane
+ * stay in order. Thread-safe.
  * <p>
  * The ring is FIFO, so it is kept as short as the engine's rate allows. A message goes straight into it while it is
  * short, and otherwise waits here. Both the publishing threads and the {@code Conductor} move waiting messages on. A
  * flow may queue a third of the unused budget, like a mailbox.
+ * <p>
+ * A turn is useless to a message that cannot enter the queue. A flow that has used up its share therefore still accepts
+ * short messages for its short lanes, which it charges to a small reserve.
  */
 public final class FairQueue
 {
     /** The result of {@link #offer} if the message has been accepted, but is not in the ring yet. */
     static final long QUEUED = 0;
 
+    /** The lane of a flow that needs no other. It is not the number of any named topic or endpoint. */
+    public static final int DEFAULT_LANE = 0;
+
+    /** One lane may fill this fraction of the unused reserve. */
+    private static final int LANES_PER_RESERVE = 16;
+
+    /** A closing engine waits until this queue is empty, so a flush accepts only this many messages that must wait. */
+    private static final int MAX_HELD_PER_FLUSH = 1_024;
     private static final int QUANTUM = 2 * 1024;
     private static final int MIN_RING_LENGTH = 4 * 1024;
     private static final int MAX_RING_LENGTH = 256 * 1024;
@@ -35,16 +50,25 @@ public final class FairQueue
     private final Host host;
     private final Ring ring;
     private final Runnable wakeFeeder;
+
+    /** The flows that have messages, either in their lanes or in {@link #held}. */
     private final Map<Object, Flow> flows = new HashMap<>();
+
+    /** The flows that have lanes. */
     private final Queue<Flow> turns = new ArrayDeque<>();
+
+    /** The first message that is not {@linkplain Outgoing#isReady() ready}, and all messages that have followed it. */
+    private final Queue<Held> held = new ArrayDeque<>();
     private volatile long queuedLength;
     private volatile long expiryNs;
+    private long reservedLength;
     private int size;
     private long position;
     private long limitPosition;
     private long ringLength = MIN_RING_LENGTH;
     private long sampleNs;
     private long samplePosition;
+    private int heldWhileFlushingCount;
     private boolean isFlushing;
     private boolean isClosed;
 
@@ -53,6 +77,9 @@ public final class FairQueue
     {
         /** Returns the bytes that the queues may use. */
         long budget();
+
+        /** Returns the bytes that short lanes may use beyond the shares of their flows. */
+        long reserve();
 
         boolean isConnected();
 
@@ -74,6 +101,12 @@ public final class FairQueue
         /** Writes the message to the ring, and returns the position after it or a negative result code. */
         long offer();
 
+        /** Returns false while this message, and every later message, must stay out of the ring. */
+        default boolean isReady()
+        {
+            return true;
+        }
+
         /** Reports the result code if a queued message could not be written, or if the queue was closed. */
         default void onDropped(final long result)
         {
@@ -91,26 +124,90 @@ public final class FairQueue
         private final Outgoing message;
         private final int length;
         private final long deadlineNs;
+        private final boolean usesReserve;
         private boolean isExpired;
 
-        Entry(final Outgoing message, final int length, final long deadlineNs)
+        Entry(final Outgoing message, final int length, final long deadlineNs, final boolean usesReserve)
         {
             this.message = message;
             this.length = length;
             this.deadlineNs = deadlineNs;
+            this.usesReserve = usesReserve;
+        }
+    }
+
+    private record Held(Flow flow, int laneId, Entry entry)
+    {
+    }
+
+    private static final class Lane
+    {
+        private final int id;
+        private final Queue<Entry> entries = new ArrayDeque<>(2);
+        private long length;
+        private long deficit = QUANTUM;
+
+        Lane(final int id)
+        {
+            this.id = id;
         }
     }
 
     private static final class Flow
     {
         private final Object key;
-        private final Queue<Entry> entries = new ArrayDeque<>(2);
+
+        /** The lanes that have messages, in the order of their turns. */
+        private final Queue<Lane> lanes = new ArrayDeque<>(1);
+
+        /** Is created for the second lane, which most flows never have. */
+        private Int2ObjectHashMap<Lane> laneById;
         private long length;
-        private long deficit = QUANTUM;
+        private long reservedLength;
 
         Flow(final Object key)
         {
             this.key = key;
+        }
+
+        Lane find(final int laneId)
+        {
+            if (laneById != null)
+            {
+                return laneById.get(laneId);
+            }
+            final Lane only = lanes.peek();
+            return only != null && only.id == laneId ? only : null;
+        }
+
+        Lane open(final int laneId)
+        {
+            final Lane lane = new Lane(laneId);
+            if (laneById == null && !lanes.isEmpty())
+            {
+                laneById = new Int2ObjectHashMap<>();
+                laneById.put(lanes.element().id, lanes.element());
+            }
+            if (laneById != null)
+            {
+                laneById.put(laneId, lane);
+            }
+            lanes.add(lane);
+            return lane;
+        }
+
+        /** Ends the turn of the first lane, and removes that lane if it is empty. */
+        void rotate()
+        {
+            final Lane lane = lanes.remove();
+            if (!lane.entries.isEmpty())
+            {
+                lanes.add(lane);
+            }
+            else if (laneById != null)
+            {
+                laneById.remove(lane.id);
+            }
         }
     }
 
@@ -130,12 +227,18 @@ public final class FairQueue
     /**
      * Writes a message to the ring or queues it.
      *
+     * @param laneId     the number of the topic or endpoint within a destination, or {@link #DEFAULT_LANE}.
      * @param length     the length of the payload in bytes.
      * @param isResponse true if the flow may use twice its share, because the work has already been done.
      * @return the position after the message, {@link #QUEUED} or a negative result code.
      */
     synchronized long offer(
-        final Object key, final int length, final long deadlineNs, final boolean isResponse, final Outgoing message)
+        final Object key,
+        final int laneId,
+        final int length,
+        final long deadlineNs,
+        final boolean isResponse,
+        final Outgoing message)
     {
         if (isClosed)
         {
@@ -143,8 +246,9 @@ public final class FairQueue
         }
 
         feed();
-        final Flow flow = flows.isEmpty() ? null : flows.get(key);
-        if (flow == null && hasSpace() && !isCongested(key))
+        final Flow known = flows.isEmpty() ? null : flows.get(key);
+        final boolean isReady = held.isEmpty() && message.isReady();
+        if (known == null && isReady && hasSpace() && !isCongested(key))
         {
             final long result = write(message);
             if (result != GossipClient.BACK_PRESSURED)
@@ -152,12 +256,33 @@ public final class FairQueue
                 return result;
             }
         }
-        if (isFull(flow, isResponse ? 2 : 1) || isFlushing && !isResponse)
+
+        final double shares = isResponse ? 2 : 1;
+        final boolean isFull = isFull(known, shares);
+        if (isFull && !fitsReserve(known, laneId, length, shares))
         {
             return GossipClient.BACK_PRESSURED;
         }
+        if (isFlushing && !isResponse)
+        {
+            if (isReady || heldWhileFlushingCount == MAX_HELD_PER_FLUSH)
+            {
+                return GossipClient.BACK_PRESSURED;
+            }
+            heldWhileFlushingCount++;
+        }
 
-        add(flow == null ? activate(key) : flow, new Entry(message, Mailbox.CALL_OVERHEAD + length, deadlineNs));
+        final Flow flow = known == null ? flows.computeIfAbsent(key, Flow::new) : known;
+        final Entry entry = new Entry(message, Mailbox.CALL_OVERHEAD + length, deadlineNs, isFull);
+        if (isReady)
+        {
+            schedule(flow, laneId, entry);
+        }
+        else
+        {
+            held.add(new Held(flow, laneId, entry));
+        }
+        onAdded(flow, entry);
         return QUEUED;
     }
 
@@ -174,10 +299,18 @@ public final class FairQueue
         }
     }
 
-    /** Returns true if a flow has used up half of its share. */
-    synchronized boolean isHalfFull(final Object key)
+    /** Returns true if a message of the given length would exceed a fraction of its limits in the queue. */
+    boolean exceeds(final Object key, final int laneId, final int length, final double fraction)
     {
-        return hasBacklog() && isFull(flows.get(key), 0.5);
+        if (!hasBacklog())
+        {
+            return false;
+        }
+        synchronized (this)
+        {
+            final Flow flow = flows.get(key);
+            return isFull(flow, fraction) && !fitsReserve(flow, laneId, length, fraction);
+        }
     }
 
     boolean hasBacklog()
@@ -212,6 +345,10 @@ public final class FairQueue
     synchronized void flush(final boolean isEnabled)
     {
         isFlushing = isEnabled;
+        if (!isEnabled)
+        {
+            heldWhileFlushingCount = 0;
+        }
         feed();
     }
 
@@ -220,11 +357,12 @@ public final class FairQueue
     {
         final int count = size;
         isClosed = true;
-        turns.forEach(flow -> flow.entries.forEach(entry -> entry.message.onDropped(GossipClient.CLOSED)));
-        turns.clear();
-        flows.clear();
-        queuedLength = 0;
-        size = 0;
+        removeIf(entry ->
+        {
+            entry.message.onDropped(GossipClient.CLOSED);
+            return true;
+        });
+        assert size == 0 && queuedLength == 0 && reservedLength == 0 && flows.isEmpty();
         return count;
     }
 
@@ -233,26 +371,40 @@ public final class FairQueue
         return 3 * (flow == null ? 0 : flow.length) >= shares * (ring.budget() - queuedLength);
     }
 
+    private boolean fitsReserve(final Flow flow, final int laneId, final int length, final double shares)
+    {
+        final Lane lane = flow == null ? null : flow.find(laneId);
+        final long laneLength = (lane == null ? 0 : lane.length) + Mailbox.CALL_OVERHEAD + length;
+        final double limit = shares * (ring.reserve() - reservedLength);
+        return LANES_PER_RESERVE * laneLength <= limit && (flow == null || 3 * flow.reservedLength < limit);
+    }
+
     private boolean isCongested(final Object key)
     {
         return !isFlushing && ring.isCongested(key);
     }
 
-    private Flow activate(final Object key)
+    private void schedule(final Flow flow, final int laneId, final Entry entry)
     {
-        final Flow flow = new Flow(key);
-        flows.put(key, flow);
-        turns.add(flow);
-        return flow;
+        if (flow.lanes.isEmpty())
+        {
+            turns.add(flow);
+        }
+
+        final Lane known = flow.find(laneId);
+        final Lane lane = known == null ? flow.open(laneId) : known;
+        lane.entries.add(entry);
+        lane.length += entry.length;
     }
 
-    private void add(final Flow flow, final Entry entry)
+    private void onAdded(final Flow flow, final Entry entry)
     {
         final boolean isEarliest = !hasBacklog() || entry.deadlineNs - expiryNs < 0;
-        expiryNs = isEarliest ? entry.deadlineNs : expiryNs;
-        flow.entries.add(entry);
-        flow.length += entry.length;
-        queuedLength += entry.length;
+        if (isEarliest)
+        {
+            expiryNs = entry.deadlineNs;
+        }
+        charge(flow, entry, entry.length);
         if (++size == 1)
         {
             ring.onBacklog(size);
@@ -265,17 +417,31 @@ public final class FairQueue
 
     private int feed()
     {
+        while (!held.isEmpty() && held.element().entry.message.isReady())
+        {
+            final Held ready = held.remove();
+            schedule(ready.flow, ready.laneId, ready.entry);
+        }
+
         int count = 0;
         int skippedCount = 0;
         while (skippedCount < turns.size() && hasSpace() && ring.isConnected())
         {
             final Flow flow = turns.element();
-            final Entry entry = flow.entries.element();
-            skippedCount = isCongested(flow.key) ? skippedCount + 1 : 0;
-            if (skippedCount > 0 || flow.deficit < entry.length)
+            if (isCongested(flow.key))
             {
-                flow.deficit += skippedCount > 0 ? 0 : QUANTUM;
+                skippedCount++;
                 turns.add(turns.remove());
+                continue;
+            }
+
+            skippedCount = 0;
+            final Lane lane = flow.lanes.element();
+            final Entry entry = lane.entries.element();
+            if (lane.deficit < entry.length)
+            {
+                lane.deficit += QUANTUM;
+                endTurn();
                 continue;
             }
 
@@ -286,11 +452,12 @@ public final class FairQueue
             }
 
             count++;
-            flow.deficit -= entry.length;
-            onRemoved(flow, flow.entries.remove());
-            if (flow.entries.isEmpty())
+            lane.deficit -= entry.length;
+            lane.length -= lane.entries.remove().length;
+            onRemoved(flow, entry);
+            if (lane.entries.isEmpty())
             {
-                flows.remove(turns.remove().key);
+                endTurn();
             }
             if (result < 0)
             {
@@ -304,6 +471,17 @@ public final class FairQueue
         return count;
     }
 
+    /** A flow's turn ends with that of its lane, so that a destination gains nothing from having many lanes. */
+    private void endTurn()
+    {
+        final Flow flow = turns.remove();
+        flow.rotate();
+        if (!flow.lanes.isEmpty())
+        {
+            turns.add(flow);
+        }
+    }
+
     private long write(final Outgoing message)
     {
         final long result = message.offer();
@@ -313,9 +491,23 @@ public final class FairQueue
 
     private void onRemoved(final Flow flow, final Entry entry)
     {
-        flow.length -= entry.length;
-        queuedLength -= entry.length;
+        charge(flow, entry, -entry.length);
         size--;
+        if (flow.length == 0)
+        {
+            flows.remove(flow.key);
+        }
+    }
+
+    private void charge(final Flow flow, final Entry entry, final int length)
+    {
+        flow.length += length;
+        queuedLength += length;
+        if (entry.usesReserve)
+        {
+            flow.reservedLength += length;
+            reservedLength += length;
+        }
     }
 
     /** The engine's position is read only at the limit, because the engine's thread keeps writing its cache line. */
@@ -342,28 +534,71 @@ public final class FairQueue
 
     private void expire(final long nowNs)
     {
-        long nextNs = Long.MAX_VALUE / 4;
+        expiryNs = nowNs + Long.MAX_VALUE / 4;
+        removeIf(entry -> expire(entry, nowNs));
+        expiryNs = nowNs + Math.max(EXPIRY_INTERVAL_NS, expiryNs - nowNs);
+    }
+
+    /** Returns true if the entry has just expired, and need not be sent any more. */
+    private boolean expire(final Entry entry, final long nowNs)
+    {
+        if (entry.isExpired)
+        {
+            return false;
+        }
+        if (nowNs - entry.deadlineNs >= 0)
+        {
+            entry.isExpired = true;
+            return !entry.message.onExpired();
+        }
+        if (entry.deadlineNs - expiryNs < 0)
+        {
+            expiryNs = entry.deadlineNs;
+        }
+        return false;
+    }
+
+    /** Tests each entry once, and keeps the order of the remaining entries, lanes and flows. */
+    private void removeIf(final Predicate<Entry> condition)
+    {
         for (final Flow flow : turns)
         {
-            for (int i = flow.entries.size(); i > 0; i--)
+            for (int i = flow.lanes.size(); i > 0; i--)
             {
-                final Entry entry = flow.entries.remove();
-                final boolean isDue = !entry.isExpired && nowNs - entry.deadlineNs >= 0;
-                entry.isExpired |= isDue;
-                nextNs = entry.isExpired ? nextNs : Math.min(nextNs, entry.deadlineNs - nowNs);
-                if (isDue && !entry.message.onExpired())
-                {
-                    onRemoved(flow, entry);
-                }
-                else
-                {
-                    flow.entries.add(entry);
-                }
+                removeIf(flow, flow.lanes.element(), condition);
+                flow.rotate();
             }
         }
+        turns.removeIf(flow -> flow.lanes.isEmpty());
 
-        turns.removeIf(flow -> flow.entries.isEmpty());
-        flows.values().removeIf(flow -> flow.entries.isEmpty());
-        expiryNs = nowNs + Math.max(EXPIRY_INTERVAL_NS, nextNs);
+        for (int i = held.size(); i > 0; i--)
+        {
+            final Held next = held.remove();
+            if (condition.test(next.entry))
+            {
+                onRemoved(next.flow, next.entry);
+            }
+            else
+            {
+                held.add(next);
+            }
+        }
+    }
+
+    private void removeIf(final Flow flow, final Lane lane, final Predicate<Entry> condition)
+    {
+        for (int i = lane.entries.size(); i > 0; i--)
+        {
+            final Entry entry = lane.entries.remove();
+            if (condition.test(entry))
+            {
+                lane.length -= entry.length;
+                onRemoved(flow, entry);
+            }
+            else
+            {
+                lane.entries.add(entry);
+            }
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.hearsay.internal.node.send;
 
 import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -46,7 +47,8 @@ import static io.hearsay.internal.shm.ClientFileDescriptor.TOPIC_RING;
  * operation. The {@code Conductor} thread detects whether each operation has succeeded or failed.
  * <p>
  * Table writes and cache invalidations go straight into the main ring, because a node reads its own writes from there.
- * Topics and point-to-point messages each have a ring behind a {@link FairQueue}.
+ * Topics and point-to-point messages each have a ring behind a {@link FairQueue}. A broadcast waits in that queue until
+ * the engine has read the earlier {@link TableWrites}.
  */
 public final class Operations implements Component
 {
@@ -72,6 +74,9 @@ public final class Operations implements Component
     /** The unread bytes of table writes that hold a direct callback. They leave most of the client's buffer free. */
     private static final int TABLE_BACKLOG_LENGTH = 32 * 1024;
 
+    /** The fraction of a flow's queue that holds a direct callback. */
+    private static final double HOLD_FRACTION = 0.5;
+
     public final FutureLimit futureLimit;
     private final Host host;
     private final RingClient client;
@@ -81,6 +86,7 @@ public final class Operations implements Component
     private final ErrorHandler errors;
     private final FairQueue topics;
     private final FairQueue destinations;
+    private final TableWrites tableWrites;
     private final Receipts tableReceipts;
     private final Receipts topicReceipts;
     private final long maxBlockNs;
@@ -89,7 +95,6 @@ public final class Operations implements Component
     private final AtomicLong unreportedCount = new AtomicLong();
     private final AtomicLong droppedCount = new AtomicLong();
     private volatile Throwable lastUnreported;
-    private volatile long tablePosition;
     private long reportDeadlineNs;
     private volatile boolean isAccepting = true;
 
@@ -98,12 +103,19 @@ public final class Operations implements Component
     {
         private final TopicName name;
         private final DirectBuffer payload;
+        private final BooleanSupplier earlierWrites = tableWrites.barrier();
         private Receipts.Pending receipt;
 
         Broadcast(final TopicName name, final DirectBuffer payload)
         {
             this.name = name;
             this.payload = payload;
+        }
+
+        @Override
+        public boolean isReady()
+        {
+            return earlierWrites.getAsBoolean();
         }
 
         @Override
@@ -164,6 +176,7 @@ public final class Operations implements Component
         reportDeadlineNs = host.nanoTime();
         topics = new FairQueue(host, new ClientRing(client, TOPIC_RING), client::wakePoller);
         destinations = new FairQueue(host, new ClientRing(client, POINT_TO_POINT_RING), client::wakePoller);
+        tableWrites = new TableWrites(client);
         tableReceipts = newReceipts(MAIN_RING);
         topicReceipts = newReceipts(TOPIC_RING);
         this.isAttached = isAttached;
@@ -219,15 +232,14 @@ public final class Operations implements Component
             final long position = action.getAsLong();
             if (position > 0)
             {
-                tablePosition = position;
+                tableWrites.onAccepted(position);
                 tableReceipts.create(future, receiptDeadlineNs(startNs), permit).onWritten(position);
             }
             return position;
         }), timeoutNs);
         if (timeoutNs > 0 && DirectCall.isActive())
         {
-            holdWhile(TABLE_FLOW, () ->
-                tablePosition - client.publishedPosition(MAIN_RING) > TABLE_BACKLOG_LENGTH || hasNoPermit(TABLE_FLOW));
+            holdWhile(TABLE_FLOW, () -> tableWrites.backlogLength() > TABLE_BACKLOG_LENGTH || hasNoPermit(TABLE_FLOW));
         }
         if (result < 0)
         {
@@ -281,7 +293,8 @@ public final class Operations implements Component
         }), Long.MAX_VALUE);
         if (DirectCall.isActive())
         {
-            holdWhile(name, () -> topics.isHalfFull(name) || isPaced(name, TopicRates.ALL_NODES) || hasNoPermit(name));
+            holdWhile(name, () -> topics.exceeds(name, FairQueue.DEFAULT_LANE, 0, HOLD_FRACTION) ||
+                isPaced(name, TopicRates.ALL_NODES) || hasNoPermit(name));
         }
         if (result < 0)
         {
@@ -325,7 +338,7 @@ public final class Operations implements Component
         client.requirePublish(message.name.number(), message.payload);
         return length > client.maxMessageLength() ? GossipClient.TOO_LONG : paced(
             message.name, TopicRates.ALL_NODES, length,
-            () -> topics.offer(message.name, length, deadlineNs, false, message));
+            () -> topics.offer(message.name, FairQueue.DEFAULT_LANE, length, deadlineNs, false, message));
     }
 
     private long paced(final TopicName name, final long nodeId, final int length, final LongSupplier attempt)
@@ -369,11 +382,12 @@ public final class Operations implements Component
         rates.refresh();
         final int length = payload.capacity();
         final long result = length > client.maxMessageLength() ? GossipClient.TOO_LONG : offer(
-            () -> paced(name, nodeId, length, () -> offerTo(nodeId, length, noDeadlineNs(), false, message)),
+            () -> paced(name, nodeId, length, () -> offerTo(nodeId, name.number(), length, noDeadlineNs(), false, message)),
             Long.MAX_VALUE);
         if (DirectCall.isActive())
         {
-            holdWhile(nodeId, () -> destinations.isHalfFull(nodeId) || isPaced(name, nodeId));
+            holdWhile(List.of(nodeId, name), () ->
+                destinations.exceeds(nodeId, name.number(), length, HOLD_FRACTION) || isPaced(name, nodeId));
         }
         final TopicPacer pacer = result == PACED ? rates.pacer(name, nodeId) : null;
         if (pacer != null)
@@ -386,22 +400,33 @@ public final class Operations implements Component
         }
     }
 
-    /** Makes one attempt to {@linkplain FairQueue#offer queue} a point-to-point message. */
+    /**
+     * Makes one attempt to {@linkplain FairQueue#offer queue} a point-to-point message.
+     *
+     * @param topic the number of the topic or endpoint, whose messages to this node stay in order.
+     */
     public long offerTo(
         final long nodeId,
+        final int topic,
         final int length,
         final long deadlineNs,
         final boolean isResponse,
         final FairQueue.Outgoing message)
     {
         return !isResponse && client.isRejoining() ?
-            DETACHED : destinations.offer(nodeId, length, deadlineNs, isResponse, message);
+            DETACHED : destinations.offer(nodeId, topic, length, deadlineNs, isResponse, message);
     }
 
     /** Returns true if the point-to-point messages to a member have filled their queue. */
     public boolean isQueueFull(final long nodeId)
     {
         return destinations.isFull(nodeId);
+    }
+
+    /** Returns true if the queue to a member has no space for a message of the given topic or endpoint and length. */
+    public boolean isQueueFull(final long nodeId, final int topic, final int length)
+    {
+        return destinations.exceeds(nodeId, topic, length, 1);
     }
 
     public long nanoTime()

@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.hearsay.engine.GossipClient;
 import io.hearsay.internal.host.Host;
@@ -23,6 +24,8 @@ class FairQueueTest
     private final List<String> written = new ArrayList<>();
     private final List<String> dropped = new ArrayList<>();
     private final Set<Object> congested = new HashSet<>();
+    private final Set<String> unready = new HashSet<>();
+    private long reserve;
     private long producerPosition;
     private long consumerPosition;
     private final Host host = new Host()
@@ -39,6 +42,12 @@ class FairQueueTest
         public long budget()
         {
             return BUDGET;
+        }
+
+        @Override
+        public long reserve()
+        {
+            return reserve;
         }
 
         @Override
@@ -123,6 +132,99 @@ class FairQueueTest
         assertEquals(GossipClient.CLOSED, offer("other", 100, NEVER_NS));
     }
 
+    @Test
+    void shouldShareTheBytesOfAFlowAmongItsLanesAndKeepEachLaneInOrder()
+    {
+        congested.add("member");
+        IntStream.range(0, 4).forEach(i -> offer("member", 1, "large-" + i, 50_000, NEVER_NS));
+        IntStream.range(0, 20).forEach(i -> offer("member", 2, "small-" + i, 100, NEVER_NS));
+        congested.clear();
+
+        drain();
+
+        assertEquals(
+            Stream.concat(
+                IntStream.range(0, 20).mapToObj(i -> "small-" + i), IntStream.range(0, 4).mapToObj(i -> "large-" + i))
+                .toList(),
+            written);
+    }
+
+    @Test
+    void shouldNotFavorAFlowWithManyLanes()
+    {
+        congested.addAll(List.of("many", "one"));
+        IntStream.range(0, 50).forEach(i -> offer("many", i, "many", 1_800, NEVER_NS));
+        IntStream.range(0, 50).forEach(i -> offer("one", 1_800, NEVER_NS));
+        congested.clear();
+
+        drain();
+
+        assertEquals(25, written.subList(0, 50).stream().filter("one"::equals).count(), 3);
+    }
+
+    @Test
+    void shouldAcceptOnlyShortLanesOfAFullFlowWithinTheReserve()
+    {
+        reserve = BUDGET / 8;
+        congested.addAll(List.of("slow", "other"));
+        IntStream.range(0, 100).forEach(i -> offer("slow", 1, "large", 10_000, NEVER_NS));
+
+        assertEquals(GossipClient.BACK_PRESSURED, offer("slow", 1, "same lane", 1, NEVER_NS));
+        assertEquals(GossipClient.BACK_PRESSURED, offer("slow", 2, "too long", 10_000, NEVER_NS));
+        final long accepted = IntStream.range(2, 10_000).filter(i -> offer("slow", i, "", 100, NEVER_NS) == 0).count();
+        assertEquals(reserve / 4 / (100 + Mailbox.CALL_OVERHEAD), accepted, 1);
+
+        IntStream.range(0, 100).forEach(i -> offer("other", 1, "large", 10_000, NEVER_NS));
+        assertEquals(FairQueue.QUEUED, offer("other", 2, "small", 100, NEVER_NS));
+    }
+
+    @Test
+    void shouldHoldOnlyTheMessagesFromTheFirstThatIsNotReady()
+    {
+        congested.add("earlier");
+        unready.addAll(List.of("first", "second"));
+        List.of("earlier", "first", "second", "ready").forEach(flow -> assertEquals(0, offer(flow, 100, NEVER_NS)));
+        congested.clear();
+        drain();
+        assertEquals(List.of("earlier"), written);
+
+        unready.remove("first");
+        drain();
+        assertEquals(List.of("earlier", "first"), written);
+
+        unready.clear();
+        drain();
+        assertEquals(List.of("earlier", "first", "second", "ready"), written);
+        assertFalse(queue.hasBacklog());
+    }
+
+    @Test
+    void shouldLimitExpireAndDropHeldMessages()
+    {
+        unready.add("held");
+        offer("held", 100, 1_000);
+        final long accepted = IntStream.range(0, 100).filter(i -> offer("held", 10_000, NEVER_NS) >= 0).count();
+        assertEquals(BUDGET / 4 / 10_000, accepted, 1);
+
+        queue.doWork(1_000);
+
+        assertEquals(List.of("expired"), dropped);
+        assertEquals(accepted, queue.close());
+        assertEquals(accepted + 1, dropped.size());
+    }
+
+    @Test
+    void shouldHoldALimitedNumberOfMessagesDuringAFlush()
+    {
+        unready.add("held");
+        queue.flush(true);
+        assertEquals(1_024, IntStream.range(0, 2_000).filter(i -> offer("held", 1, NEVER_NS) == 0).count());
+
+        unready.clear();
+        assertTrue(offer("held", 1, NEVER_NS) > 0);
+        assertFalse(queue.hasBacklog());
+    }
+
     private void drain()
     {
         do
@@ -134,12 +236,23 @@ class FairQueueTest
 
     private long offer(final String flow, final int length, final long deadlineNs)
     {
-        return queue.offer(flow, length, deadlineNs, false, new FairQueue.Outgoing()
+        return offer(flow, FairQueue.DEFAULT_LANE, flow, length, deadlineNs);
+    }
+
+    private long offer(final String flow, final int lane, final String text, final int length, final long deadlineNs)
+    {
+        return queue.offer(flow, lane, length, deadlineNs, false, new FairQueue.Outgoing()
         {
+            @Override
+            public boolean isReady()
+            {
+                return !unready.contains(text);
+            }
+
             @Override
             public long offer()
             {
-                written.add(flow);
+                written.add(text);
                 producerPosition += length;
                 return producerPosition;
             }
