@@ -432,6 +432,8 @@ class CheckersTest
             case CORRUPT_MESSAGE -> () -> deliver(b, history.find(publish().payload() + "x"));
             case REORDERED_MESSAGE -> this::reorder;
             case SILENT_LOSS -> this::loseTwoMessages;
+            case OVERTAKEN_WRITE -> this::overtakeWrite;
+            case REORDERED_REQUEST -> this::reorderRequests;
             case ONE_WAY_LOST -> () -> send(b);
             case ONE_WAY_MISDELIVERED ->
                 () -> b.oneWayArrivals.addAll(Collections.nCopies(2, new OneWayMessage.Arrival(send(b), A)));
@@ -529,9 +531,31 @@ class CheckersTest
 
     private OneWayMessage send(final NodeHistory destination)
     {
-        final OneWayMessage message = new OneWayMessage(history.oneWayMessages.size(), a, destination, nowNs);
+        final OneWayMessage message =
+            new OneWayMessage(history.oneWayMessages.size(), OneWayMessage.SHORT_TOPIC, a, destination, nowNs);
         history.oneWayMessages.add(message);
         return message;
+    }
+
+    private void overtakeWrite()
+    {
+        final Operation removal = write(Operation.Type.REMOVE);
+        removal.onReturned(history);
+        final Operation message = publish();
+        deliver(b, message);
+        a.stream.addAll(List.of(message, removal));
+    }
+
+    private void reorderRequests()
+    {
+        for (int i = 0; i < 2; i++)
+        {
+            final Operation request = request();
+            request.onReturned(history);
+            request.onExecuted(b);
+            request.succeed(nowNs, request.payload());
+            b.executions.add(0, new NodeHistory.Execution(request, A));
+        }
     }
 
     private void reorder()

@@ -138,6 +138,7 @@ public final class History
         new SilenceChecker(this, violations::add).check();
         new CacheChecker(this, violations::add).check();
         new OneWayChecker(this, violations::add).check();
+        new OrderChecker(this, violations::add).check();
         new ReadinessChecker(this, violations::add).check();
         new ReceiptChecker(this, violations::add).check();
         new CompletionChecker(this, violations::add).check();

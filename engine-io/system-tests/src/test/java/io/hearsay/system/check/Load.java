@@ -74,6 +74,13 @@ final class Load
             .anyMatch(backlog -> backlog.node == operation.node() && backlog.flow.equals(operation.flow()));
     }
 
+    /** Returns true if a broadcast began while its node had a backlog of table writes, which it has to follow. */
+    boolean followsTableBacklog(final Operation operation)
+    {
+        return operation.type() == Operation.Type.PUBLISH && backlogs(Interval.at(operation.startNs()))
+            .anyMatch(backlog -> backlog.node == operation.node() && backlog.flow.equals(Operation.TABLE_FLOW));
+    }
+
     /** Returns the time for which a message from the start of a period can wait behind bursts without any fault. */
     long queueingNs(final Interval period)
     {

@@ -34,6 +34,11 @@ public final class NodeHistory
         }
     }
 
+    /** A call of a request handler, with the node ID that the requester had. */
+    public record Execution(Operation request, long requesterId)
+    {
+    }
+
     /** An observation of a put that has a time to live. */
     public record Sighting(Kind kind, Operation put, long timeNs)
     {
@@ -93,6 +98,10 @@ public final class NodeHistory
     final Set<Long> formerIds = new HashSet<>();
     public final List<OneWayMessage.Arrival> oneWayArrivals = new ArrayList<>();
     public final List<OneWayMessage.LossReport> oneWayLossReports = new ArrayList<>();
+    public final List<Execution> executions = new ArrayList<>();
+
+    /** The application's broadcasts and table writes in the order of the stream, with one element per fragment. */
+    public final List<Operation> stream = new ArrayList<>();
     public final ClientTraces clientTraces = new ClientTraces();
     final List<Subscriber> subscribers = new ArrayList<>();
     final List<Operation> publications = new ArrayList<>();

@@ -2,11 +2,15 @@ package io.hearsay.system.check;
 
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Checks that one-way messages arrive once and in order, or that their sender is notified, which needs a reason. */
+/**
+ * Checks that one-way messages arrive once and in the order of their topic, or that their sender is notified, which
+ * needs a reason.
+ */
 record OneWayChecker(History history, Consumer<Violation> report)
 {
     void check()
@@ -14,11 +18,11 @@ record OneWayChecker(History history, Consumer<Violation> report)
         final Set<OneWayMessage> arrived = new HashSet<>();
         for (final NodeHistory node : history.nodes)
         {
-            final Map<Long, OneWayMessage> lastBySender = new HashMap<>();
+            final Map<List<Object>, OneWayMessage> lastByLane = new HashMap<>();
             for (final OneWayMessage.Arrival arrival : node.oneWayArrivals)
             {
                 final OneWayMessage message = arrival.message();
-                final OneWayMessage last = lastBySender.put(arrival.senderId(), message);
+                final OneWayMessage last = lastByLane.put(List.of(arrival.senderId(), message.topic()), message);
                 if (!arrived.add(message) || message.destination() != node || last != null && last.id() > message.id())
                 {
                     report.accept(new Violation(Rule.ONE_WAY_MISDELIVERED, node, null, message + " followed " + last));

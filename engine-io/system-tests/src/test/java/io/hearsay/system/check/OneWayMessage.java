@@ -1,9 +1,16 @@
 package io.hearsay.system.check;
 
 /** A call of <code>send</code>. The ID increases with each call in the cluster. */
-public record OneWayMessage(int id, NodeHistory sender, NodeHistory destination, long startNs)
+public record OneWayMessage(int id, String topic, NodeHistory sender, NodeHistory destination, long startNs)
 {
-    public static final String TOPIC = "commands";
+    public static final String SHORT_TOPIC = "commands";
+    public static final String LONG_TOPIC = "documents";
+
+    /** Returns the topic for a length in bytes. Short messages have a separate topic, so that they can overtake. */
+    public static String topicFor(final int length)
+    {
+        return length <= 1_000 ? SHORT_TOPIC : LONG_TOPIC;
+    }
 
     /** A call of the destination's listener, with the node ID that the sender had. */
     public record Arrival(OneWayMessage message, long senderId)
@@ -18,6 +25,7 @@ public record OneWayMessage(int id, NodeHistory sender, NodeHistory destination,
     @Override
     public String toString()
     {
-        return "[SEND " + id + " by " + sender + " to " + destination + " at " + History.format(startNs) + "]";
+        return "[SEND " + id + " " + topic + " by " + sender + " to " + destination + " at " +
+            History.format(startNs) + "]";
     }
 }

@@ -32,6 +32,8 @@ public final class Operation
         REQUEST
     }
 
+    static final String TABLE_FLOW = "tables";
+
     private final int id;
     private final NodeHistory node;
     private final Type type;
@@ -41,6 +43,9 @@ public final class Operation
     private final List<Operation> withdrawals = new ArrayList<>(0);
     private long endNs = History.NEVER;
     private long nodeId;
+
+    /** The ID of the first operation that began after this call had returned. */
+    private int firstLaterId = Integer.MAX_VALUE;
     private Throwable failure;
     private String response;
     private Operation replaced;
@@ -58,6 +63,18 @@ public final class Operation
         this.key = key;
         this.length = length;
         this.startNs = startNs;
+    }
+
+    /** Records that the call has returned its future. */
+    public void onReturned(final History history)
+    {
+        firstLaterId = history.operations.size();
+    }
+
+    /** Returns true if this call is known to have returned before another call began. */
+    boolean hasReturnedBefore(final Operation other)
+    {
+        return firstLaterId <= other.id;
     }
 
     public void succeed(final long nowNs, final String result)
@@ -106,7 +123,7 @@ public final class Operation
     /** Returns the name of the flow: a topic, the tables and invalidations, or the traffic to one member. */
     String flow()
     {
-        return type == Type.PUBLISH ? key : type == Type.REQUEST ? "to " + server : "tables";
+        return type == Type.PUBLISH ? key : type == Type.REQUEST ? "to " + server : TABLE_FLOW;
     }
 
     /** Returns the period from the call until the outcome or the end of the process. */

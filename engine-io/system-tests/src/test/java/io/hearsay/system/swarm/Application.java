@@ -107,6 +107,7 @@ final class Application
     private final ClientObserver clientObserver;
     private final Table<String> table;
     private final NearCache<String, String> cache;
+    private final StreamRecorder stream;
     private String ephemeralKey;
     private long sampleNs;
     /** The latest time at which the cache had the sentinel. */
@@ -133,6 +134,7 @@ final class Application
         registerResponders();
         beforeStart.accept(this);
         hearsay.start();
+        stream = new StreamRecorder(history, node, hearsay);
         node.addNodeId(GossipEngine.of(hearsay).nodeId());
         host.start(this::doWork, () -> tasks.isEmpty() && !isClosed ? sampleNs - nowNs() : 0, tasks::clear);
         host.start(
@@ -174,9 +176,12 @@ final class Application
             message -> onMessage(message, () -> enter(Callback.LISTENER)), recordingGaps(Subscriber.EVENTS));
         hearsay.topic(Subscriber.BULK)
             .subscribe(message -> onMessage(message, () -> {}), recordingGaps(Subscriber.BULK));
-        hearsay.topic(OneWayMessage.TOPIC).subscribe(message -> node.oneWayArrivals.add(new OneWayMessage.Arrival(
-            history.oneWayMessages.get(Integer.parseInt(message.value().strip())), message.sender().nodeId())),
-            named("listener"));
+        for (final String topic : List.of(OneWayMessage.SHORT_TOPIC, OneWayMessage.LONG_TOPIC))
+        {
+            hearsay.topic(topic).subscribe(message -> node.oneWayArrivals.add(new OneWayMessage.Arrival(
+                history.oneWayMessages.get(Integer.parseInt(message.value().strip())), message.sender().nodeId())),
+                named("listener"));
+        }
         table.watch(change ->
         {
             watchedTable.compute(change.key(), (ignore, previous) -> change.newValue());
@@ -257,7 +262,9 @@ final class Application
     {
         hearsay.endpoint(Responder.ECHO.name()).serveSync(request ->
         {
-            history.find(request.value()).onExecuted(node);
+            final Operation operation = history.find(request.value());
+            operation.onExecuted(node);
+            node.executions.add(new NodeHistory.Execution(operation, request.sender().nodeId()));
             enter(Callback.RESPONDER);
             takeTime(Responder.ECHO.name());
             return request.value();
@@ -442,6 +449,7 @@ final class Application
             final Operation operation = begin(type, key, length);
             final String before = peek(key);
             operation.onReplacing(before == null ? null : history.find(before));
+            stream.onWrite(operation);
             track(operation, action.apply(operation.payload()));
             if (type == Operation.Type.PUT)
             {
@@ -460,11 +468,12 @@ final class Application
     {
         submit(() -> memberOf(target).ifPresent(member ->
         {
-            final OneWayMessage message = new OneWayMessage(history.oneWayMessages.size(), node, target.node, nowNs());
+            final OneWayMessage message = new OneWayMessage(
+                history.oneWayMessages.size(), OneWayMessage.topicFor(length), node, target.node, nowNs());
             history.oneWayMessages.add(message);
             try
             {
-                hearsay.topic(OneWayMessage.TOPIC).send(member, message.id() + " ".repeat(length));
+                hearsay.topic(message.topic()).send(member, message.id() + " ".repeat(length));
             }
             catch (final BackPressureException ex)
             {
@@ -653,6 +662,7 @@ final class Application
 
     private void track(final Operation operation, final CompletableFuture<?> future)
     {
+        operation.onReturned(history);
         future.whenComplete((result, error) ->
         {
             recordOutcome(operation, result, error);
@@ -714,6 +724,7 @@ final class Application
 
     private void sample()
     {
+        stream.poll();
         node.addNodeId(GossipEngine.of(hearsay).nodeId());
         if (nowNs() < blockedUntilNs)
         {

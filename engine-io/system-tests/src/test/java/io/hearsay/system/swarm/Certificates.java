@@ -49,7 +49,7 @@ final class Certificates
     {
         slotWithoutRules = slot;
         TestCa.write(directory.resolve("rules"), """
-            ** publish events bulk commands feed
+            ** publish events bulk commands documents feed
             ** serve *
             ** invalidate cache
             ** write-tables

@@ -140,6 +140,21 @@ final class OperationsScripts
         }
     }
 
+    /** A's table writes, long one-way messages and requests fill its link, while all nodes send short messages. */
+    static void loadsFillUplink(final Cluster cluster)
+    {
+        Traffic.small(cluster.start(3), INTERVAL);
+        Traffic.oneWay(cluster, INTERVAL);
+        cluster.network().limitBandwidth(0, new LinkRate(2_000_000, 50_000), ofSeconds(14));
+        final Application a = cluster.node(0);
+        IntStream.range(0, 300).forEach(i -> a.put("bulk-" + i, 1_000));
+        a.publish(1, 100);
+        cluster.run(ofSeconds(5));
+        IntStream.range(0, 60).forEach(i -> a.send(cluster.node(1), 20_000));
+        IntStream.of(10_000, 100).forEach(length -> a.request(cluster.node(1), Responder.ECHO, length));
+        cluster.run(ofSeconds(9));
+    }
+
     /** No member is faulty, but the bulk topic fills A's link. */
     static void bulkFillsUplink(final Cluster cluster)
     {

@@ -95,6 +95,7 @@ enum Scenario
     MEMBER_CATCHES_UP(OperationsScripts::memberCatchesUp),
     REQUESTS_TO_KILLED_MEMBER(OperationsScripts::requestsToKilledMember),
     BULK_FILLS_UPLINK(OperationsScripts::bulkFillsUplink),
+    LOADS_FILL_UPLINK(OperationsScripts::loadsFillUplink),
     DISK_IS_FULL(OperationsScripts::diskIsFull),
     DISK_HANGS(OperationsScripts::diskHangs),
     TABLE_OF_MEMBER_IS_FULL(OperationsScripts::tableOfMemberIsFull),

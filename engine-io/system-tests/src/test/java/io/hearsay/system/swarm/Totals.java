@@ -49,6 +49,7 @@ final class Totals
         for (final NodeHistory node : history.nodes)
         {
             totals.add("cache clears", node.cacheClears.size());
+            totals.add("stream records checked", node.stream.size());
             totals.add("warnings", node.errors.size());
             totals.add("one-way messages: loss reports", node.oneWayLossReports.size());
         }
