@@ -78,6 +78,10 @@ public final class AckWindows
         packetCounts[slot] = 1;
         missingAcksByPacket.put(packetNumber, recipientCount / 2 + 1);
         timer.arm(deadlineNs);
+        if (isHeldUp())
+        {
+            timer.wake();
+        }
     }
 
     /** Opens the window of a push whose recipients were each sent one of the packets with consecutive numbers. */
@@ -116,7 +120,7 @@ public final class AckWindows
             final int slot = (int)tail & mask;
             if (missingAcksByPacket.containsKey(packetNumbers[slot]))
             {
-                if (deadlinesNs[slot] > nowNs)
+                if (deadlinesNs[slot] > nowNs && !isHeldUp())
                 {
                     timer.arm(deadlinesNs[slot]);
                     break;
@@ -132,5 +136,14 @@ public final class AckWindows
             }
         }
         return expired;
+    }
+
+    /**
+     * Returns true if the oldest window keeps further pushes from being sent, although most later windows have closed.
+     * Its packet is then lost, and its timeout may stem from a delay that has ended.
+     */
+    private boolean isHeldUp()
+    {
+        return !hasCapacity() && missingAcksByPacket.size() <= mask / 2;
     }
 }

@@ -69,6 +69,22 @@ class AckWindowsTest
     }
 
     @Test
+    void shouldNotLetOneLostPacketHoldUpAllPushesUntilALongTimeout()
+    {
+        windows.open(0, 7, 1, Long.MAX_VALUE);
+        for (int number = 1; number < 4; number++)
+        {
+            assertEquals(0, windows.onCycle(0));
+            windows.open(number, 8, 1, 100);
+            windows.onAck(number);
+        }
+
+        assertEquals(1, windows.onCycle(0));
+        assertEquals(List.of(7), expired);
+        assertTrue(windows.hasCapacity());
+    }
+
+    @Test
     void shouldFreeSlotsInOpeningOrder()
     {
         for (int number = 0; number < 4; number++)
