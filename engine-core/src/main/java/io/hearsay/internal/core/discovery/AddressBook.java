@@ -210,7 +210,6 @@ public final class AddressBook
             {
                 areAllApplied = false;
                 rejectedCount++;
-                transport.release(address);
                 continue;
             }
             if (index < configuredCount)
@@ -233,9 +232,9 @@ public final class AddressBook
     private void remember(final String raw)
     {
         final int address = transport.resolve(raw);
-        if (address != PacketTransport.NULL_ADDRESS && !peers.discovery().remember(address))
+        if (address != PacketTransport.NULL_ADDRESS)
         {
-            transport.release(address);
+            peers.discovery().remember(address);
         }
     }
 

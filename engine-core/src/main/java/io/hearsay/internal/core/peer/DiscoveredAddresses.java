@@ -54,12 +54,13 @@ public final class DiscoveredAddresses
      *
      * @param address the transport's integer handle for the address. The handle must be long-lived, because a temporary
      *     handle is not valid after the current duty cycle.
-     * @return false if the peer table is full.
+     * @return false if the peer table is full. The handle is then released, unless a peer has moved to it.
      */
     public boolean discover(final int address)
     {
         if (address >= maxPeers)
         {
+            registry.releaseIfUnused(address);
             return false;
         }
 
@@ -99,14 +100,14 @@ public final class DiscoveredAddresses
     /**
      * Adds the address of a member that failed long ago. The address is probed, but it does not count toward the
      * cluster size, and it does not keep this node from concluding that it is the only member.
-     *
-     * @return false if the peer table is full.
+     * If the peer table is full, the address is ignored as in {@link #discover}.
      */
-    public boolean remember(final int address)
+    public void remember(final int address)
     {
         if (address >= maxPeers)
         {
-            return false;
+            registry.releaseIfUnused(address);
+            return;
         }
         if (!listed.get(address))
         {
@@ -119,7 +120,6 @@ public final class DiscoveredAddresses
                 probes.add(address, true);
             }
         }
-        return true;
     }
 
     /**

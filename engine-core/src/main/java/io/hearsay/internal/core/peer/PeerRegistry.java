@@ -88,7 +88,13 @@ final class PeerRegistry
 
     void unpin(final int address)
     {
-        if (pinCounts.decrementAndGet(address) == 0 && !contains(address))
+        pinCounts.decrementAndGet(address);
+        releaseIfUnused(address);
+    }
+
+    void releaseIfUnused(final int address)
+    {
+        if (pinCounts.get(address) == 0 && !contains(address))
         {
             transport.release(address);
         }

@@ -135,6 +135,7 @@ class SwarmTest
         "3200801, a node started a stream at the position of a member that had been paused",
         "3400079, a new node cleared its caches for a member that had been replaced",
         "3500039, one ACK window with a long timeout held up all pushes",
+        "3700037, a full peer table released the address to which a peer had moved",
         "3200841, requestAny preferred a server that was not ready to an avoided server",
         "500474, a restart repeated messages for the faster of two listeners",
         "500607, a loss failed the receipts of later evicted messages",
