@@ -9,22 +9,20 @@ import java.util.Arrays;
  * <ul>
  * <li>{@code table} is a hash table with linear probing, keyed by address. A slot holds {@code handle + 1}, or 0 if it
  * is empty.</li>
- * <li>{@code addresses} holds the address of each handle. Released handles form a LIFO free list, in which each element
- * holds {@code -2 - nextFreeHandle}.</li>
+ * <li>{@code addresses} holds the address of each handle, or {@link #FREE}.</li>
  * </ul>
  */
 final class AddressHandles
 {
-    /** The sentinel value that ends the linked list of unused address handles. */
-    static final int NONE = -1;
-
+    private static final int FREE = -1;
     private static final int MIN_LENGTH = 16;
 
     private int[] table = new int[MIN_LENGTH];
     private int[] addresses = new int[MIN_LENGTH];
     private long[] retained = new long[1];
     private int limit;
-    private int firstFree = NONE;
+    /** No handle below this one is free. */
+    private int firstFree;
     private int count;
 
     /** Returns the number of addresses that have a handle. */
@@ -84,18 +82,20 @@ final class AddressHandles
     {
         remove(slotOf(addresses[handle]));
         retained[handle >>> 6] &= ~(1L << handle);
-        addresses[handle] = -2 - firstFree;
-        firstFree = handle;
+        addresses[handle] = FREE;
+        firstFree = Math.min(firstFree, handle);
         count--;
     }
 
     private int allocateHandle()
     {
-        if (firstFree != NONE)
+        while (firstFree < limit && addresses[firstFree] != FREE)
         {
-            final int handle = firstFree;
-            firstFree = -2 - addresses[handle];
-            return handle;
+            firstFree++;
+        }
+        if (firstFree < limit)
+        {
+            return firstFree;
         }
 
         if (limit == addresses.length)

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeSet;
 
 import io.hearsay.internal.core.testing.Seeded;
 import org.junit.jupiter.api.Test;
@@ -14,13 +14,13 @@ import org.junit.jupiter.api.Test;
 class AddressHandlesTest
 {
     @Test
-    void shouldMatchReferenceMapAndReuseLastReleasedHandle()
+    void shouldMatchReferenceMapAndReuseLowestFreeHandle()
     {
         Seeded.run(20, (random) ->
         {
             final AddressHandles handles = new AddressHandles();
             final Map<Integer, Integer> model = new HashMap<>();
-            final ArrayDeque<Integer> free = new ArrayDeque<>();
+            final TreeSet<Integer> free = new TreeSet<>();
             final boolean[] retained = new boolean[1_000];
             int limit = 0;
             for (int i = 0; i < 20_000; i++)
@@ -31,13 +31,13 @@ class AddressHandlesTest
                 {
                     handles.free(known);
                     model.remove(address);
-                    free.push(known);
+                    free.add(known);
                     retained[known] = false;
                     assertFalse(handles.isValid(known));
                 }
                 else
                 {
-                    final int expected = known != null ? known : free.isEmpty() ? limit++ : free.pop();
+                    final int expected = known != null ? known : free.isEmpty() ? limit++ : free.pollFirst();
                     model.put(address, expected);
                     assertEquals(expected, handles.handleOf(address));
                     if (random.nextBoolean())

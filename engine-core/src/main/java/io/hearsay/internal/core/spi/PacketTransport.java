@@ -7,7 +7,8 @@ import org.agrona.DirectBuffer;
  * never causes them to throw.
  * <p>
  * Addresses are represented by handles: small non-negative integers that the transport assigns, and reuses after
- * {@link #release(int)}. A datagram from an unknown address gets a temporary handle, so unknown senders consume no
+ * {@link #release(int)}. It assigns the lowest free handle, because the peer table admits only those below
+ * <code>maxPeers</code>. A datagram from an unknown address gets a temporary handle, so unknown senders consume no
  * memory. That handle expires when the {@link PacketHandler} returns, unless the handler calls {@link #retain(int)}.
  */
 public interface PacketTransport extends AutoCloseable

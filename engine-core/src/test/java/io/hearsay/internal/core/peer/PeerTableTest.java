@@ -503,7 +503,7 @@ class PeerTableTest
     @Test
     void shouldRejectAddressesBeyondMaxPeers()
     {
-        assertFalse(table.discovery().discover(1_000));
+        assertFalse(table.discovery().discover(transport.resolve("x:1000")));
         assertNull(table.onPacket(1_000, 5, 100, nowNs));
         assertEquals(1, counters.get(CounterDescriptor.REJECTED_OVER_LIMIT));
         assertTrue(table.discovery().discover(999));

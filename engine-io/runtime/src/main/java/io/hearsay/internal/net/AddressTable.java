@@ -5,6 +5,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.BitSet;
 
 import io.hearsay.internal.core.hash.SecretHash;
 import org.agrona.collections.Long2LongHashMap;
@@ -29,8 +30,7 @@ final class AddressTable
     private InetSocketAddress lastFound;
     private int lastHandle;
     private InetSocketAddress[] addresses = new InetSocketAddress[INITIAL_CAPACITY];
-    private int[] freeHandles = new int[INITIAL_CAPACITY];
-    private int freeCount;
+    private final BitSet usedHandles = new BitSet(INITIAL_CAPACITY);
     private int end;
     private int provisional = NULL_ADDRESS;
 
@@ -199,20 +199,13 @@ final class AddressTable
 
     private int take(final InetSocketAddress address)
     {
-        final int handle;
-        if (freeCount > 0)
+        final int handle = usedHandles.nextClearBit(0);
+        if (handle == addresses.length)
         {
-            handle = freeHandles[--freeCount];
+            addresses = Arrays.copyOf(addresses, handle * 2);
         }
-        else
-        {
-            if (end == addresses.length)
-            {
-                addresses = Arrays.copyOf(addresses, end * 2);
-                freeHandles = Arrays.copyOf(freeHandles, end * 2);
-            }
-            handle = end++;
-        }
+        usedHandles.set(handle);
+        end = Math.max(end, handle + 1);
 
         addresses[handle] = address;
         return handle;
@@ -221,6 +214,6 @@ final class AddressTable
     private void free(final int handle)
     {
         addresses[handle] = null;
-        freeHandles[freeCount++] = handle;
+        usedHandles.clear(handle);
     }
 }

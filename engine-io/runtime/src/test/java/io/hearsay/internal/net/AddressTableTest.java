@@ -51,6 +51,22 @@ class AddressTableTest
     }
 
     @Test
+    void shouldAssignLowestFreeHandle()
+    {
+        for (int i = 0; i < 5; i++)
+        {
+            table.retain(address(i));
+        }
+        table.release(1);
+        table.release(4);
+
+        assertEquals(1, table.beginProvisional(address(7)));
+        table.endProvisional();
+        assertEquals(1, table.retain(address(8)));
+        assertEquals(4, table.retain(address(9)));
+    }
+
+    @Test
     void shouldNotGrowForProvisionalHandles()
     {
         final int capacity = table.capacity();

@@ -49,6 +49,9 @@ public enum Excuse
     // A subscriber started after its start position.
     START_POSITION_NOT_ON_DISK,
 
+    // A subscriber received a message that was confirmed before it started.
+    START_WITH_PUBLISHER,
+
     // An unreliable durable consumer got a gap.
     CONSUMER_SHARES_GAP,
     CONSUMER_BEHIND_DISK_FAULT,
