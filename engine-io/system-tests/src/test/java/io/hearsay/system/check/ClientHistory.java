@@ -31,7 +31,7 @@ public final class ClientHistory
         /** A polling client has a connection, or a typed client is <code>RUNNING</code>. */
         AVAILABLE,
         UNAVAILABLE,
-        /** A message is in the publication ring. */
+        /** A message is in the publication ring, or in the queue of a typed client. */
         COMMITTED,
         CONFIRMED,
         UNCONFIRMED,
