@@ -105,6 +105,8 @@ public interface Table<V>
      * Withdraws this node's {@linkplain #putEphemeral ephemeral value} for a key, as closing the node would. If the key
      * has another owner, that owner's value remains or returns after a moment. The call has no effect if this node has
      * no such value. A node has one value per key, however often it has put one.
+     * <p>
+     * If an attached node has lost its engine, the future can fail, but the node no longer restores the value.
      *
      * @param key the key.
      * @return a future that completes when every live member has applied the withdrawal.

@@ -184,8 +184,19 @@ public final class ClientTable implements SharedTable
     public long withdraw(final DirectBuffer key, final int keyOffset, final int keyLength)
     {
         final int flags = EntryFlyweight.REMOVED | EntryFlyweight.WITHDRAWN;
+        disown(key, keyOffset, keyLength);
         return keyLength > MAX_KEY_LENGTH ?
             GossipClient.TOO_LONG : offer(EntryFlyweight.put(entry, 0, flags, name, key, keyOffset, keyLength));
+    }
+
+    /** Keeps the client from restoring its ephemeral value for a key when it reattaches. Needs no engine. */
+    public void disown(final DirectBuffer key, final int keyOffset, final int keyLength)
+    {
+        if (keyLength <= MAX_KEY_LENGTH)
+        {
+            EntryFlyweight.put(entry, 0, 0, name, key, keyOffset, keyLength);
+            attachment.tables.disown(entry);
+        }
     }
 
     /**

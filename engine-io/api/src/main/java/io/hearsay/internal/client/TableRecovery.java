@@ -101,6 +101,12 @@ final class TableRecovery
         }
     }
 
+    /** Ensures that a key is not restored, even if no engine is there to accept its withdrawal. */
+    synchronized void disown(final DirectBuffer key)
+    {
+        owned.remove(key);
+    }
+
     /** Must be called after <code>next.continueFrom(lost)</code>, and before any thread can use the new connection. */
     synchronized void onReplacing(final ClientConnection lost, final ClientConnection next)
     {

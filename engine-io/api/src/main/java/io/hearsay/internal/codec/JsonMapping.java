@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.databind.util.LRUMap;
@@ -28,6 +29,9 @@ public interface JsonMapping<T>
     byte[] encode(T value) throws IOException;
 
     T decode(byte[] bytes) throws IOException;
+
+    /** Returns false if Jackson finds neither a property nor a serializer for a value that it encodes as {}. */
+    boolean hasProperties(T value) throws IOException;
 
     /** Creates a mapper of the newest available version of Jackson. The type is needed only for the error message. */
     static Object newMapper(final Type type)
@@ -131,6 +135,20 @@ public interface JsonMapping<T>
         }
 
         @Override
+        public boolean hasProperties(final T value)
+        {
+            try
+            {
+                writer.with(tools.jackson.databind.SerializationFeature.FAIL_ON_EMPTY_BEANS).writeValueAsBytes(value);
+                return true;
+            }
+            catch (final tools.jackson.databind.exc.InvalidDefinitionException ignore)
+            {
+                return false;
+            }
+        }
+
+        @Override
         public T decode(final byte[] bytes)
         {
             return reader.readValue(bytes);
@@ -191,6 +209,20 @@ public interface JsonMapping<T>
             }
             return writer.forType(javaType.isContainerType() ? javaType :
                 writer.getTypeFactory().constructSpecializedType(javaType, value.getClass())).writeValueAsBytes(value);
+        }
+
+        @Override
+        public boolean hasProperties(final T value) throws IOException
+        {
+            try
+            {
+                writer.with(SerializationFeature.FAIL_ON_EMPTY_BEANS).writeValueAsBytes(value);
+                return true;
+            }
+            catch (final InvalidDefinitionException ignore)
+            {
+                return false;
+            }
         }
 
         @Override

@@ -103,7 +103,7 @@ final class KotlinClasses
         }
     }
 
-    private static boolean isMapped(final Field field)
+    static boolean isMapped(final Field field)
     {
         return !Modifier.isStatic(field.getModifiers()) && !Modifier.isTransient(field.getModifiers()) &&
             !field.isSynthetic() && !hasAnnotation(field, "com.fasterxml.jackson.annotation.JsonIgnore");

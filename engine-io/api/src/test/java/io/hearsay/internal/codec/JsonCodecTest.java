@@ -12,6 +12,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -64,6 +65,21 @@ class JsonCodecTest
     static final class Bean
     {
         public int count = 7;
+    }
+
+    static final class HiddenBean
+    {
+        private final int count = 5;
+
+        int count()
+        {
+            return count;
+        }
+    }
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Sparse(String name)
+    {
     }
 
     record Chain(Instant time, BigDecimal amount, UUID id, TimeUnit unit, ItemV2 item, Chain next)
@@ -122,6 +138,17 @@ class JsonCodecTest
                 tools.jackson.databind.DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
                 tools.jackson.databind.DeserializationFeature.FAIL_ON_MISSING_CREATOR_PROPERTIES,
                 tools.jackson.databind.DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES).build());
+    }
+
+    @ParameterizedTest
+    @MethodSource("mappers")
+    void shouldRejectValueWhoseFieldsAreAllHidden(final Object mapper) throws Exception
+    {
+        final Codec<HiddenBean> codec = Codec.json(HiddenBean.class, mapper);
+
+        final String message = assertThrows(Exception.class, () -> codec.encode(new HiddenBean())).getMessage();
+        assertTrue(message.contains("HiddenBean") && message.contains("getters"), message);
+        assertEquals(new Sparse(null), convert(mapper, new Sparse(null), Sparse.class));
     }
 
     @Test

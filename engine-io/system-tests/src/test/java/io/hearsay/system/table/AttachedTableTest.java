@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
 import io.hearsay.Hearsay;
+import io.hearsay.SubscriptionOptions;
 import io.hearsay.Table;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipClient;
@@ -117,6 +119,53 @@ class AttachedTableTest extends PollingFixture
     private void assertChanges(final String... expected)
     {
         assertEquals(List.of(expected), events.stream().sorted().toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldShowEarlierWritesToListenersAfterEngineRestart(final boolean isDirect)
+    {
+        final Hearsay service = service("service");
+        final Table<String> table = service.table(TABLE);
+        final List<String> read = new ArrayList<>();
+        final SubscriptionOptions options = SubscriptionOptions.defaults();
+        service.topic("loaded").subscribe(
+            message -> read.add(message.value() + "=" + table.get(message.value())),
+            isDirect ? options.executor(Hearsay.directExecutor()) : options);
+
+        kill(engine);
+        startEngine();
+        await(() -> engine.members().size() > 1, "the new engine's join");
+        for (int i = 0; i < 20; i++)
+        {
+            remote.put("key" + i, "new");
+            peer.topic("loaded").publish("key" + i);
+            simulation.run(ofMillis(50));
+        }
+        await(() -> read.contains("key19=new"), "the last message");
+
+        assertTrue(read.size() > 10, read::toString);
+        assertEquals(List.of(), read.stream().filter(text -> !text.endsWith("=new")).toList());
+    }
+
+    @Test
+    void shouldNotRestoreValueThatWasWithdrawnWithoutEngine()
+    {
+        final Hearsay service = service("service");
+        final Table<String> table = service.table(TABLE);
+        get(table.putEphemeral("alice", "online"));
+        get(table.putEphemeral("bob", "online"));
+
+        kill(engine);
+        simulation.run(ofSeconds(1));
+        assertTrue(table.withdraw("alice").isCompletedExceptionally());
+        startEngine();
+        recover(service);
+        simulation.run(ofSeconds(10));
+
+        assertEquals(Map.of("fixed", "1", "bob", "online"), remote.entries(""));
+        close(service);
+        assertTrue(table.withdraw("bob").isCompletedExceptionally());
     }
 
     @ParameterizedTest

@@ -123,6 +123,11 @@ public final class NodeTable<V> implements Table<V>
     @Override
     public CompletableFuture<Receipt> withdraw(final String key)
     {
+        if (!client.isConnected()) // The write is not even attempted while the node has no engine.
+        {
+            final byte[] keyBytes = keyBytes(key);
+            client.reservedTable(name).disown(new UnsafeBuffer(keyBytes), 0, keyBytes.length);
+        }
         return write(key, EMPTY, (table, keyBytes, ignored) -> table.withdraw(keyBytes, 0, keyBytes.capacity()));
     }
 

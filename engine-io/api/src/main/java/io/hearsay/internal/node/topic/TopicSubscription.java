@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 import io.hearsay.GapCause;
@@ -77,9 +78,21 @@ public final class TopicSubscription
     private long processedWhenBlocking;
     private volatile long processedWhenStalled = NONE;
 
-    /** The components that all subscriptions of a node share. */
+    private final Runnable tablesWait = this::awaitTables;
+    private volatile boolean isAwaitingTables;
+
+    /**
+     * The components that all subscriptions of a node share.
+     *
+     * @param readsOldTables returns true from an engine restart until the node reads the new tables. Thread-safe.
+     */
     public record Context(
-        Mailboxes mailboxes, TopicRates rates, GapListeners gaps, OneWayCalls oneWayCalls, ErrorHandler errors)
+        Mailboxes mailboxes,
+        TopicRates rates,
+        GapListeners gaps,
+        OneWayCalls oneWayCalls,
+        ErrorHandler errors,
+        BooleanSupplier readsOldTables)
     {
     }
 
@@ -260,6 +273,11 @@ public final class TopicSubscription
         {
             return false;
         }
+        if (context.readsOldTables.getAsBoolean() && !header.isPointToPoint() && !isAwaitingTables)
+        {
+            isAwaitingTables = true;
+            mailbox.submit(0, tablesWait);
+        }
 
         if (header.isPointToPoint())
         {
@@ -289,6 +307,17 @@ public final class TopicSubscription
             throttle.update(mayLimit(), context.mailboxes.clockNs()); // Fast publishers cannot wait for the timer.
         }
         return isNew;
+    }
+
+    /** Holds the later calls back, because the previous engine's tables lack the writes that precede a broadcast. */
+    private void awaitTables()
+    {
+        isAwaitingTables = context.readsOldTables.getAsBoolean();
+        if (isAwaitingTables)
+        {
+            mailbox.submitFirst(0, tablesWait);
+            mailbox.sleep(0);
+        }
     }
 
     /** Makes space in the mailbox if necessary, and returns false if a message is not to be queued. */
@@ -445,7 +474,7 @@ public final class TopicSubscription
 
     private void skip()
     {
-        final List<Runnable> skipped = mailbox.removeIf(call -> call != replay);
+        final List<Runnable> skipped = mailbox.removeIf(call -> call != replay && call != tablesWait);
         skipped.forEach(Mailbox::discard);
         final List<MessageGap> earlier =
             skipped.stream().filter(GapCall.class::isInstance).map(call -> ((GapCall)call).gap).toList();
