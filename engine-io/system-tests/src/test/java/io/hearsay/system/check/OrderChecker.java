@@ -28,8 +28,8 @@ record OrderChecker(History history, Consumer<Violation> report)
             }
             else if (newestBroadcast != null && operation.hasReturnedBefore(newestBroadcast))
             {
-                report.accept(
-                    new Violation(Rule.OVERTAKEN_WRITE, node, operation, "entered the stream after " + newestBroadcast));
+                report.accept(new Violation(
+                    Rule.OVERTAKEN_WRITE, node, operation, "entered the stream after " + newestBroadcast));
             }
         }
     }

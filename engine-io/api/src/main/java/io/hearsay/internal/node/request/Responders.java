@@ -491,6 +491,7 @@ public final class Responders implements MessageHandler
     /** Never blocks. If the requester's queue is full, it gets a timeout instead. */
     private void sendFailure(final MessageHeader request, final String reason, final FairQueue.Outgoing failure)
     {
-        operations.offerTo(request.nodeId(), request.topic(), reason.length(), operations.noDeadlineNs(), true, failure);
+        operations.offerTo(
+            request.nodeId(), request.topic(), reason.length(), operations.noDeadlineNs(), true, failure);
     }
 }

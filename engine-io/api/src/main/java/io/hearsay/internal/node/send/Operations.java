@@ -381,8 +381,9 @@ public final class Operations implements Component
         client.requirePublish(name.number(), payload);
         rates.refresh();
         final int length = payload.capacity();
+        final LongSupplier attempt = () -> offerTo(nodeId, name.number(), length, noDeadlineNs(), false, message);
         final long result = length > client.maxMessageLength() ? GossipClient.TOO_LONG : offer(
-            () -> paced(name, nodeId, length, () -> offerTo(nodeId, name.number(), length, noDeadlineNs(), false, message)),
+            () -> paced(name, nodeId, length, attempt),
             Long.MAX_VALUE);
         if (DirectCall.isActive())
         {
