@@ -209,6 +209,13 @@ final class PollingAllocationProcess
             table.poll(handler, 10);
             return result;
         });
+        measureOffer("SharedTable.withdraw/3,SharedTable.forEach/4,SharedTable.watchPrefix/3", () ->
+        {
+            table.putEphemeral(bytes, 0, 6, bytes, 0, 8);
+            assertEquals(1, table.forEach(bytes, 0, 6, handler));
+            table.watchPrefix(bytes, 0, 6);
+            return table.withdraw(bytes, 0, 6);
+        });
         table.poll(handler, 10);
         measureWait("SharedTable.awaitChange/1", () -> table.awaitChange(WAIT_NS));
         measureWait("SharedTable.awaitInitialSync/1", () -> table.awaitInitialSync(WAIT_NS));
