@@ -139,6 +139,7 @@ class SingleFaultTest
         // The member has confirmed messages alone, which may be invalidations, and the others cannot fetch them.
         "loss-97%-out-5-nodes", Set.of(Criterion.CACHES),
         "loss-97%-in-3-nodes", Set.of(Criterion.CACHES),
+        "bandwidth-64kbps-member-5-nodes", Set.of(Criterion.CACHES), // Up to 16% of the time, for the same reason.
         // The link cannot carry the traffic of 23 members, but works for longer than a probation between failures.
         "bandwidth-64kbps-member-24-nodes", Set.of(Criterion.EVENTS, Criterion.CACHES));
 

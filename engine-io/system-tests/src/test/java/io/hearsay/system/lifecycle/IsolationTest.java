@@ -261,8 +261,13 @@ class IsolationTest extends SimulatedFixture
         final Hearsay attached = hostsByNode.get(a).call(
             () -> Hearsay.builder().attach(GossipEngine.of(a).directory()).errorHandler(errors::add).build().start());
         nodes.add(attached);
-        attached.topic("orders").subscribe(message -> block());
-        a.topic("orders").publish("order");
+        attached.endpoint("orders").serveSync(request ->
+        {
+            block();
+            return "";
+        });
+        simulation.run(ofSeconds(1));
+        a.endpoint("orders").requestAny("order", LONG);
         simulation.run(ofSeconds(5));
 
         assertEquals(Hearsay.State.DEGRADED, attached.state());
