@@ -3,6 +3,7 @@ package io.hearsay.system.check;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 import io.hearsay.internal.core.spi.Warning;
 
@@ -373,6 +375,17 @@ public final class History
             source.lineage().skip(1).anyMatch(earlier -> earlier.readyNs() != NEVER))
             .mapToLong(NodeHistory::killedNs).anyMatch(crashNs -> crashNs < node.readyNs() &&
             nodes.stream().noneMatch(other -> other.readyNs() <= crashNs && crashNs < other.stopNs()));
+    }
+
+    /** Returns true if all members that had the tables have left, the last while it could not reach a syncing node. */
+    boolean haveSourcesLeft(final NodeHistory node)
+    {
+        final List<NodeHistory> sources = nodes.stream()
+            .filter(source -> source.readyNs() < node.readyNs() && source.endNs() > node.startNs()).toList();
+        final Predicate<NodeHistory> hasLeftUnseen = source -> source.endNs() < node.readyNs() &&
+            faults.hasOutage(node, source, new Interval(source.stopNs(), source.endNs()), 0);
+        return sources.stream().allMatch(source -> source.endNs() < node.readyNs()) &&
+            sources.stream().max(Comparator.comparingLong(NodeHistory::endNs)).filter(hasLeftUnseen).isPresent();
     }
 
     /** Returns true if fewer than <code>minMembers</code> members were available to a node throughout a period. */
