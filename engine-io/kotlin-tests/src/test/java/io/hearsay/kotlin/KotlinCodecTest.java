@@ -62,6 +62,8 @@ class KotlinCodecTest
         assertEquals("{\"isEnabled\":true,\"percent\":5}", new String(codec.encode(SETTINGS), UTF_8));
         assertRoundTrip(codec, SETTINGS);
         assertRoundTrip(Codec.json(Flag.class, mapper), new Flag("dark", true));
+        assertEquals("{\"xCoord\":5}", new String(Codec.json(Point.class, mapper).encode(new Point(5)), UTF_8));
+        assertRoundTrip(Codec.json(Point.class, mapper), new Point(5));
         assertEquals(new Settings(false, 5), codec.decode("{\"percent\":5,\"removed\":1}".getBytes(UTF_8)));
     }
 

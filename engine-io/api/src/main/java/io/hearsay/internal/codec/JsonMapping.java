@@ -2,10 +2,12 @@ package io.hearsay.internal.codec;
 
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.util.Arrays;
 import java.util.Objects;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
@@ -189,7 +191,12 @@ public interface JsonMapping<T>
         public static Object newMapper()
         {
             final LookupCache<Object, JavaType> types = new LRUMap<>(0, TYPE_CACHE_SIZE);
-            return new ObjectMapper()
+            final ObjectMapper mapper = new ObjectMapper();
+            // Since Jackson 2.20, this feature keeps the name of a field such as xCoord, as Jackson 3 does.
+            Arrays.stream(MapperFeature.values()).filter(each -> each.name().equals("FIX_FIELD_NAME_UPPER_CASE_PREFIX"))
+                .forEach(feature -> mapper.setConfig(mapper.getSerializationConfig().with(feature))
+                    .setConfig(mapper.getDeserializationConfig().with(feature)));
+            return mapper
                 .setTypeFactory(TypeFactory.defaultInstance().withCache(types))
                 .setAnnotationIntrospector(new JacksonAnnotationIntrospector())
                 .findAndRegisterModules()
