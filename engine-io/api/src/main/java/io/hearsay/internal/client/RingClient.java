@@ -50,6 +50,18 @@ public final class RingClient extends ClientView
         return attachment().current().publications.get(ring).publishedPosition();
     }
 
+    /** Returns a number that increases whenever the client reattaches to a restarted engine. */
+    public int engineGeneration()
+    {
+        return attachment().current().engineGeneration();
+    }
+
+    /** Returns the position up to which a publication ring had been confirmed when the client last reattached. */
+    public long confirmedBeforeReattaching(final int ring)
+    {
+        return attachment().current().publications.get(ring).confirmedBefore();
+    }
+
     /** Returns true if the engine has no space for further point-to-point messages to a node. */
     public boolean isCongested(final long nodeId)
     {

@@ -216,7 +216,7 @@ class WritesBeforeBroadcastsTest extends PollingFixture
     }
 
     @Test
-    void shouldPublishAfterAReattachmentThatHasFailedTheEarlierWrites()
+    void shouldFailAQueuedBroadcastWhoseWritesWereLostWithTheEngine()
     {
         final Hearsay writer = writer(true);
         Write.PUT.action.accept(writer.table("prices"));
@@ -227,13 +227,28 @@ class WritesBeforeBroadcastsTest extends PollingFixture
         engine = build("successor", context -> context.directory(directory)).start();
 
         assertFails(NotConfirmedException.class, write);
-        get(receipt);
-        assertTrue(take(events).startsWith("before "));
+        assertFails(NotConfirmedException.class, receipt);
 
         await(() -> writer.state() == Hearsay.State.RUNNING, "the recovery");
+        get(writer.topic("loaded").publish("after "));
+        assertTrue(take(events).startsWith("after "));
         simulation.network().limitUplink(host("successor").address(), new LinkRate(10_000_000, 20_000));
         loadAndPublish(writer);
         assertLoaded();
+    }
+
+    @Test
+    void shouldSendTheQueuedBroadcastsThroughARestartedEngineIfTheirWritesWereConfirmed()
+    {
+        final Hearsay writer = writer(true);
+        get(writer.table("prices").put("new", ""));
+        keys().forEach(key -> writer.topic("bulk").publish(VALUE));
+        final CompletableFuture<Receipt> receipt = writer.topic("bulk").publish("last");
+
+        kill(engine);
+        engine = build("successor", context -> context.directory(directory)).start();
+
+        get(receipt);
     }
 
     @Test

@@ -103,7 +103,8 @@ public final class Operations implements Component
     {
         private final TopicName name;
         private final DirectBuffer payload;
-        private final BooleanSupplier earlierWrites = tableWrites.barrier();
+        private final long writesPosition = tableWrites.acceptedPosition();
+        private int engineGeneration;
         private Receipts.Pending receipt;
 
         Broadcast(final TopicName name, final DirectBuffer payload)
@@ -115,12 +116,17 @@ public final class Operations implements Component
         @Override
         public boolean isReady()
         {
-            return earlierWrites.getAsBoolean();
+            return tableWrites.isPublished(writesPosition);
         }
 
         @Override
         public long offer()
         {
+            if (tableWrites.mayBeLost(writesPosition, engineGeneration))
+            {
+                return GossipClient.NOT_CONNECTED; // The message may announce those writes, so it fails with them.
+            }
+
             final long result = client.offer(TOPIC_RING, payload, name.number());
             if (result > 0 && receipt != null)
             {
@@ -336,6 +342,7 @@ public final class Operations implements Component
     {
         final int length = message.payload.capacity();
         client.requirePublish(message.name.number(), message.payload);
+        message.engineGeneration = client.engineGeneration();
         return length > client.maxMessageLength() ? GossipClient.TOO_LONG : paced(
             message.name, TopicRates.ALL_NODES, length,
             () -> topics.offer(message.name, FairQueue.DEFAULT_LANE, length, deadlineNs, false, message));

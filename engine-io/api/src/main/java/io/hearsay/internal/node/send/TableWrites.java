@@ -1,7 +1,6 @@
 package io.hearsay.internal.node.send;
 
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 
 import io.hearsay.internal.client.RingClient;
 
@@ -12,12 +11,11 @@ import static io.hearsay.internal.shm.ClientFileDescriptor.MAIN_RING;
  * to its stream before it frees the write's space, so a broadcast that enters any ring afterward follows that write.
  * <p>
  * The positions of a new connection are above those of a lost connection, whose writes therefore count as published. An
- * engine that still has those writes publishes them before it reads the new connection. Thread-safe.
+ * engine that still has those writes publishes them before it reads the new connection, but a restarted engine does not
+ * have them. Thread-safe.
  */
 final class TableWrites
 {
-    private static final BooleanSupplier NONE_PENDING = () -> true;
-
     private final RingClient client;
     private final AtomicLong acceptedPosition = new AtomicLong();
 
@@ -41,14 +39,20 @@ final class TableWrites
         return acceptedPosition.get() - client.publishedPosition(MAIN_RING);
     }
 
-    /** Returns a condition that holds once the writes so far are in the stream. Allocates only if any are pending. */
-    BooleanSupplier barrier()
+    /** Returns the position after the writes so far. */
+    long acceptedPosition()
     {
-        final long position = acceptedPosition.get();
-        return isPublished(position) ? NONE_PENDING : () -> isPublished(position);
+        return acceptedPosition.get();
     }
 
-    private boolean isPublished(final long position)
+    /** Returns true if the engine of a generation has ended without confirming the writes up to a position. */
+    boolean mayBeLost(final long position, final int engineGeneration)
+    {
+        return engineGeneration != client.engineGeneration() && position > client.confirmedBeforeReattaching(MAIN_RING);
+    }
+
+    /** Returns true if the writes up to a position have left the ring. */
+    boolean isPublished(final long position)
     {
         if (position <= publishedPosition)
         {
