@@ -123,8 +123,7 @@ final class MemberRows
             return clock.nowMs() - (clock.nowNs() - member.lastSeenNs()) / CycleClock.MS_NS;
         }
 
-        final boolean hasFailedElsewhere =
-            member.state() == State.FAILED && !member.isCurrent() && !member.isOnlyRecovered();
+        final boolean hasFailedElsewhere = member.state() == State.FAILED && !member.isCurrent();
         return hasFailedElsewhere ? clock.nowMs() - member.absenceNs(clock.nowNs()) / CycleClock.MS_NS : 0;
     }
 

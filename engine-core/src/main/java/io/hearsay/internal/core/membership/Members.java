@@ -247,10 +247,13 @@ public final class Members
         return tryMerge(id, version, description, absenceNs, hasLeft, false);
     }
 
-    /** Merges a record that a member broadcast before this process started. Returns false if it is rejected. */
+    /**
+     * Merges a record that a member broadcast before this process started. Returns false if it is rejected. The member
+     * counts as absent for long, because it may have left since, and must not appear to have failed recently.
+     */
     boolean onRecoveredRecord(final long id, final long version, final byte[] description, final long publishedNs)
     {
-        return tryMerge(id, version, description, clock.nowNs() - publishedNs, false, true);
+        return tryMerge(id, version, description, Math.max(LISTED_NS, clock.nowNs() - publishedNs), false, true);
     }
 
     private boolean tryMerge(
