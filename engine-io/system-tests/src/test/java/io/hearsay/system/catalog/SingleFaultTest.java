@@ -135,7 +135,10 @@ class SingleFaultTest
         // Nothing has shown that the link is slow before the first burst, in which two of four requests time out.
         "bandwidth-64kbps-member-idle-5-nodes", Set.of(Criterion.REQUESTS),
         // Each caller's first request after each of the four onsets can time out, which is about 2% of all requests.
-        "delay-3000ms-in-for-10s-of-20s-5-nodes", Set.of(Criterion.REQUESTS),
+        // The avoidance doubles each time, so the last one can outlast the recovery time.
+        "delay-3000ms-in-for-10s-of-20s-5-nodes", Set.of(Criterion.REQUESTS, Criterion.RECOVERY),
+        // The faulty member itself sees seven events of one other member.
+        "loss-97%-in-5-nodes-certificates", Set.of(Criterion.EVENTS),
         // The member has confirmed messages alone, which may be invalidations, and the others cannot fetch them.
         "loss-97%-out-5-nodes", Set.of(Criterion.CACHES),
         "loss-97%-in-3-nodes", Set.of(Criterion.CACHES),
