@@ -45,6 +45,7 @@ public enum Excuse
     NO_GAP_SUBSCRIBER_STOPPED,
     NO_GAP_MESSAGE_NEVER_SENT,
     NO_GAP_ALL_HOLDERS_STOPPED,
+    NO_GAP_FORMER_STREAM_EVICTED,
 
     // A subscriber started after its start position.
     START_POSITION_NOT_ON_DISK,

@@ -151,6 +151,16 @@ final class StreamView
             .addFallback(Excuse.NO_GAP_ALL_HOLDERS_STOPPED, () -> isLast &&
                 !(message.isConfirmed() && (publisher.isRunning() || history.hadToServe(publisher, node))) &&
                 history.nodes.stream().noneMatch(other -> other.isRunning() && history.hasStored(other, message)))
+            .addFallback(Excuse.NO_GAP_FORMER_STREAM_EVICTED, () -> isLast && mayBeEvictedDuringOutage(message))
             .accept();
+    }
+
+    /** A returning member learns the end of a former ID's stream only while that is among the last maxOrigins. */
+    private boolean mayBeEvictedDuringOutage(final Operation message)
+    {
+        final Interval pending = new Interval(message.startNs(), message.endNs());
+        return !message.isConfirmed() && history.faults.has(publisher, Fault.Kind.CLOCK_STEP, pending) &&
+            history.faults.hasOutage(subscriber.node(), publisher, pending, 0) &&
+            history.faults.any(Fault.Kind.FULL_ORIGIN_TABLE, new Interval(message.startNs(), history.endNs()));
     }
 }
