@@ -30,7 +30,8 @@ import org.agrona.concurrent.UnsafeBuffer;
  * Runs Aeron with dynamic multi-destination cast (MDC). Each publisher has one publication, to which all other nodes
  * subscribe. The configuration follows Aeron's advice for throughput: exclusive publications, large preallocated terms,
  * and an initial window equal to the socket buffer. The <code>min</code> flow control strategy prevents loss.
- * The media drivers run in invoker mode.
+ * The media drivers run in invoker mode and have no executor thread, which would preempt the spinning threads. The
+ * clients touch their mapped memory in advance.
  * <p>
  * The variant specifies the MTU, as in <code>MTU 8192</code>. Append <code>each</code> to run one media driver per node
  * instead of a shared driver.
@@ -157,6 +158,7 @@ final class AeronProduct implements Product
             .aeronDirectoryName(directory.toString())
             .dirDeleteOnShutdown(true)
             .threadingMode(ThreadingMode.INVOKER)
+            .asyncExecutorEnabled(false)
             .termBufferSparseFile(false)
             .mtuLength(mtu)
             .socketSndbufLength(Loopback.SOCKET_BUFFER_LENGTH)
@@ -240,8 +242,10 @@ final class AeronProduct implements Product
         Driver(final Path attached)
         {
             driver = null;
-            aeron = Aeron.connect(
-                new Aeron.Context().aeronDirectoryName(attached.toString()).useConductorAgentInvoker(true));
+            aeron = Aeron.connect(new Aeron.Context()
+                .aeronDirectoryName(attached.toString())
+                .useConductorAgentInvoker(true)
+                .preTouchMappedMemory(true));
             drivers.add(this);
         }
 
@@ -251,6 +255,7 @@ final class AeronProduct implements Product
             aeron = Aeron.connect(new Aeron.Context()
                 .aeronDirectoryName(driver.aeronDirectoryName())
                 .useConductorAgentInvoker(true)
+                .preTouchMappedMemory(true)
                 .driverAgentInvoker(driver.sharedAgentInvoker())
                 .errorHandler(Throwable::printStackTrace));
             drivers.add(this);

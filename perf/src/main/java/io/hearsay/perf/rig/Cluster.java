@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.hearsay.perf.baselines.LoadSpec;
@@ -54,12 +56,25 @@ final class Cluster implements AutoCloseable
     /** See {@link DutyThreads#rest}. */
     void rest(final boolean shouldRest) throws IOException
     {
-        final String request = shouldRest ? "rest 1" : "rest 0";
-        if (engineHost != null)
-        {
-            engineHost.call(request);
-        }
-        child.call(request);
+        callAll(shouldRest ? "rest 1" : "rest 0");
+    }
+
+    /** Returns the sum of {@link Compilers#compiledMs()} over the processes. */
+    long compiledMs() throws IOException
+    {
+        return LongStream.of(callAll("compiled")).sum();
+    }
+
+    /** Returns the numbers with which the processes respond. */
+    private long[] callAll(final String request) throws IOException
+    {
+        final String first = engineHost == null ? "" : engineHost.call(request);
+        return numbers(first + ' ' + child.call(request));
+    }
+
+    private static long[] numbers(final String text)
+    {
+        return Stream.of(text.split(" ")).filter((word) -> !word.isEmpty()).mapToLong(Long::parseLong).toArray();
     }
 
     void start() throws IOException
@@ -73,13 +88,32 @@ final class Cluster implements AutoCloseable
      */
     void measure(final int rate, final int durationMs, final Row row) throws IOException
     {
+        measure(rate, Arrivals.SIMULTANEOUS, 0, durationMs, row);
+    }
+
+    /** Measures like {@link #measure(int, int, Row)}, and separates the preempted windows. */
+    Slice slice(final int rate, final Arrivals arrivals, final int seed, final int durationMs) throws IOException
+    {
+        final Row totals = new Row();
+        final long startNs = measure(rate, arrivals, seed, durationMs, totals);
+        LockSupport.parkNanos(PreemptionMonitor.WINDOW_NS); // The last window must end.
+        final long[] windows = callAll("preempted " + (startNs - Slice.MARGIN_NS));
+        return Slice.of(totals, TextCodec.decode(long[][].class, child.call("samples")), windows);
+    }
+
+    /** Returns the time at which publishing started. */
+    private long measure(final int rate, final Arrivals arrivals, final int seed, final int durationMs, final Row row)
+        throws IOException
+    {
         measurement = (measurement + 1) % MessageHeader.MEASUREMENTS;
         child.call("prepare " + measurement + ' ' + rate);
         final long startNs = System.nanoTime() + HEAD_START_NS;
-        final String counts = child.call("publish " + startNs + ' ' + TimeUnit.MILLISECONDS.toNanos(durationMs));
+        final String counts = child.call(
+            "publish " + LoadChild.join(startNs, TimeUnit.MILLISECONDS.toNanos(durationMs), arrivals.ordinal(), seed));
         child.call("drain " + drainTimeoutNs + ' ' + counts);
-        final long[] offered = Stream.of(counts.split(" ")).mapToLong(Long::parseLong).toArray();
+        final long[] offered = numbers(counts);
         TextCodec.decode(LoadResult.class, child.call("report " + counts)).addTo(row, spec.nodes(), offered, startNs);
+        return startNs;
     }
 
     @Override

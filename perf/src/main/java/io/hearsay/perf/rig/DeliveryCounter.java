@@ -15,10 +15,13 @@ final class DeliveryCounter
 {
     private static final long MAX_LATENCY_NS = TimeUnit.SECONDS.toNanos(60);
     private static final int DIGITS = 3;
+    private static final int MAX_SAMPLES = 1 << 16;
 
     private final Histogram latencies = newHistogram();
     private final AtomicLong received = new AtomicLong();
     private final long[] seen;
+    private final long[] samples;
+    private int samplesLength;
     private volatile int measurement = -1;
     private long sampleMask;
     private long duplicates;
@@ -26,6 +29,7 @@ final class DeliveryCounter
     DeliveryCounter(final int capacity)
     {
         seen = new long[(capacity - 1 >>> 6) + 1];
+        samples = new long[2 * Math.min(capacity, MAX_SAMPLES)];
     }
 
     static Histogram newHistogram()
@@ -39,6 +43,7 @@ final class DeliveryCounter
         latencies.reset();
         Arrays.fill(seen, 0);
         sampleMask = mask;
+        samplesLength = 0;
         duplicates = 0;
         received.set(0);
         measurement = number;
@@ -64,7 +69,13 @@ final class DeliveryCounter
         seen[index] |= bit;
         if ((sequence & sampleMask) == 0)
         {
-            latencies.recordValue(Math.max(0, Math.min(MAX_LATENCY_NS, System.nanoTime() - dueNs)));
+            final long latencyNs = Math.max(0, Math.min(MAX_LATENCY_NS, System.nanoTime() - dueNs));
+            latencies.recordValue(latencyNs);
+            if (samplesLength < samples.length)
+            {
+                samples[samplesLength++] = dueNs;
+                samples[samplesLength++] = latencyNs;
+            }
         }
         received.lazySet(received.get() + 1);
     }
@@ -83,6 +94,12 @@ final class DeliveryCounter
     Histogram latencies()
     {
         return latencies;
+    }
+
+    /** Returns the scheduled time and the latency of each of the first 65,536 sampled messages. */
+    long[] samples()
+    {
+        return Arrays.copyOf(samples, samplesLength);
     }
 
     /** Clears the bits of all messages that this node did not deliver. */

@@ -76,6 +76,12 @@ final class DeliveryTracker implements DeliveryHandler
         return sum;
     }
 
+    /** See {@link DeliveryCounter#samples()}. */
+    long[][] samples()
+    {
+        return counters().map(DeliveryCounter::samples).toArray(long[][]::new);
+    }
+
     /** Returns, for each publisher, a bitmap of the messages that all receivers delivered. */
     long[][] delivered(final long[] offered)
     {

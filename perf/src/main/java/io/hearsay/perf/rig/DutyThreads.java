@@ -1,6 +1,7 @@
 package io.hearsay.perf.rig;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -21,8 +22,12 @@ final class DutyThreads implements AutoCloseable
     private static final long JOIN_TIMEOUT_MS = 10_000;
     private static final long REST_NS = TimeUnit.MILLISECONDS.toNanos(400);
 
+    /** Only every 16th cycle reads the clock to monitor preemptions. */
+    private static final int MONITOR_MASK = 15;
+
     private final AtomicReference<Throwable> error = new AtomicReference<>();
     private final List<Thread> threads = new ArrayList<>();
+    private final List<PreemptionMonitor> monitors = new ArrayList<>();
     private volatile boolean isRunning = true;
     private volatile boolean isResting;
 
@@ -34,7 +39,9 @@ final class DutyThreads implements AutoCloseable
             final Agent[] agents = group.stream().filter(Objects::nonNull).toArray(Agent[]::new);
             if (agents.length > 0)
             {
-                final Thread thread = new Thread(() -> run(agents, idleMode.strategy()), "rig-" + threads.size());
+                final PreemptionMonitor monitor = new PreemptionMonitor(System.nanoTime());
+                monitors.add(monitor);
+                final Thread thread = new Thread(() -> run(agents, idleMode, monitor), "rig-" + threads.size());
                 thread.setDaemon(true);
                 threads.add(thread);
             }
@@ -64,10 +71,13 @@ final class DutyThreads implements AutoCloseable
         return both;
     }
 
-    private void run(final Agent[] agents, final IdleStrategy idleStrategy)
+    private void run(final Agent[] agents, final IdleMode idleMode, final PreemptionMonitor monitor)
     {
-        try
+        final IdleStrategy idleStrategy = idleMode.strategy();
+        final boolean isMonitored = idleMode == IdleMode.SPINNING && PreemptionMonitor.Kernel.isAvailable();
+        try (PreemptionMonitor.Kernel kernel = isMonitored ? new PreemptionMonitor.Kernel() : null)
         {
+            int cycle = 0;
             while (isRunning)
             {
                 int work = 0;
@@ -76,6 +86,10 @@ final class DutyThreads implements AutoCloseable
                     work += agent.doWork();
                 }
                 idleStrategy.idle(work);
+                if (isMonitored && (++cycle & MONITOR_MASK) == 0)
+                {
+                    monitor.poll(System.nanoTime(), kernel);
+                }
                 if (isResting)
                 {
                     LockSupport.parkNanos(REST_NS);
@@ -93,6 +107,13 @@ final class DutyThreads implements AutoCloseable
     {
         isResting = shouldRest;
         threads.forEach(LockSupport::unpark);
+    }
+
+    /** Returns the start and end of each window since a time in which a spinning thread was preempted. */
+    long[] preemptedWindows(final long sinceNs)
+    {
+        return monitors.stream().map((monitor) -> monitor.windowsSince(sinceNs)).flatMapToLong(Arrays::stream)
+            .toArray();
     }
 
     /** Throws an exception if any benchmark thread has failed. */

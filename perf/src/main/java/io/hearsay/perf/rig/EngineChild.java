@@ -9,7 +9,14 @@ import io.hearsay.perf.baselines.LoadSpec;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 
-/** Runs the engines to which a {@link LoadChild} attaches, and accepts only its <code>rest</code> commands. */
+/**
+ * Runs the engines to which a {@link LoadChild} attaches. Both processes accept these commands:
+ * <ul>
+ * <li><code>rest 1</code> and <code>rest 0</code> call {@link DutyThreads#rest};</li>
+ * <li><code>preempted SINCE_NS</code> returns {@link DutyThreads#preemptedWindows};</li>
+ * <li><code>compiled</code> returns {@link Compilers#compiledMs()}.</li>
+ * </ul>
+ */
 final class EngineChild
 {
     private EngineChild()
@@ -24,13 +31,25 @@ final class EngineChild
             Baselines.startEngines(spec, Path.of(args[1])).stream().map(AgentInvoker::agent).toList();
         try (DutyThreads threads = new DutyThreads(List.of(engines), spec.idleMode()))
         {
-            ChildJvm.serve((request) ->
-            {
-                threads.rethrowFailure();
-                threads.rest(request.equals("rest 1"));
-                return "";
-            });
+            ChildJvm.serve((request) -> execute(request, threads));
         }
         System.exit(0);
+    }
+
+    static String execute(final String request, final DutyThreads threads)
+    {
+        threads.rethrowFailure();
+        final String[] words = request.split(" ");
+        return switch (words[0])
+        {
+            case "rest" ->
+            {
+                threads.rest(words[1].equals("1"));
+                yield "";
+            }
+            case "preempted" -> LoadChild.join(threads.preemptedWindows(Long.parseLong(words[1])));
+            case "compiled" -> Long.toString(Compilers.compiledMs());
+            default -> throw new IllegalArgumentException("Unknown command from the parent process: " + request);
+        };
     }
 }

@@ -5,13 +5,21 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Plots the rows of {@link OneWayRig} as SVG, with one panel per layout and a common logarithmic axis. */
+import static io.hearsay.perf.rig.OneWayReport.ALL;
+import static io.hearsay.perf.rig.OneWayReport.LAYOUT;
+import static io.hearsay.perf.rig.OneWayReport.MESSAGES;
+import static io.hearsay.perf.rig.OneWayReport.PERCENTILES;
+import static io.hearsay.perf.rig.OneWayReport.UNPREEMPTED;
+
+/**
+ * Plots the slices of {@link OneWayRig} as SVG, with one panel per layout and a common logarithmic axis. Solid lines
+ * include all messages, and dashed lines exclude the preempted windows.
+ */
 final class LatencyChart
 {
-    static final List<String> PERCENTILES = List.of("p50", "p90", "p99", "p99.9");
-
-    private static final List<String> COLORS = List.of("#0072b2", "#d55e00");
-    private static final int HEADER_HEIGHT = 60;
+    private static final List<String> SELECTIONS = List.of(ALL, UNPREEMPTED);
+    private static final List<String> COLORS = List.of("#0072b2", "#d55e00", "#009e73", "#cc79a7");
+    private static final int HEADER_HEIGHT = 80;
     private static final int PANEL_WIDTH = 450;
     private static final int PANEL_HEIGHT = 250;
     private static final int LEFT = 80;
@@ -29,10 +37,11 @@ final class LatencyChart
     private LatencyChart(final List<Row> rows)
     {
         this.rows = rows;
-        layouts = rows.stream().map((row) -> row.parameter(OneWayRig.LAYOUT)).distinct().toList();
+        layouts = rows.stream().map((row) -> row.parameter(LAYOUT)).distinct().toList();
         systems = rows.stream().map((row) -> row.parameter(LoadPlan.SYSTEM)).distinct().toList();
-        final Samples all = new Samples(layouts.stream()
-            .flatMap((layout) -> systems.stream().flatMap((system) -> exponents(layout, system).stream())).toList());
+        final Samples all = new Samples(layouts.stream().flatMap((layout) -> systems.stream().flatMap(
+            (system) -> SELECTIONS.stream().flatMap((messages) -> exponents(layout, system, messages).stream())))
+            .toList());
         minExponent = Math.floor(all.lowest());
         maxExponent = Math.floor(all.highest()) + 1;
     }
@@ -48,10 +57,12 @@ final class LatencyChart
             2 * PANEL_WIDTH, HEADER_HEIGHT + (layouts.size() + 1) / 2 * PANEL_HEIGHT);
         add("<rect width='100%%' height='100%%' fill='white'/>");
         add("<text x='%d' y='22'>One-way latency in µs at %,d messages/s: medians of %d interleaved slices</text>",
-            LEFT, rate, rows.size() / layouts.size() / systems.size());
+            LEFT, rate, rows.size() / layouts.size() / systems.size() / SELECTIONS.size());
+        add("<text x='%d' y='42'>Solid: all messages. Dashed: without the 3 ms windows in which a thread was " +
+            "preempted.</text>", LEFT);
         for (int i = 0; i < systems.size(); i++)
         {
-            add("<text x='%d' y='46' fill='%s'>— %s</text>", LEFT + 2 * STEP * i, COLORS.get(i), systems.get(i));
+            add("<text x='%d' y='66' fill='%s'>— %s</text>", LEFT + 2 * STEP * i, color(i), systems.get(i));
         }
         for (int i = 0; i < layouts.size(); i++)
         {
@@ -77,18 +88,35 @@ final class LatencyChart
         }
         for (int i = 0; i < systems.size(); i++)
         {
-            final List<Double> values = exponents(layout, systems.get(i));
-            final String points = IntStream.range(0, values.size())
-                .mapToObj((j) -> (LEFT + j * STEP) + "," + y(values.get(j))).collect(Collectors.joining(" "));
-            add("<polyline points='%s' fill='none' stroke='%s' stroke-width='2'/>", points, COLORS.get(i));
+            drawLine(exponents(layout, systems.get(i), ALL), color(i), "none");
+            drawLine(exponents(layout, systems.get(i), UNPREEMPTED), color(i), "5 4");
         }
     }
 
-    /** Returns the decimal logarithm of each percentile's median. */
-    private List<Double> exponents(final Object layout, final Object system)
+    private void drawLine(final List<Double> values, final String color, final String dashes)
     {
-        final List<Row> slices = rows.stream().filter((row) -> layout.equals(row.parameter(OneWayRig.LAYOUT)))
-            .filter((row) -> system.equals(row.parameter(LoadPlan.SYSTEM))).toList();
+        final String points = IntStream.range(0, values.size())
+            .mapToObj((i) -> (LEFT + i * STEP) + "," + y(values.get(i))).collect(Collectors.joining(" "));
+        add("<polyline points='%s' fill='none' stroke='%s' stroke-width='2' stroke-dasharray='%s'/>",
+            points, color, dashes);
+    }
+
+    private static String color(final int system)
+    {
+        return COLORS.get(system % COLORS.size());
+    }
+
+    /** Returns the decimal logarithm of each percentile's median, or nothing if all messages were excluded. */
+    private List<Double> exponents(final Object layout, final Object system, final String messages)
+    {
+        final List<Row> slices = rows.stream().filter((row) -> layout.equals(row.parameter(LAYOUT)))
+            .filter((row) -> system.equals(row.parameter(LoadPlan.SYSTEM)))
+            .filter((row) -> messages.equals(row.parameter(MESSAGES)))
+            .filter((row) -> !Double.isNaN(row.metric(LoadResult.MEDIAN))).toList();
+        if (slices.isEmpty())
+        {
+            return List.of();
+        }
         return PERCENTILES.stream()
             .map((name) -> new Samples(slices.stream().map((row) -> row.metric(name + " µs")).toList()))
             .map((samples) -> Math.log10(Math.max(1, samples.median()))).toList();

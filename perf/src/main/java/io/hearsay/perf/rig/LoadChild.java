@@ -13,11 +13,12 @@ import io.hearsay.perf.baselines.LoadSpec;
  * The main class of a child process that runs a {@link LoadDriver}. It accepts these commands:
  * <ul>
  * <li><code>start</code> starts the nodes and waits for their peers;</li>
- * <li><code>rest 1</code> and <code>rest 0</code> call {@link DutyThreads#rest};</li>
  * <li><code>prepare MEASUREMENT RATE</code> resets the counters;</li>
- * <li><code>publish START_NS DURATION_NS</code> returns the message count of each publisher;</li>
+ * <li><code>publish START_NS DURATION_NS ARRIVALS SEED</code> returns the message count of each publisher;</li>
  * <li><code>drain TIMEOUT_NS OFFERED...</code> waits for the given message count from each publisher;</li>
- * <li><code>report OFFERED...</code> returns the {@link LoadResult}.</li>
+ * <li><code>report OFFERED...</code> returns the {@link LoadResult};</li>
+ * <li><code>samples</code> returns the scheduled times and latencies;</li>
+ * <li>the commands of {@link EngineChild}.</li>
  * </ul>
  */
 final class LoadChild implements AutoCloseable
@@ -50,18 +51,25 @@ final class LoadChild implements AutoCloseable
         switch (words[0])
         {
             case "start" -> driver = new LoadDriver(spec, engineDirectory);
-            case "rest" -> driver.rest(numbers[0] == 1);
             case "prepare" -> driver.prepare((int)numbers[0], (int)numbers[1]);
             case "publish" ->
             {
-                return join(driver.publish(numbers[0], numbers[1]));
+                return join(
+                    driver.publish(numbers[0], numbers[1], Arrivals.values()[(int)numbers[2]], (int)numbers[3]));
             }
             case "drain" -> driver.drain(numbers[0], Arrays.copyOfRange(numbers, 1, numbers.length));
             case "report" ->
             {
                 return TextCodec.encode(driver.result(numbers));
             }
-            default -> throw new IllegalArgumentException("Unknown command from the parent process: " + request);
+            case "samples" ->
+            {
+                return TextCodec.encode(driver.samples());
+            }
+            default ->
+            {
+                return EngineChild.execute(request, driver.threads());
+            }
         }
 
         return "";

@@ -69,13 +69,14 @@ final class LoadDriver implements AutoCloseable
     }
 
     /** Publishes for a duration and returns the number of messages that each publisher offered. */
-    long[] publish(final long startNs, final long durationNs)
+    long[] publish(final long startNs, final long durationNs, final Arrivals arrivals, final int seed)
     {
         final Pacing pacing = new Pacing(rate, startNs, startNs + durationNs, spec.capacity());
         final List<Publisher.Job> jobs = new ArrayList<>();
         for (final Publisher publisher : publishers)
         {
-            final Publisher.Job job = new Publisher.Job(measurement, pacing);
+            final Publisher.Job job =
+                new Publisher.Job(measurement, pacing.of(arrivals, seed, jobs.size(), publishers.size()));
             jobs.add(job);
             publisher.publish(job);
         }
@@ -120,9 +121,15 @@ final class LoadDriver implements AutoCloseable
         after = ResourceUsage.now(system);
     }
 
-    void rest(final boolean shouldRest)
+    DutyThreads threads()
     {
-        threads.rest(shouldRest);
+        return threads;
+    }
+
+    /** See {@link DeliveryCounter#samples()}. */
+    long[][] samples()
+    {
+        return tracker.samples();
     }
 
     LoadResult result(final long[] offered)

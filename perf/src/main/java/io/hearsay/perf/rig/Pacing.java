@@ -1,6 +1,8 @@
 package io.hearsay.perf.rig;
 
+import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 
 /**
  * The send schedule of a publisher.
@@ -9,22 +11,62 @@ import java.util.concurrent.TimeUnit;
  * @param startNs the time at which the first message is due.
  * @param endNs the time at which publishing stops.
  * @param capacity the maximum number of messages.
+ * @param offsetsNs the send times relative to the start, or null for fixed intervals.
  */
-record Pacing(int rate, long startNs, long endNs, long capacity)
+record Pacing(int rate, long startNs, long endNs, long capacity, long[] offsetsNs)
 {
     /** The rate value for publishing as fast as back pressure allows. */
     static final int UNTHROTTLED = 0;
 
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
 
+    Pacing(final int rate, final long startNs, final long endNs, final long capacity)
+    {
+        this(rate, startNs, endNs, capacity, null);
+    }
+
+    /** Returns the variant of this schedule for one of several publishers. Equal seeds give equal schedules. */
+    Pacing of(final Arrivals arrivals, final int seed, final int publisher, final int publishers)
+    {
+        if (!isPaced())
+        {
+            return this;
+        }
+
+        return switch (arrivals)
+        {
+            case SIMULTANEOUS -> this;
+            case STAGGERED -> new Pacing(rate, startNs + SECOND_NS * publisher / publishers / rate, endNs, capacity);
+            case RANDOM -> random(new SplittableRandom((long)seed * publishers + publisher));
+        };
+    }
+
+    private Pacing random(final SplittableRandom random)
+    {
+        final long[] offsets = LongStream.iterate(
+            intervalNs(random), (offsetNs) -> offsetNs < endNs - startNs, (offsetNs) -> offsetNs + intervalNs(random))
+            .limit(capacity).toArray();
+        return new Pacing(rate, startNs, endNs, offsets.length, offsets);
+    }
+
+    private long intervalNs(final SplittableRandom random)
+    {
+        return Math.round(-Math.log(1 - random.nextDouble()) * SECOND_NS / rate);
+    }
+
     boolean isPaced()
     {
         return rate > 0;
     }
 
-    /** Returns the scheduled send time of a message at a fixed rate. */
+    /** Returns the scheduled send time of a message. The schedule must be paced. */
     long dueNs(final long sequence)
     {
+        if (offsetsNs != null)
+        {
+            return startNs + offsetsNs[(int)sequence];
+        }
+
         return startNs + sequence / rate * SECOND_NS + sequence % rate * SECOND_NS / rate;
     }
 

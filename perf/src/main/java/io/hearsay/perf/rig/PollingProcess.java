@@ -17,7 +17,6 @@ public final class PollingProcess
     private static final int BURSTS = 101;
     private static final int REQUESTS = 501;
     private static final long WARM_UP_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final long IDLE_COMPILATION_MS = 30;
 
     private final ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
     private final ExchangeRig.Pair pair;
@@ -39,18 +38,13 @@ public final class PollingProcess
 
     private String warmUp()
     {
-        final long compiledMs = compiledMs();
+        final long compiledMs = Compilers.compiledMs();
         final long startNs = System.nanoTime();
         while (System.nanoTime() - startNs < WARM_UP_NS)
         {
             measure();
         }
-        return Boolean.toString(compiledMs() - compiledMs < IDLE_COMPILATION_MS);
-    }
-
-    private static long compiledMs()
-    {
-        return ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
+        return Boolean.toString(Compilers.areIdle(Compilers.compiledMs() - compiledMs, WARM_UP_NS));
     }
 
     private String measure()

@@ -34,6 +34,13 @@ public final class Samples
             sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     }
 
+    /** Returns the distance between the quartiles, or NaN if there are no samples. */
+    double interquartileRange()
+    {
+        final int quarter = sorted.length / 4;
+        return sorted.length == 0 ? Double.NaN : sorted[sorted.length - 1 - quarter] - sorted[quarter];
+    }
+
     /** Returns the minimum, or NaN if there are no samples. */
     public double lowest()
     {

@@ -42,14 +42,15 @@ class LoadDriverTest
         {
             // Publishing at maximum throughput stops when the message limit is reached.
             final long unthrottledNs = driver.prepare(1, Pacing.UNTHROTTLED);
-            requireAll(driver, unthrottledNs, driver.publish(unthrottledNs, DRAIN_TIMEOUT_NS), UNTHROTTLED_COUNT);
+            requireAll(driver, unthrottledNs, DRAIN_TIMEOUT_NS, UNTHROTTLED_COUNT);
             final long pacedNs = driver.prepare(2, 10 * PACED_COUNT);
-            requireAll(driver, pacedNs, driver.publish(pacedNs, TimeUnit.MILLISECONDS.toNanos(100)), PACED_COUNT);
+            requireAll(driver, pacedNs, TimeUnit.MILLISECONDS.toNanos(100), PACED_COUNT);
         }
     }
 
-    private static void requireAll(final LoadDriver driver, final long startNs, final long[] offered, final long count)
+    private static void requireAll(final LoadDriver driver, final long startNs, final long durationNs, final long count)
     {
+        final long[] offered = driver.publish(startNs, durationNs, Arrivals.STAGGERED, 0);
         assertTrue(Arrays.stream(offered).allMatch((each) -> each == count), Arrays.toString(offered));
         driver.drain(DRAIN_TIMEOUT_NS, offered);
         final Row row = new Row();
