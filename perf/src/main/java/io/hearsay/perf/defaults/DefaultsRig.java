@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.hearsay.perf.rig.Builds;
 import io.hearsay.perf.rig.Results;
 import io.hearsay.perf.rig.Rig;
 import io.hearsay.perf.rig.RigOptions;
@@ -33,7 +34,8 @@ import static io.hearsay.perf.defaults.ProcessCluster.percentile;
  * </ol>
  * The default <code>systems</code> are hearsay, hazelcast, jgroups, nats and nio. NATS needs <code>nats-server</code>
  * on the path, and the system calls need <code>strace</code>. The system <code>hearsay-no-warm-up</code> omits
- * Hearsay's built-in warm-up.
+ * Hearsay's built-in warm-up. The option <code>baseline</code> (none) adds {@link Builds} of Hearsay, and a table of
+ * the ratios between the slices of <code>hearsay</code> and those of each baseline.
  */
 public final class DefaultsRig implements Rig
 {
@@ -47,10 +49,20 @@ public final class DefaultsRig implements Rig
     @Override
     public void run(final RigOptions options, final Results results, final PrintStream out) throws IOException
     {
-        final List<String> systems = options.texts("systems", "hearsay,hazelcast,jgroups,nats,nio");
+        try (Builds builds = new Builds(options))
+        {
+            final List<String> systems = options.texts("systems", "hearsay,hazelcast,jgroups,nats,nio");
+            measure(Contender.of(systems, builds), options, results, out);
+        }
+    }
+
+    private static void measure(
+        final List<Contender> systems, final RigOptions options, final Results results, final PrintStream out)
+        throws IOException
+    {
         for (int round = 1; round <= options.number("rounds", 3); round++)
         {
-            for (final String system : systems)
+            for (final Contender system : systems)
             {
                 report(measureStart(system, options.number("settle", 10)), results, out);
             }
@@ -60,19 +72,42 @@ public final class DefaultsRig implements Rig
         final Map<String, ProcessCluster> clusters = new LinkedHashMap<>();
         try
         {
-            for (final String system : sliceCount == 0 ? List.<String>of() : systems)
+            for (final Contender system : sliceCount == 0 ? List.<Contender>of() : systems)
             {
-                clusters.put(system, new ProcessCluster(system, List.of()));
-                final Row ramp = new Row().of("system", system);
-                clusters.get(system).warmUp(options.number("warmup", 120), ramp);
+                clusters.put(system.label(), system.start());
+                final Row ramp = new Row().of("system", system.label());
+                clusters.get(system.label()).warmUp(options.number("warmup", 120), ramp);
                 report(ramp, results, out);
             }
-            measureSteadyState(clusters, sliceCount).forEach(row -> report(row, results, out));
+            final List<Row> rows = measureSteadyState(clusters, sliceCount);
+            rows.forEach(row -> report(row, results, out));
+            systems.stream().filter(Contender::isBaseline).forEach(system -> addRatios(rows, system.label(), results));
         }
         finally
         {
             CloseHelper.closeAll(clusters.values());
         }
+    }
+
+    private static void addRatios(final List<Row> rows, final String baseline, final Results results)
+    {
+        final List<Row> own = slices(rows, "hearsay");
+        final List<Row> other = slices(rows, baseline);
+        for (int i = 0; i < own.size(); i++)
+        {
+            final Row row = new Row().of("hearsay relative to", baseline);
+            for (final String metric : List.of(REQUEST, PUT, ECHO, FLOOD))
+            {
+                row.metric(metric.replace(" µs", ""), own.get(i).metric(metric) / other.get(i).metric(metric));
+            }
+            results.add(row);
+        }
+    }
+
+    private static List<Row> slices(final List<Row> rows, final String system)
+    {
+        return rows.stream().filter(row -> system.equals(row.parameter("system")) && row.parameter("per") == null)
+            .toList();
     }
 
     /** Returns a row for each slice of each cluster, followed by the rows of their counts. */
@@ -108,16 +143,16 @@ public final class DefaultsRig implements Rig
         return row.metric(FLOOD, flood.thousandsPerSecond()).metric("lost %", flood.lostPercent());
     }
 
-    private static Row measureStart(final String system, final int settleSeconds) throws IOException
+    private static Row measureStart(final Contender system, final int settleSeconds) throws IOException
     {
-        try (ProcessCluster cluster = new ProcessCluster(system, List.of()))
+        try (ProcessCluster cluster = system.start())
         {
             pauseMs(1_000L * settleSeconds);
             final ProcessUsage before = cluster.usage();
             pauseMs(300L * settleSeconds);
             final ProcessUsage after = cluster.usage();
             final double[] cold = cluster.latenciesUs("publish", COLD_COUNT, COLD_COUNT);
-            return new Row().of("system", system).metric("start ms", cluster.startMs())
+            return new Row().of("system", system.label()).metric("start ms", cluster.startMs())
                 .metric("idle CPU %", after.cpuPercentSince(before)).metric("idle RSS MB", after.residentMegabytes())
                 .metric("first 1,000: p50 µs", percentile(cold, 50));
         }

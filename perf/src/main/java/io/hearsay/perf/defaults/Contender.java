@@ -1,0 +1,30 @@
+package io.hearsay.perf.defaults;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.hearsay.perf.rig.Builds;
+
+/** A system in a comparison, with the JVM flags that select its build. */
+record Contender(String label, String system, List<String> flags)
+{
+    /** Returns the systems, followed by the system <code>hearsay</code> of each baseline. */
+    static List<Contender> of(final List<String> systems, final Builds builds)
+    {
+        final List<Contender> contenders = new ArrayList<>();
+        systems.forEach(system -> contenders.add(new Contender(system, system, List.of())));
+        builds.baselines().forEach(build -> contenders.add(new Contender(build.label(), "hearsay", build.flags())));
+        return contenders;
+    }
+
+    boolean isBaseline()
+    {
+        return !flags.isEmpty();
+    }
+
+    ProcessCluster start() throws IOException
+    {
+        return new ProcessCluster(system, flags);
+    }
+}
