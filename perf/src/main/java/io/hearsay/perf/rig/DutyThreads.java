@@ -39,7 +39,7 @@ final class DutyThreads implements AutoCloseable
             final Agent[] agents = group.stream().filter(Objects::nonNull).toArray(Agent[]::new);
             if (agents.length > 0)
             {
-                final PreemptionMonitor monitor = new PreemptionMonitor(System.nanoTime());
+                final PreemptionMonitor monitor = new PreemptionMonitor(System::nanoTime);
                 monitors.add(monitor);
                 final Thread thread = new Thread(() -> run(agents, idleMode, monitor), "rig-" + threads.size());
                 thread.setDaemon(true);
@@ -88,7 +88,7 @@ final class DutyThreads implements AutoCloseable
                 idleStrategy.idle(work);
                 if (isMonitored && (++cycle & MONITOR_MASK) == 0)
                 {
-                    monitor.poll(System.nanoTime(), kernel);
+                    monitor.poll(kernel);
                 }
                 if (isResting)
                 {

@@ -193,7 +193,9 @@ public final class OneWayRig implements Rig
         /** Starts a cluster and measures its first seconds, during which it does not rest. */
         private void start(final String system, final LoadSpec spec, final List<String> flags) throws IOException
         {
-            final Cluster cluster = new Cluster(spec, DRAIN_TIMEOUT_MS, flags);
+            final List<String> allFlags = new ArrayList<>(flags);
+            allFlags.add("-XX:-UsePerfData"); // Otherwise, every JVM preempts a spinning thread 20 times per second.
+            final Cluster cluster = new Cluster(spec, DRAIN_TIMEOUT_MS, allFlags);
             clusters.put(system, cluster);
             cluster.start();
             for (int second = 1; second <= options.number("first", 2); second++)

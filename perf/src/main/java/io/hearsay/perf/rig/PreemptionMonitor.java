@@ -9,6 +9,8 @@ import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
+import org.agrona.concurrent.NanoClock;
+
 /**
  * Records the windows of 3 ms in which Linux preempted one thread. The evidence is the kernel's count of involuntary
  * context switches, so a duty cycle that is slow or blocks is not a preemption. Interrupts and the time that a
@@ -21,6 +23,7 @@ final class PreemptionMonitor
     private static final int CAPACITY = 1 << 10;
 
     private final long[] bounds = new long[2 * CAPACITY];
+    private final NanoClock clock;
     private volatile long count;
     private long startNs;
 
@@ -31,21 +34,23 @@ final class PreemptionMonitor
         boolean wasPreempted() throws IOException;
     }
 
-    PreemptionMonitor(final long nowNs)
+    PreemptionMonitor(final NanoClock clock)
     {
-        startNs = nowNs;
+        this.clock = clock;
+        startNs = clock.nanoTime();
     }
 
     /** Ends the current window if it has lasted for 3 ms. */
-    void poll(final long nowNs, final Source source) throws IOException
+    void poll(final Source source) throws IOException
     {
+        final long nowNs = clock.nanoTime();
         if (nowNs - startNs >= WINDOW_NS)
         {
             if (source.wasPreempted())
             {
                 final int index = (int)(count % CAPACITY);
                 bounds[2 * index] = startNs;
-                bounds[2 * index + 1] = nowNs;
+                bounds[2 * index + 1] = clock.nanoTime(); // The preemption may have interrupted this method.
                 count++;
             }
             startNs = nowNs;
