@@ -7,10 +7,7 @@ import java.util.Locale;
 enum Arrivals
 {
     /** All publishers send at the same times, at fixed intervals. */
-    SIMULTANEOUS,
-
-    /** The publishers take turns at fixed intervals. */
-    STAGGERED,
+    FIXED,
 
     /** Each publisher is an independent Poisson process. */
     RANDOM;

@@ -88,7 +88,7 @@ final class Cluster implements AutoCloseable
      */
     void measure(final int rate, final int durationMs, final Row row) throws IOException
     {
-        measure(rate, Arrivals.SIMULTANEOUS, 0, durationMs, row);
+        measure(rate, Arrivals.FIXED, 0, durationMs, row);
     }
 
     /** Measures like {@link #measure(int, int, Row)}, and separates the preempted windows. */

@@ -75,8 +75,7 @@ final class LoadDriver implements AutoCloseable
         final List<Publisher.Job> jobs = new ArrayList<>();
         for (final Publisher publisher : publishers)
         {
-            final Publisher.Job job =
-                new Publisher.Job(measurement, pacing.of(arrivals, seed, jobs.size(), publishers.size()));
+            final Publisher.Job job = new Publisher.Job(measurement, pacing.of(arrivals, seed, jobs.size()));
             jobs.add(job);
             publisher.publish(job);
         }

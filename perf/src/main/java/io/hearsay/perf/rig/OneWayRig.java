@@ -29,7 +29,8 @@ import org.agrona.CloseHelper;
  * <ul>
  * <li><code>layouts</code> (invoked,per-thread,random,runner,two-publishers,attached): see {@link #layout};</li>
  * <li><code>rate</code> (10000): messages per second and publisher, where 0 measures maximum throughput;</li>
- * <li><code>arrivals</code> (staggered): also simultaneous or random, see {@link Arrivals};</li>
+ * <li><code>arrivals</code> (fixed): also random. The layouts random and two-publishers always have random arrivals,
+ * because publishers with fixed intervals alternate, which hides the cost of switching between senders;</li>
  * <li><code>size</code> (64): the message length in bytes;</li>
  * <li><code>mtu</code> (1500): limits the UDP payload of both systems as a link with this MTU would, to 1,472 bytes by
  * default. Use 9000 for datagrams of 8 kB;</li>
@@ -67,7 +68,7 @@ public final class OneWayRig implements Rig
     @Override
     public void run(final RigOptions options, final Results results, final PrintStream out) throws IOException
     {
-        final Arrivals arrivals = Arrivals.named(options.text("arrivals", "staggered"));
+        final Arrivals arrivals = Arrivals.named(options.text("arrivals", "fixed"));
         final List<Layout> layouts =
             options.texts("layouts", "invoked,per-thread,random,runner,two-publishers,attached").stream()
                 .map((name) -> layout(name, arrivals)).toList();
@@ -117,7 +118,7 @@ public final class OneWayRig implements Rig
                 "Embedded, one per thread, random arrivals", 2, 1, Placement.PUBLISHER_OTHERS, Arrivals.RANDOM);
             case "runner" -> new Layout("AgentRunner, 3 engines", 3, 1, Placement.APP_ENGINES, arrivals);
             case "two-publishers" ->
-                new Layout("AgentRunner, 3 engines, 2 publishers", 3, 2, Placement.APP_ENGINES, arrivals);
+                new Layout("AgentRunner, 3 engines, 2 random publishers", 3, 2, Placement.APP_ENGINES, Arrivals.RANDOM);
             case "attached" -> new Layout("Attached, 3 engines", 3, 1, Placement.ATTACHED, arrivals);
             default -> throw new IllegalArgumentException("Invalid option layouts=" + name +
                 ". Use invoked, per-thread, random, runner, two-publishers or attached.");

@@ -25,24 +25,15 @@ record Pacing(int rate, long startNs, long endNs, long capacity, long[] offsetsN
         this(rate, startNs, endNs, capacity, null);
     }
 
-    /** Returns the variant of this schedule for one of several publishers. Equal seeds give equal schedules. */
-    Pacing of(final Arrivals arrivals, final int seed, final int publisher, final int publishers)
+    /** Returns the variant of this schedule for one publisher. Equal seeds give equal schedules. */
+    Pacing of(final Arrivals arrivals, final int seed, final int publisher)
     {
-        if (!isPaced())
+        if (!isPaced() || arrivals == Arrivals.FIXED)
         {
             return this;
         }
 
-        return switch (arrivals)
-        {
-            case SIMULTANEOUS -> this;
-            case STAGGERED -> new Pacing(rate, startNs + SECOND_NS * publisher / publishers / rate, endNs, capacity);
-            case RANDOM -> random(new SplittableRandom((long)seed * publishers + publisher));
-        };
-    }
-
-    private Pacing random(final SplittableRandom random)
-    {
+        final SplittableRandom random = new SplittableRandom((long)seed << Integer.SIZE | publisher);
         final long[] offsets = LongStream.iterate(
             intervalNs(random), (offsetNs) -> offsetNs < endNs - startNs, (offsetNs) -> offsetNs + intervalNs(random))
             .limit(capacity).toArray();

@@ -50,7 +50,7 @@ class LoadDriverTest
 
     private static void requireAll(final LoadDriver driver, final long startNs, final long durationNs, final long count)
     {
-        final long[] offered = driver.publish(startNs, durationNs, Arrivals.STAGGERED, 0);
+        final long[] offered = driver.publish(startNs, durationNs, Arrivals.FIXED, 0);
         assertTrue(Arrays.stream(offered).allMatch((each) -> each == count), Arrays.toString(offered));
         driver.drain(DRAIN_TIMEOUT_NS, offered);
         final Row row = new Row();

@@ -67,19 +67,10 @@ class PacingTest
     }
 
     @Test
-    void shouldStaggerPublishers()
-    {
-        final Pacing pacing = new Pacing(10, 0, SECOND_NS, 1_000);
-
-        assertEquals(SECOND_NS / 10, pacing.of(Arrivals.STAGGERED, 0, 0, 2).dueNs(1));
-        assertEquals(3 * SECOND_NS / 20, pacing.of(Arrivals.STAGGERED, 0, 1, 2).dueNs(1));
-    }
-
-    @Test
     void shouldDrawExponentialIntervalsForEachPublisher()
     {
         final Pacing fixed = new Pacing(10_000, START_NS, START_NS + SECOND_NS, 1 << 20);
-        final Pacing pacing = fixed.of(Arrivals.RANDOM, 7, 0, 2);
+        final Pacing pacing = fixed.of(Arrivals.RANDOM, 7, 0);
 
         int count = 1;
         int longCount = 0;
@@ -94,8 +85,8 @@ class PacingTest
         assertEquals(10_000, count, 300);
         assertEquals(1 / Math.E, (double)longCount / count, 0.02);
         assertFalse(pacing.isDue(count, START_NS + 2 * SECOND_NS));
-        assertEquals(pacing.dueNs(5), fixed.of(Arrivals.RANDOM, 7, 0, 2).dueNs(5));
-        assertTrue(pacing.dueNs(5) != fixed.of(Arrivals.RANDOM, 7, 1, 2).dueNs(5));
+        assertEquals(pacing.dueNs(5), fixed.of(Arrivals.RANDOM, 7, 0).dueNs(5));
+        assertTrue(pacing.dueNs(5) != fixed.of(Arrivals.RANDOM, 7, 1).dueNs(5));
     }
 
     @Test
