@@ -26,6 +26,8 @@ class UdpChannelsTest
     private static final int NEAR = 0;
     private static final int FAR = 1;
     private static final long SELECT_INTERVAL_NS = 50_000;
+    private static final int MAX_DIRECT_POLLS = 16;
+    private static final int MIN_RUN_LENGTH = 16;
 
     private final ByteBuffer datagram = ByteBuffer.allocateDirect(64);
     private final ErrorReporter errors = new ErrorReporter((error) ->
@@ -94,9 +96,33 @@ class UdpChannelsTest
     }
 
     @Test
+    void shouldSelectOtherChannelsAfterSomeDirectPolls() throws IOException
+    {
+        expectNear();
+        int directCount = 0;
+        while (isReady(NEAR) && directCount <= MAX_DIRECT_POLLS)
+        {
+            directCount++;
+        }
+
+        assertEquals(MAX_DIRECT_POLLS, directCount);
+    }
+
+    @Test
+    void shouldUseSelectorWhileTwoSendersAlternateInShortRuns() throws IOException
+    {
+        for (int i = 0; i < 4 * MIN_RUN_LENGTH; i++)
+        {
+            receiveAlone(i / (MIN_RUN_LENGTH - 1) % 2 == 0 ? NEAR : FAR);
+            channels.select();
+            assertNull(channels.nextReady());
+        }
+    }
+
+    @Test
     void shouldUseSelectorForBusyChannel() throws IOException
     {
-        for (int i = 0; i < 10; i++)
+        for (int i = 0; i < 2 * MIN_RUN_LENGTH; i++)
         {
             send(NEAR);
             NetFixture.await(() -> isReady(NEAR));
@@ -118,17 +144,20 @@ class UdpChannelsTest
 
     private void expectNear() throws IOException
     {
-        for (int i = 0; i < 2; i++)
+        for (int i = 1; i < MIN_RUN_LENGTH; i++)
         {
-            send(NEAR);
-            NetFixture.await(() -> isReady(NEAR));
-            read(NEAR);
+            receiveAlone(NEAR);
             channels.select();
-            if (i == 0)
-            {
-                assertNull(channels.nextReady());
-            }
+            assertNull(channels.nextReady());
         }
+        receiveAlone(NEAR);
+    }
+
+    private void receiveAlone(final int peer) throws IOException
+    {
+        send(peer);
+        NetFixture.await(() -> isReady(peer));
+        read(peer);
     }
 
     private boolean isReady(final int address)
