@@ -256,6 +256,10 @@ final class Connector
             doorbell.identify(info.id()); // The engine deletes the file even if this process dies while creating it.
             final ClientFile file = engine.local() == null ?
                 ClientFile.create(host.disk(directory), directory, info) : ClientFile.createPrivate(host, info);
+            if (host == Host.REAL)
+            {
+                file.preTouch();
+            }
             return new ClientConnection(this, file, engine, doorbell, replay);
         }
         catch (final IOException ex)

@@ -13,6 +13,7 @@ import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.EventLog;
 import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.shm.ClientEvents;
 import io.hearsay.internal.shm.ClientFile;
@@ -75,6 +76,10 @@ final class ClientRegistry implements MessageHandler
             try
             {
                 file = ClientFile.open(directory.path(), clientId);
+                if (wakeups.host() == Host.REAL)
+                {
+                    file.preTouch();
+                }
             }
             catch (final NoSuchFileException ignore)
             {

@@ -40,6 +40,12 @@ public final class LogMemory implements AutoCloseable
         return buffer;
     }
 
+    /** Makes the operating system provide all pages now, so that no message waits for a page fault. */
+    public void preTouch()
+    {
+        buffer.setMemory(0, buffer.capacity(), (byte)0);
+    }
+
     /** Frees the memory. The buffer must not be accessed afterwards. Repeated calls have no effect. */
     @Override
     public synchronized void close()
