@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.peer;
 
 import io.hearsay.internal.core.congestion.NetworkPath;
+import io.hearsay.internal.core.congestion.SentPackets;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterTable;
 import io.hearsay.internal.core.failuredetection.Liveness;
@@ -33,6 +34,8 @@ public final class Peer extends Liveness<Peer>
     private String zone;
     /** Index of this peer in the peer array of {@link KnownAddresses}. */
     private int index;
+    /** True while the peer is in the {@link WaitingPeers}. */
+    private boolean isWaiting;
     private long verificationNs;
     private boolean isVerified;
     private boolean hasDeparted;
@@ -74,11 +77,21 @@ public final class Peer extends Liveness<Peer>
         UNOBSERVED, RUNNING, FINISHED
     }
 
-    Peer(final long id, final int address, final NetworkPath path)
+    Peer(final long id, final int address, final SentPackets packets, final WaitingPeers waiting)
     {
         this.id = id;
         this.address = address;
-        this.path = path;
+        path = new NetworkPath(packets, () -> waiting.add(this));
+    }
+
+    boolean isWaiting()
+    {
+        return isWaiting;
+    }
+
+    void isWaiting(final boolean value)
+    {
+        isWaiting = value;
     }
 
     public NetworkPath path()

@@ -3,7 +3,6 @@ package io.hearsay.internal.core.peer;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
-import io.hearsay.internal.core.congestion.NetworkPath;
 import io.hearsay.internal.core.congestion.SentPackets;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
@@ -30,6 +29,7 @@ final class PeerRegistry
     private final FailureDetector<Peer> detector;
     private final ProbeSchedule probes;
     private final OpenProbes openProbes = new OpenProbes();
+    private final WaitingPeers waiting = new WaitingPeers();
     private final EngineCounters counters;
     private final SentPackets sentPackets;
     private final Consumer<Peer> removalHandler;
@@ -125,11 +125,16 @@ final class PeerRegistry
         }
     }
 
+    WaitingPeers waiting()
+    {
+        return waiting;
+    }
+
     /** Creates a peer at an address, replacing any peer that had the address before. */
     Peer place(final int address, final long sender)
     {
         final boolean wasVerified = takeOver(address);
-        final Peer peer = new Peer(sender, address, new NetworkPath(sentPackets));
+        final Peer peer = new Peer(sender, address, sentPackets, waiting);
         if (addresses.isDiscovered(address) || wasVerified)
         {
             verify(peer, address);

@@ -74,6 +74,7 @@ public final class Pusher
         final int bursts = signer.onCycle(relayControl.isRelaying());
         int packets = 0;
         final int first = next;
+        final long sentBefore = streams.broadcast().origin().sendWindow().sent();
         for (int i = 0; i < streams.size(); i++)
         {
             final OutboundStream stream = streams.get((first + i) % streams.size());
@@ -93,7 +94,7 @@ public final class Pusher
         }
         if (packets > 0)
         {
-            streams.onSent();
+            streams.onSent(streams.broadcast().origin().sendWindow().sent() > sentBefore);
         }
         if (relayControl.awaitsAcks())
         {

@@ -21,7 +21,7 @@ class NetworkPathTest
     private static final long INITIAL_WINDOW = Cubic.INITIAL_DATAGRAMS * Cubic.DATAGRAM_LENGTH;
 
     private final SentPackets packets = new SentPackets(CAPACITY);
-    private final NetworkPath path = new NetworkPath(packets);
+    private final NetworkPath path = new NetworkPath(packets, () -> {});
     private final List<Long> resolved = new ArrayList<>();
     private long nowNs = SECOND_NS;
     private long number;
@@ -384,7 +384,7 @@ class NetworkPathTest
     @Test
     void shouldWaitWhileSharedPoolIsExhausted()
     {
-        final NetworkPath other = new NetworkPath(packets);
+        final NetworkPath other = new NetworkPath(packets, () -> {});
         send(CAPACITY);
         assertFalse(other.canPush(nowNs));
         other.onControlSent(++number, nowNs);

@@ -49,7 +49,7 @@ class KnownAddressesTest
                     {
                         if (!peers.containsKey(address))
                         {
-                            peers.put(address, new Peer(step, address, null));
+                            peers.put(address, new Peer(step, address, null, null));
                             tested.add(peers.get(address));
                         }
                     }

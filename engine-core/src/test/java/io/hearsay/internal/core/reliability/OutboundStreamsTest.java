@@ -369,7 +369,7 @@ class OutboundStreamsTest
             stream.onReliablePublished();
         }
         origin.sendWindow().onSent(origin.window.highest(), (int)origin.sendWindow().unsentLength());
-        streams.onSent();
+        streams.onSent(true);
         run(0);
     }
 
