@@ -50,6 +50,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 final class Cluster implements AutoCloseable
 {
     /** Time allowed for recovery from faults. It exceeds the sum of the peer, delivery and gap timeouts. */
+    /** An engine that spins for this many cycles is still awake when a response arrives on a local network. */
+    private static final int SPIN_COUNT = 20;
+    private static final int SPINNING_SLOTS = 8;
     private static final Duration SETTLING_TIME = ofSeconds(35);
     /** Time allowed for a full sender table to drain. Entries stay until their packets are too old to replay. */
     private static final Duration SENDER_EXPIRY = ofMinutes(5);
@@ -87,12 +90,16 @@ final class Cluster implements AutoCloseable
     private int initialSize;
     private int nodeIdCount;
     private long hibernationEndNs;
+
+    /** The slot whose engines run short cycles. A small cluster may not have it. */
+    private final int spinningSlot;
     private boolean hasClients;
     private boolean isFinishing;
 
     Cluster(final long seed)
     {
         simulation = Simulation.withCoroutines(seed);
+        spinningSlot = Math.floorMod(seed, SPINNING_SLOTS);
         network = new NetworkFaults(this, simulation.network());
     }
 
@@ -713,6 +720,10 @@ final class Cluster implements AutoCloseable
         final String seedAddress = seed == null ? "" : seed.host().transport().address();
         final Map<String, String> seedValues = seed == null ? Map.of() : seed.latestValues();
         final SimulatedHost host = simulation.newHost(node.toString(), address, seedAddress, properties);
+        if (slot == spinningSlot)
+        {
+            host.spinBeforeSleeping(SPIN_COUNT);
+        }
         logCapture.add(host, error ->
         {
             if (!host.isDead())

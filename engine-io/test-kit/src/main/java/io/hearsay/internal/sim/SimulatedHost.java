@@ -89,6 +89,7 @@ public final class SimulatedHost implements Host
     /** The time until which earlier duty cycles occupy the processor. */
     private long busyUntilNs;
     private long datagramCount;
+    private int spinCount;
     private boolean isDead;
 
     SimulatedHost(
@@ -185,6 +186,12 @@ public final class SimulatedHost implements Host
 
         final long nowNs = network.nowNs();
         cpuLimit = new CpuLimit(nowNs, nowNs + duration.toNanos(), runTime.toNanos(), period.toNanos());
+    }
+
+    /** Makes the engine's thread run some further cycles before each sleep, as a backoff idle strategy does. */
+    public void spinBeforeSleeping(final int cycleCount)
+    {
+        spinCount = cycleCount;
     }
 
     /**
@@ -581,6 +588,7 @@ public final class SimulatedHost implements Host
         private boolean isRunning;
         private boolean isAsleep;
         private int futileCount;
+        private int remainingSpinCount;
 
         DutyCycle(final IntSupplier cycle, final LongSupplier sleepNs, final boolean isExact, final Runnable abort)
         {
@@ -615,7 +623,7 @@ public final class SimulatedHost implements Host
                 isAsleep = true;
                 scheduleWithin(simulation.maxIdleNs());
             }
-            else if (work > 0 && receiver != this || isDead || isSuspended() || !trySleep())
+            else if (continuesAfter(work) || isDead || isSuspended() || !trySleep())
             {
                 wake();
             }
@@ -623,6 +631,20 @@ public final class SimulatedHost implements Host
             {
                 wakePollingThreads();
             }
+        }
+
+        private boolean continuesAfter(final int work)
+        {
+            if (receiver != this)
+            {
+                return work > 0;
+            }
+            if (work > 0)
+            {
+                remainingSpinCount = spinCount;
+            }
+            remainingSpinCount = Math.max(-1, remainingSpinCount - 1);
+            return remainingSpinCount >= 0;
         }
 
         /** Schedules the thread for its deadline. Returns false if it has to run now. */
