@@ -24,6 +24,7 @@ import io.hearsay.perf.rig.OneWayRig;
 import io.hearsay.perf.rig.Results;
 import io.hearsay.perf.rig.Rig;
 import io.hearsay.perf.rig.RigOptions;
+import io.hearsay.perf.scale.GrowthRig;
 import io.hearsay.perf.scale.MemoryRig;
 import io.hearsay.perf.scale.ScaleRig;
 import org.openjdk.jmh.runner.options.ChainedOptionsBuilder;
@@ -45,8 +46,8 @@ public final class Benchmarks
 {
     private static final List<Rig> RIGS = List.of(
         new CycleTimesRig(), new DefaultsRig(), new EchoRig(), new ExchangeRig(), new FaultyMemberRig(),
-        new FirstSecondsRig(), new HeadToHeadRig(), new MemoryRig(), new OneWayRig(), new RegressionRig(),
-        new ScaleRig(), new ShapedClusterRig(), new ShapedLinkRig());
+        new FirstSecondsRig(), new GrowthRig(), new HeadToHeadRig(), new MemoryRig(), new OneWayRig(),
+        new RegressionRig(), new ScaleRig(), new ShapedClusterRig(), new ShapedLinkRig());
     private static final String SHORT = "short";
     private static final Map<String, String[]> SHORT_PARAMETERS = Map.of(
         "algorithm", new String[]{"AES_256_OCB"},

@@ -121,8 +121,7 @@ final class ScaleCluster implements AutoCloseable
     /** Publishes messages as fast as possible, and returns the nanoseconds until every node has received them. */
     long publish(final int publishers, final int countEach, final int length, final Duration precision)
     {
-        final long goal =
-            nodes.stream().mapToLong((node) -> node.received).sum() + (long)publishers * countEach * (nodes.size() - 1);
+        final long goal = receivedCount() + (long)publishers * countEach * (nodes.size() - 1);
         for (final Node node : nodes.subList(0, publishers))
         {
             node.toOffer = countEach;
@@ -130,7 +129,33 @@ final class ScaleCluster implements AutoCloseable
             node.host.wake();
         }
 
-        return runUntil(() -> nodes.stream().mapToLong((node) -> node.received).sum() == goal, precision);
+        return runUntil(() -> receivedCount() == goal, precision);
+    }
+
+    /** Lets every node publish one message per second, at evenly spread times, and waits for all deliveries. */
+    void publishEverySecond(final int seconds, final int length)
+    {
+        final long goal = receivedCount() + (long)seconds * nodes.size() * (nodes.size() - 1);
+        for (int i = 0; i < seconds * nodes.size(); i++)
+        {
+            final Node node = nodes.get(i % nodes.size());
+            node.length = length;
+            node.toOffer++;
+            node.offer();
+            run(Duration.ofSeconds(1).dividedBy(nodes.size()));
+        }
+        runUntil(() -> receivedCount() == goal, Duration.ofMillis(1));
+    }
+
+    private long receivedCount()
+    {
+        return nodes.stream().mapToLong((node) -> node.received).sum();
+    }
+
+    /** Returns the virtual time in nanoseconds. */
+    long nowNs()
+    {
+        return network.nowNs();
     }
 
     /** Kills the nodes that started last. */
