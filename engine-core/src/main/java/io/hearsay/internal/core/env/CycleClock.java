@@ -26,6 +26,9 @@ public final class CycleClock
      */
     public static final long HOUSEKEEPING_NS = 1_000 * MS_NS;
 
+    /** A deadline that is closer than this is awaited by running cycles, because a sleep takes a millisecond. */
+    public static final long MIN_SLEEP_NS = 50_000;
+
     /** A longer interval between two duty cycles is a pause. A shorter one is comparable to network delay. */
     private static final long MIN_PAUSE_NS = 10 * MS_NS;
     private static final long OVERLOAD_NS = 500 * MS_NS;

@@ -51,6 +51,7 @@ public final class AckSender
     private final UnknownPublishers unknownPublishers = new UnknownPublishers();
     private final WindowShares shares = new WindowShares();
     private LongToIntFunction memberAddresses = (id) -> PacketTransport.NULL_ADDRESS;
+    private long delayedNs = CycleClock.NEVER;
 
     /**
      * Creates the sender.
@@ -158,8 +159,15 @@ public final class AckSender
         return queue.isEmpty();
     }
 
+    /** Returns the time at which the first delayed ACK is due. The timer does not wake the agent for that ACK. */
+    public long deadlineNs()
+    {
+        return delayedNs;
+    }
+
     public int onCycle()
     {
+        delayedNs = CycleClock.NEVER;
         shares.advance(clock.nowNs());
         int sent = 0;
         while (timer.await(unknownPublishers.dueNs()) && sender.isReady(clock.nowNs()))
@@ -188,10 +196,23 @@ public final class AckSender
                 {
                     timer.retry(); // A closed window is polled, because clients open it without notice.
                 }
-                timer.arm(acks.dueNs(intervalNs(peer)));
+                schedule(acks.dueNs(intervalNs(peer)));
             }
         }
         return sent;
+    }
+
+    private void schedule(final long dueNs)
+    {
+        if (dueNs <= clock.nowNs())
+        {
+            timer.wake();
+        }
+        else if (dueNs < delayedNs)
+        {
+            delayedNs = dueNs;
+            timer.armDeferrable(dueNs - clock.nowNs());
+        }
     }
 
     private void sendAck(final Peer peer)

@@ -3,6 +3,8 @@ package io.hearsay.internal.scenario.scale;
 import java.util.List;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.testing.Sweep;
 import io.hearsay.internal.simnet.SimulatedLink;
@@ -59,6 +61,41 @@ class DeadlineScenarioTest
 
         final long perSecond = (cluster.node(0).cycleCount() - before) / 10;
         assertTrue(perSecond <= 30 + 3 * size, perSecond + " cycles per second");
+    }
+
+    @Test
+    void shouldNeitherSpinNorRunEmptyCyclesForADelayedAck()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(2).auditDeadlines().start(2);
+        final SimulatedNode receiver = cluster.node(1);
+        final int count = 200;
+        cluster.run(3 * SECOND_NS);
+        final long before = receiver.cycleCount();
+
+        for (int i = 0; i < count; i++)
+        {
+            assertTrue(cluster.node(0).client().offer("message"));
+            cluster.run(ProtocolParameters.ACK_DELAY_NS / 3);
+        }
+
+        final long cycles = receiver.cycleCount() - before;
+        assertTrue(cycles <= count * 3 / 2, cycles + " cycles");
+        cluster.runUntil(cluster.node(0).client()::isConfirmed, 2 * MS_NS);
+    }
+
+    @Test
+    void shouldSleepUntilAnImminentAck()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(2).start(2);
+        cluster.run(3 * SECOND_NS);
+
+        for (int i = 0; i < 500; i++)
+        {
+            assertTrue(i % 10 != 0 || cluster.node(0).client().offer("message"));
+            cluster.run(CycleClock.MIN_SLEEP_NS / 4);
+            final long sleepNs = cluster.node(1).agent().prepareSleep();
+            assertTrue(sleepNs == 0 || sleepNs >= CycleClock.MIN_SLEEP_NS, "The agent spins for " + sleepNs + " ns");
+        }
     }
 
     @Test
