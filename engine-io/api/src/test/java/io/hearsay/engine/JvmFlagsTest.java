@@ -7,10 +7,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -36,6 +42,26 @@ class JvmFlagsTest
                 assertEquals(EXPECTED, child.line());
             }
             assertEquals(0, child.exitCode());
+        }
+    }
+
+    @ParameterizedTest
+    @EnabledOnOs(OS.LINUX)
+    @CsvSource({
+        "-Dhearsay.maxGsoSegments=16, 1",
+        "-Dhearsay.maxGsoSegments=1, 0",
+        "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED, 0"})
+    void shouldLogOnceIfOnlyTheFlagPreventsOffload(final String flag, final int count, @TempDir final Path directory)
+    {
+        final List<String> command = ChildJvm.command(TwoNodeProcess.class, directory.toString());
+        command.add(1, flag);
+        try (ChildJvm child = ChildJvm.start(command))
+        {
+            final List<String> lines = Stream.generate(child::line).takeWhile(Objects::nonNull)
+                .filter((line) -> line.contains("--add-opens java.base/sun.nio.ch=ALL-UNNAMED")).toList();
+            assertEquals(0, child.exitCode());
+            assertEquals(count, lines.size(), lines::toString);
+            lines.forEach((line) -> assertTrue(line.startsWith("INFO: UDP segmentation offload is disabled"), line));
         }
     }
 

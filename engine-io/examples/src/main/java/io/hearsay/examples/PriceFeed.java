@@ -83,6 +83,7 @@ public final class PriceFeed
         return new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "--add-exports", "java.base/jdk.internal.misc=ALL-UNNAMED",
+            "--add-opens", "java.base/sun.nio.ch=ALL-UNNAMED",
             "-cp", System.getProperty("java.class.path"),
             PricePublisher.class.getName(), directory.toString())
             .redirectError(ProcessBuilder.Redirect.INHERIT).start();

@@ -43,6 +43,7 @@ class ReadmeTest
         Files.writeString(directory.resolve("Hello.java"), found("(?s)```java\n(.*?)```"));
         final List<String> commands = README.lines().filter((line) -> line.contains(" Hello.java ")).toList();
         assertEquals(2, commands.size());
+        commands.forEach((line) -> assertTrue(line.contains(" --add-opens java.base/sun.nio.ch=ALL-UNNAMED "), line));
         KeyFile.generate(directory.resolve(found("hearsay.jar keygen (\\S+)")));
 
         final String first;

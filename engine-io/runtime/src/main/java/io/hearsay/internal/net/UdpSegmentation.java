@@ -6,7 +6,9 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.nio.channels.DatagramChannel;
+import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.platform.Platform;
 
 /**
@@ -27,6 +29,8 @@ final class UdpSegmentation
     private static final int SOL_UDP = 17;
     private static final int UDP_SEGMENT = 103;
     private static final int UDP_GRO = 104;
+    private static final String PACKAGE = "sun.nio.ch";
+    private static final AtomicBoolean HAS_LOGGED = new AtomicBoolean();
     private static final MethodHandle GET_DESCRIPTOR;
     private static final MethodHandle SET_OPTION;
 
@@ -68,6 +72,21 @@ final class UdpSegmentation
     static boolean isAvailable()
     {
         return SET_OPTION != null;
+    }
+
+    /** Logs once per JVM that the flag is missing, unless the flag would have no effect on this operating system. */
+    static void logMissingFlag()
+    {
+        final Module module = UdpSegmentation.class.getModule();
+        if (Platform.isLinux() && !DatagramChannel.class.getModule().isOpen(PACKAGE, module) &&
+            HAS_LOGGED.compareAndSet(false, true))
+        {
+            final String reader = module.isNamed() ? module.getName() : "ALL-UNNAMED";
+            ErrorLogger.INSTANCE.onEvent(
+                "UDP segmentation offload is disabled, which can halve the throughput. To enable it, add the JVM " +
+                "flag --add-opens java.base/" + PACKAGE + "=" + reader + ", or add 'Add-Opens: java.base/" + PACKAGE +
+                "' to the manifest of an executable jar.");
+        }
     }
 
     static FileDescriptor descriptor(final DatagramChannel channel)

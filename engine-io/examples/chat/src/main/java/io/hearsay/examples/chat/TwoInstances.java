@@ -47,6 +47,7 @@ public final class TwoInstances
             final List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "--add-exports", "java.base/jdk.internal.misc=ALL-UNNAMED",
+                "--add-opens", "java.base/sun.nio.ch=ALL-UNNAMED",
                 "-cp", System.getProperty("java.class.path"), Chat.class.getName(),
                 "--hearsay.node-name=" + names.get(i), "--hearsay.bind=" + addresses.get(i),
                 "--hearsay.discovery=" + String.join(",", addresses), "--hearsay.key-file=" + keyFile,
