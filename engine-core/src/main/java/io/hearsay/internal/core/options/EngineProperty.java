@@ -88,7 +88,7 @@ public enum EngineProperty
     WARM_UP("warmUp", "true",
         "Lets the first Hearsay node in a JVM run a private two-node cluster on the loopback interface for about a " +
         "second, so that the JIT compiler has compiled the message path before the application uses it. " +
-        "The first engine with an external agent runs a shorter warm-up during its launch."),
+        "The first engine with an external agent or an idle strategy runs a shorter warm-up during its launch."),
 
     IDLE_STRATEGY("idleStrategy", "blocking",
         "Idle strategy of the engine thread: blocking, backoff, sleeping, yielding or spinning.");

@@ -247,6 +247,12 @@ public final class EngineInputs
         return isExternalAgent;
     }
 
+    /** Returns true if the application decides how the engine idles, which shows that it cares about latency. */
+    public boolean hasCustomIdling()
+    {
+        return isExternalAgent || idleStrategy != null;
+    }
+
     public String get(final EngineProperty option)
     {
         return texts.getOrDefault(option, option.defaultValue());

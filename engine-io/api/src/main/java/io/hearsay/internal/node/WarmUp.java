@@ -41,6 +41,10 @@ public final class WarmUp implements AutoCloseable
 {
     /** Each round sends several messages, and HotSpot compiles a method after 200 calls. More rounds gain little. */
     private static final int ROUNDS = 100;
+
+    /** A timer that runs a few times per second takes three times as long until HotSpot has compiled it. */
+    private static final int TIMER_ROUNDS = 400;
+    private static final long TIMER_ROUND_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int MAX_BURST = 32;
     private static final int KEY_LENGTH = 32;
     private static final int MESSAGE_LENGTH = 64;
@@ -56,31 +60,34 @@ public final class WarmUp implements AutoCloseable
     private final Supplier<HearsayBuilder> builders;
     private final Algorithm algorithm;
     private final int rounds;
+    private final int timerRounds;
     private Thread thread;
     private volatile boolean isClosed;
 
     WarmUp(final Supplier<HearsayBuilder> builders, final Algorithm algorithm)
     {
-        this(builders, algorithm, ROUNDS);
+        this(builders, algorithm, ROUNDS, 0);
     }
 
-    private WarmUp(final Supplier<HearsayBuilder> builders, final Algorithm algorithm, final int rounds)
+    WarmUp(final Supplier<HearsayBuilder> builders, final Algorithm algorithm, final int rounds, final int timerRounds)
     {
         this.rounds = rounds;
+        this.timerRounds = timerRounds;
         this.builders = builders;
         this.algorithm = algorithm;
     }
 
     /**
-     * Runs a single round before the JVM's first engine with an external agent, and waits for it. The first duty cycles
-     * would otherwise stall the application's thread while they load classes and initialize the cipher.
+     * Runs a single round and the timers before the JVM's first engine for which the application supplies the thread or
+     * the idle strategy, and waits for that. The first duty cycles would otherwise load classes and initialize the
+     * cipher, and the timers would delay messages for minutes by running in the interpreter.
      */
     public static void preload(final EngineInputs inputs, final Supplier<HearsayBuilder> builders)
     {
         inputs.conclude();
-        if (inputs.isExternalAgent() && inputs.hasWarmUp() && Host.CURRENT.get() == Host.REAL && !DirectCall.isActive())
+        if (inputs.hasCustomIdling() && inputs.hasWarmUp() && Host.CURRENT.get() == Host.REAL && !DirectCall.isActive())
         {
-            final WarmUp warmUp = new WarmUp(builders, inputs.algorithm(), 1);
+            final WarmUp warmUp = new WarmUp(builders, inputs.algorithm(), 1, TIMER_ROUNDS);
             warmUp.startOnce(HAS_PRELOADED, text -> System.getLogger("io.hearsay").log(System.Logger.Level.INFO, text));
             warmUp.join();
         }
@@ -179,7 +186,7 @@ public final class WarmUp implements AutoCloseable
     /** Runs the warm-up on the calling thread, deletes the directory, and returns the number of completed rounds. */
     int run(final Path directory)
     {
-        final Host host = new WarmUpHost();
+        final WarmUpHost host = new WarmUpHost();
         final byte[] key = new byte[KEY_LENGTH];
         new SecureRandom().nextBytes(key);
         Host.CURRENT.set(host);
@@ -215,7 +222,7 @@ public final class WarmUp implements AutoCloseable
         });
     }
 
-    private int exchange(final Host host, final Hearsay sender, final Hearsay receiver)
+    private int exchange(final WarmUpHost host, final Hearsay sender, final Hearsay receiver)
     {
         receiver.topic("topic", Codec.bytes()).subscribe(Message::value);
         receiver.table("table", Codec.bytes()).watch(Change::newValue);
@@ -225,7 +232,7 @@ public final class WarmUp implements AutoCloseable
         final Endpoint<byte[], byte[]> endpoint = sender.endpoint("endpoint", Codec.bytes(), Codec.bytes());
         final byte[] message = new byte[MESSAGE_LENGTH];
         final Member server = receiver.self();
-        final long startNs = host.nanoTime();
+        final long startNs = Host.REAL.nanoTime();
 
         int round = 0;
         boolean isRunning = await(host, startNs, () -> sender.members().size() == 2 && receiver.members().size() == 2);
@@ -241,6 +248,12 @@ public final class WarmUp implements AutoCloseable
                 await(host, startNs, endpoint.request(server, message, TIMEOUT)::isDone);
             round += isRunning ? 1 : 0;
         }
+        while (isRunning && round < rounds + timerRounds)
+        {
+            host.skip(TIMER_ROUND_NS);
+            isRunning = await(host, startNs, topic.publish(message)::isDone);
+            round += isRunning ? 1 : 0;
+        }
 
         return round;
     }
@@ -248,7 +261,7 @@ public final class WarmUp implements AutoCloseable
     /** Runs the nodes until a condition holds. Returns false if the warm-up must end. */
     private boolean await(final Host host, final long startNs, final BooleanSupplier condition)
     {
-        while (!isClosed && host.nanoTime() - startNs < TIMEOUT.toNanos())
+        while (!isClosed && Host.REAL.nanoTime() - startNs < TIMEOUT.toNanos())
         {
             if (condition.getAsBoolean())
             {

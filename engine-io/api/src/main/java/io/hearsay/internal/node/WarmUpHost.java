@@ -2,6 +2,7 @@ package io.hearsay.internal.node;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Service;
@@ -14,6 +15,7 @@ final class WarmUpHost implements Host
 {
     private final Thread thread = Thread.currentThread();
     private final List<Entry> services = new ArrayList<>();
+    private volatile long skippedNs;
 
     private static final class Entry
     {
@@ -39,6 +41,24 @@ final class WarmUpHost implements Host
 
             return Math.abs(work);
         }
+    }
+
+    /** Advances both clocks, so that the nodes' timers become due without a wait. */
+    void skip(final long durationNs)
+    {
+        skippedNs += durationNs;
+    }
+
+    @Override
+    public long nanoTime()
+    {
+        return Host.super.nanoTime() + skippedNs;
+    }
+
+    @Override
+    public long time()
+    {
+        return Host.super.time() + TimeUnit.NANOSECONDS.toMillis(skippedNs);
     }
 
     @Override

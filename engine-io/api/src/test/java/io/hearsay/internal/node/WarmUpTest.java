@@ -42,6 +42,14 @@ class WarmUpTest
     }
 
     @Test
+    void shouldRunTheTimersForLongerThanItsTimeoutByAdvancingItsClocks() throws IOException
+    {
+        final Path directory = Files.createDirectory(parent.resolve("warm-up"));
+
+        assertEquals(61, new WarmUp(NodeBuilder::new, Algorithm.NONE, 1, 60).run(directory));
+    }
+
+    @Test
     void shouldRunNoRoundsAfterClose() throws IOException
     {
         final Path directory = Files.createDirectory(parent.resolve("warm-up"));
