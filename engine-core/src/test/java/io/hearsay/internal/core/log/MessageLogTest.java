@@ -65,6 +65,29 @@ class MessageLogTest
     }
 
     @Test
+    void shouldEvictAheadOfTimeOnlyWhatHasBeenRead()
+    {
+        final LogCursor cursor = new LogCursor();
+        log.add(cursor, log.head());
+        int count = 0;
+        while (append(1_000, 0) >= 0)
+        {
+            count++;
+        }
+
+        log.prepareAppend();
+        assertEquals(List.of(), evicted);
+
+        cursor.position(log.head());
+        assertTrue(append(1_000, 0) >= 0);
+        log.prepareAppend();
+        final int evictedCount = evicted.size();
+        assertTrue(append(MessageLog.MAX_RECORD_LENGTH / 2, 0) >= 0);
+        assertEquals(evictedCount, evicted.size());
+        assertTrue(evictedCount < count / 2, evictedCount + " of " + count + " records were evicted.");
+    }
+
+    @Test
     void shouldNotEvictUnreadRecords()
     {
         final LogCursor cursor = new LogCursor();

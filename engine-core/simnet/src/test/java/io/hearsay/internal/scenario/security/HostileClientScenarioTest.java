@@ -54,6 +54,29 @@ class HostileClientScenarioTest
     }
 
     @Test
+    void shouldRejectInvalidRecordsInARunOfValidOnes()
+    {
+        final SimulatedCluster cluster = cluster(1);
+        final SimulatedNode node = cluster.node(0);
+        final SimulatedClient hostile = node.attach(new SimulatedClient().rings(1 << 17, 1 << 16));
+        final UnsafeBuffer record = new UnsafeBuffer(ByteBuffer.allocateDirect(1 << 14));
+        record.putInt(PublicationDescriptor.FLAGS_OFFSET, PublicationDescriptor.RELIABLE);
+        final int type = PublicationDescriptor.MESSAGE_TYPE_ID;
+        final int[][] typesAndLengths = {{type, PublicationDescriptor.PAYLOAD_OFFSET + 8_097}, {type, 7}, {99, 100}};
+        for (final int[] invalid : typesAndLengths)
+        {
+            assertTrue(hostile.offer("before"));
+            assertTrue(hostile.offer("in the run"));
+            assertTrue(hostile.publication().write(invalid[0], record, 0, invalid[1]));
+        }
+
+        cluster.runUntil(cluster::isComplete, SECOND_NS);
+
+        assertEquals(3, node.counter(CounterDescriptor.PUBLICATIONS_REJECTED));
+        assertEquals(6, cluster.node(1).client().messages().size());
+    }
+
+    @Test
     void shouldAcceptLargeAndEmptyMessages()
     {
         final SimulatedCluster cluster = cluster(2);
