@@ -1,14 +1,10 @@
 package io.hearsay.perf.rig;
 
-import java.io.File;
 import java.io.IOException;
-import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.StringJoiner;
 
 import io.hearsay.system.support.Build;
 import org.agrona.IoUtil;
@@ -29,7 +25,7 @@ public final class Builds implements AutoCloseable
         {
             for (final String name : options.texts("baseline", "").stream().distinct().toList())
             {
-                baselines.add(new Build(name, List.of("-cp", classPath(jar(name)))));
+                baselines.add(Build.ofJar(name, jar(name)));
             }
         }
         catch (final IOException | RuntimeException ex)
@@ -55,23 +51,6 @@ public final class Builds implements AutoCloseable
         final Path checkout = Files.createTempDirectory(directory, "commit-");
         Build.packageCommit(name, checkout);
         return checkout.resolve(Build.JAR);
-    }
-
-    /** Replaces the library's modules as {@link Build#ofCommit} does, so that the two versions cannot mix. */
-    private static String classPath(final Path jar) throws IOException
-    {
-        final StringJoiner result = new StringJoiner(File.pathSeparator).add(jar.toString());
-        for (final String entry : System.getProperty("java.class.path").split(File.pathSeparator))
-        {
-            try (URLClassLoader loader = new URLClassLoader(new URL[]{Path.of(entry).toUri().toURL()}, null))
-            {
-                if (loader.findResource("module-info.class") == null || loader.findResource("io/hearsay/") == null)
-                {
-                    result.add(entry);
-                }
-            }
-        }
-        return result.toString();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.hearsay.perf.scale;
 
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +33,21 @@ class ScaleRigTest
         final double meanRate = results.rows().stream()
             .mapToDouble((row) -> row.metric("MB/s")).filter((rate) -> rate > 0).average().orElseThrow();
         assertTrue(meanRate > 65, results.rows()::toString);
+    }
+
+    @Test
+    void shouldMeasureEachPhaseOfAGrowingCluster() throws IOException
+    {
+        final Results results = new Results();
+
+        new GrowthRig().run(
+            new RigOptions(Map.of("nodes", "10", "seconds", "1")::get),
+            results,
+            new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
+
+        assertEquals(3, results.rows().size());
+        final double datagrams = results.rows().get(1).metric("datagrams per node");
+        assertTrue(datagrams >= 2 * 9 && datagrams <= 5 * 9, "Each peer needs a push and an ACK: " + datagrams);
     }
 
     @Test

@@ -37,8 +37,13 @@ public record Build(String label, List<String> flags)
     public static Build ofCommit(final String revision, final Path directory) throws IOException
     {
         final String commit = packageCommit(revision, directory);
-        return new Build("baseline " + commit, List.of(
-            "-cp", replaceLibrary(System.getProperty("java.class.path"), directory.resolve(JAR))));
+        return ofJar("baseline " + commit, directory.resolve(JAR));
+    }
+
+    /** Works like {@link #ofCommit} for a {@link #JAR} that has already been built. */
+    public static Build ofJar(final String label, final Path jar) throws IOException
+    {
+        return new Build(label, List.of("-cp", replaceLibrary(System.getProperty("java.class.path"), jar)));
     }
 
     /**
