@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -25,6 +26,7 @@ import io.hearsay.Message;
 import io.hearsay.Table;
 import io.hearsay.Topic;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.host.Host;
@@ -43,7 +45,7 @@ public final class WarmUp implements AutoCloseable
     private static final int ROUNDS = 100;
 
     /** A timer that runs a few times per second takes three times as long until HotSpot has compiled it. */
-    private static final int TIMER_ROUNDS = 400;
+    private static final int TIMER_ROUNDS = 200;
     private static final long TIMER_ROUND_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int MAX_BURST = 32;
     private static final int KEY_LENGTH = 32;
@@ -251,7 +253,12 @@ public final class WarmUp implements AutoCloseable
         while (isRunning && round < rounds + timerRounds)
         {
             host.skip(TIMER_ROUND_NS);
-            isRunning = await(host, startNs, topic.publish(message)::isDone);
+            final CompletableFuture<?> receipt = topic.publish(message);
+            isRunning = await(host, startNs, () ->
+            {
+                host.skip(ProtocolParameters.ACK_DELAY_NS); // A delayed ACK need not be waited for either.
+                return receipt.isDone();
+            });
             round += isRunning ? 1 : 0;
         }
 
