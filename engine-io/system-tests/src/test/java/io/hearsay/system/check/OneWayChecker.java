@@ -48,13 +48,23 @@ record OneWayChecker(History history, Consumer<Violation> report)
         final NodeHistory sender = message.sender();
         final NodeHistory destination = message.destination();
         return history.excuses()
-            .add(Excuse.ONE_WAY_SENDER_CRASHED, mayBePending(message, sender, sender.killedNs()))
+            .add(Excuse.ONE_WAY_SENDER_CRASHED,
+                mayBePending(message, sender, sender.killedNs()) || mayAwaitEarlierTimeoutAtCrash(message))
             // An ACK means that the destination has the message in memory, and not that it has processed it.
             .add(Excuse.ONE_WAY_DESTINATION_CRASHED, destination.killedNs() >= message.startNs() &&
                 mayBePending(message, destination, destination.killedNs()))
             .add(Excuse.ONE_WAY_CLOSE_TIMED_OUT,
                 sender.hasExceededCloseTimeout() && mayBePending(message, sender, sender.stopNs()))
             .accept();
+    }
+
+    /** A message to an unreachable member can wait until the earlier ones have timed out, and then for as long. */
+    private boolean mayAwaitEarlierTimeoutAtCrash(final OneWayMessage message)
+    {
+        final NodeHistory sender = message.sender();
+        return sender.killedNs() != History.NEVER &&
+            history.faults.hasOutage(sender, message.destination(), Interval.at(message.startNs()), 0) &&
+            mayBePending(message, sender, sender.killedNs() - Timeouts.DELIVERY_NS);
     }
 
     private boolean mayBePending(final OneWayMessage message, final NodeHistory node, final long timeNs)
