@@ -135,6 +135,8 @@ class SwarmTest
         "3200801, a node started a stream at the position of a member that had been paused",
         "3400079, a new node cleared its caches for a member that had been replaced",
         "3600180, the stream of a former ID was evicted before a deaf member returned",
+        "3600764, a pause had inflated the probe timeout",
+        "3600936, a sender crashed while its message waited behind messages that were timing out",
         "3500039, one ACK window with a long timeout held up all pushes",
         "3700037, a full peer table released the address to which a peer had moved",
         "3200841, requestAny preferred a server that was not ready to an avoided server",

@@ -113,6 +113,29 @@ class PullRepairScenarioTest
     }
 
     @Test
+    void shouldRepairALostLastMessageSoonAfterADelayHasEnded()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(1).start(3).awaitMembers();
+        final String publisher = cluster.node(0).address();
+        final String member = cluster.node(1).address();
+        cluster.network().link(member, publisher, SimulatedLink.LAN.withDelay(250 * MS_NS, 250 * MS_NS));
+        assertTrue(cluster.node(0).client().offer("with a long RTT"));
+        cluster.run(260 * MS_NS);
+        cluster.network().link(member, publisher, SimulatedLink.LAN);
+        cluster.run(SECOND_NS);
+        assertTrue(cluster.node(0).client().offer("with a short RTT"));
+        cluster.run(10 * MS_NS);
+
+        cluster.network().block(publisher, member);
+        assertTrue(cluster.node(0).client().offer("lost"));
+        cluster.run(MS_NS);
+        cluster.network().heal();
+        cluster.run(40 * MS_NS);
+
+        assertEquals(3, cluster.node(1).client().receivedCount());
+    }
+
+    @Test
     void shouldRepairDespiteDuplicationAndReordering()
     {
         final SimulatedCluster cluster = new SimulatedCluster(11)
