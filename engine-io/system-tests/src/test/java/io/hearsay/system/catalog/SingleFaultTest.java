@@ -137,8 +137,11 @@ class SingleFaultTest
         // Each caller's first request after each of the four onsets can time out, which is about 2% of all requests.
         // The avoidance doubles each time, so the last one can outlast the recovery time.
         "delay-3000ms-in-for-10s-of-20s-5-nodes", Set.of(Criterion.REQUESTS, Criterion.RECOVERY),
+        // A few requests time out, and the last avoidance can outlast the recovery time as above.
+        "loss-80%-out-5-nodes", Set.of(Criterion.RECOVERY),
         // The faulty member itself sees seven events of one other member.
         "loss-97%-in-5-nodes-certificates", Set.of(Criterion.EVENTS),
+        "loss-97%-in-24-nodes", Set.of(Criterion.EVENTS),
         // The member has confirmed messages alone, which may be invalidations, and the others cannot fetch them.
         "loss-97%-out-5-nodes", Set.of(Criterion.CACHES),
         "loss-97%-in-3-nodes", Set.of(Criterion.CACHES),
