@@ -37,7 +37,7 @@ class FaultNoticeTest extends SimulatedFixture
         final Hearsay node = nodes.get(0);
         switch (fault)
         {
-            case "loss" -> links(SimulatedLink.LAN.withLoss(0.5), SimulatedLink.LAN.withLoss(0.5));
+            case "loss" -> links(SimulatedLink.LAN.withLoss(0.6), SimulatedLink.LAN.withLoss(0.6));
             case "inbound loss" -> links(SimulatedLink.LAN.withLoss(0.8), SimulatedLink.LAN);
             case "delay" -> links(SimulatedLink.LAN.withDelay(3_000 * MS_NS, 3_000 * MS_NS), SimulatedLink.LAN);
             default -> host("faulty").limitCpu(ofSeconds(1), ofSeconds(3), ofSeconds(60));
