@@ -295,6 +295,7 @@
                 <faults.seed>0</faults.seed>
                 <!-- If true, the nodes have certificates and journals instead of a shared key. -->
                 <faults.certificates>false</faults.certificates>
+                <faults.transport>udp</faults.transport>
                 <faults.main>-classpath %classpath io.hearsay.system.faults.FaultRun</faults.main>
             </properties>
             <build>
@@ -314,7 +315,7 @@
                                     <workingDirectory>${project.build.directory}</workingDirectory>
                                     <classpathScope>test</classpathScope>
                                     <commandlineArgs>
-                                        ${hearsay.jvm.flags} ${faults.main}
+                                        ${hearsay.jvm.flags} -Dfaults.transport=${faults.transport} ${faults.main}
                                         ${faults.minutes} ${faults.seed} ${faults.certificates}
                                     </commandlineArgs>
                                 </configuration>

@@ -30,7 +30,7 @@ groups:
           severity: warning
         annotations:
           summary: "The node on {{ $labels.instance }} reaches no member at {{ $value }} discovery addresses."
-          description: "Its status page names the addresses. Check that UDP is allowed, or remove them from discovery."
+          description: "Its status page names the addresses. Check the firewalls and hearsay.transport, or remove them from discovery."
 
       - alert: HearsayMemberFailed
         expr: |

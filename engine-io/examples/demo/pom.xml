@@ -62,10 +62,11 @@
                 <demo.input>${hearsay.root}/engine-core/PROTOCOL.md</demo.input>
                 <demo.nodes>5</demo.nodes>
                 <demo.loss>5</demo.loss>
+                <demo.transport>udp</demo.transport>
                 <demo.repeat>1</demo.repeat>
                 <demo.timeout>45</demo.timeout>
-                <demo.size>-Ddemo.nodes=${demo.nodes} -Ddemo.repeat=${demo.repeat}</demo.size>
-                <demo.network>-Ddemo.loss=${demo.loss} -Ddemo.timeout=${demo.timeout}</demo.network>
+                <demo.size>-Ddemo.nodes=${demo.nodes} -Ddemo.repeat=${demo.repeat} -Ddemo.timeout=${demo.timeout}</demo.size>
+                <demo.network>-Ddemo.loss=${demo.loss} -Ddemo.transport=${demo.transport}</demo.network>
                 <demo.properties>"-Ddemo.input=${demo.input}" ${demo.size} ${demo.network}</demo.properties>
                 <demo.logging>-Djava.util.logging.config.file="${project.basedir}/../logging.properties"</demo.logging>
                 <demo.main>-classpath %classpath io.hearsay.examples.demo.Demo</demo.main>

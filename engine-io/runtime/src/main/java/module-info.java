@@ -20,4 +20,5 @@ module io.hearsay.runtime
     exports io.hearsay.internal.shm to
         io.hearsay, io.hearsay.aeron, io.hearsay.cli, io.hearsay.monitoring, io.hearsay.test;
     exports io.hearsay.internal.status to io.hearsay, io.hearsay.cli, io.hearsay.monitoring, io.hearsay.spring;
+    exports io.hearsay.internal.tcp to io.hearsay;
 }

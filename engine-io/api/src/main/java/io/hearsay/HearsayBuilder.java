@@ -47,7 +47,7 @@ public interface HearsayBuilder
     }
 
     /**
-     * Sets the local UDP address, which is <code>0.0.0.0:7400</code> by default.
+     * Sets the local address, which is <code>0.0.0.0:7400</code> by default.
      *
      * @param address the address as <code>host:port</code>. Port 0 selects a free port.
      * @return this builder.

@@ -261,7 +261,7 @@ public interface GossipEngine extends AutoCloseable
         }
 
         /**
-         * Sets the local UDP address.
+         * Sets the local address.
          *
          * @param address the address as <code>host:port</code>. Port 0 selects a free port.
          * @return this context.

@@ -20,9 +20,9 @@ import static io.hearsay.internal.core.counters.CounterScope.PEER;
 public enum CounterDescriptor
 {
     PACKETS_RECEIVED(1, "packets-received", "datagrams", "Datagrams received, including invalid datagrams."),
-    BYTES_RECEIVED(2, "bytes-received", "bytes", "UDP payload bytes received."),
+    BYTES_RECEIVED(2, "bytes-received", "bytes", "Bytes received, without the headers of the transport."),
     PACKETS_SENT(3, "packets-sent", "datagrams", "Datagrams passed to the transport for sending."),
-    BYTES_SENT(4, "bytes-sent", "bytes", "UDP payload bytes passed to the transport for sending."),
+    BYTES_SENT(4, "bytes-sent", "bytes", "Bytes passed to the transport for sending."),
     SEND_FAILED(6, "send-failed", "datagrams",
         "Datagrams dropped because sending failed, the socket send buffer remained full or a relay was overloaded."),
     SEND_WITHHELD(7, "send-withheld", "datagrams",
@@ -41,6 +41,9 @@ public enum CounterDescriptor
     REJECTED_OVER_LIMIT(20, "rejected-over-limit", "datagrams",
         "Datagrams and addresses dropped because the sender, peer or address table was full, by the rate limit on " +
         "key derivations, or because they were older than the replay window."),
+    CONNECTIONS_REJECTED(608, "connections-rejected", "connections",
+        "TCP connections closed because their framing was invalid, they sent no packet in time, or they exceeded a " +
+        "limit."),
     HANDSHAKES_REJECTED(28, "handshakes-rejected", "handshakes",
         "Handshakes, credentials and CRLs rejected because they were invalid or exceeded a limit, and packets that " +
         "arrived before this node had compared its CRLs."),

@@ -145,7 +145,7 @@ final class MemberConflicts
             final Warning.Code code = isSameAddress ? Warning.Code.MEMBER_CONFLICT : Warning.Code.MEMBER_NEVER_REACHED;
             errorHandler.onError(new Warning(code, member.id(), "Other members can reach " + describe(member) +
                 (isSameAddress ? ", but it advertises the same address as this node. " :
-                ", but it has never responded to this node. Check that UDP is allowed in both directions. ") + REMEDY));
+                ", but it has never responded to this node. Check the firewalls in both directions. ") + REMEDY));
         }
     }
 

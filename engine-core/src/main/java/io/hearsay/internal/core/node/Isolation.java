@@ -107,8 +107,9 @@ public final class Isolation
             {
                 errorHandler.onError(new Warning(Warning.Code.NO_CONTACT,
                     "No other node responded in the first 10 s. Check that other nodes are running, that " +
-                    "hearsay.discovery lists their addresses, and that UDP is allowed in both directions. Nodes also " +
-                    "ignore each other if their keys or cluster names differ, or if only one uses certificates."));
+                    "hearsay.discovery lists their addresses, and that firewalls allow both directions. Where UDP " +
+                    "is blocked, set hearsay.transport=tcp on all nodes. Nodes also ignore each other if their " +
+                    "transports, keys or cluster names differ, or if only one uses certificates."));
             }
         }
 

@@ -62,7 +62,8 @@ public enum EngineOption
     INJECTED_LOSS_PERCENT("injectedLossPercent", COUNT, 0, 0, 100,
         "Percentage of received datagrams that are dropped deliberately, for testing."),
     SOCKET_BUFFER_LENGTH("socketBufferLength", BYTES, 2 * 1024 * 1024, 16 * 1024, 1 << 30,
-        "Requested size of each socket's send and receive buffers (SO_SNDBUF and SO_RCVBUF)."),
+        "Requested size of each UDP socket's send and receive buffers (SO_SNDBUF and SO_RCVBUF). With TCP, it " +
+        "only limits the data in flight to this node."),
     PUBLICATION_RING_LENGTH("publicationRingLength", BYTES, 2 * 1024 * 1024, 64 * 1024, 1 << 30,
         "Default size of the ring buffer from a client to the engine. Must be a power of two. A message is limited " +
         "to half of this size and to 16 MiB."),

@@ -14,15 +14,18 @@ import java.util.stream.Stream;
  */
 public enum EngineProperty
 {
-    BIND("bind", "0.0.0.0:7400", "Local address and UDP port of the node. Port 0 selects a free port."),
+    BIND("bind", "0.0.0.0:7400", "Local address and port of the node. Port 0 selects a free port."),
+
+    TRANSPORT("transport", "udp",
+        "Network protocol between the nodes: udp, or tcp for networks that block UDP. Must be the same on all nodes."),
 
     ADVERTISE("advertise", "",
-        "Address at which other nodes reach this node, if it differs from the bind address because of NAT or port " +
-        "mapping."),
+        "Address at which other nodes reach this node, if it differs from the bind address because of NAT, port " +
+        "mapping or a proxy."),
 
     MULTICAST("multicast", "",
         "IP multicast group for broadcast messages, such as 239.1.2.3:7401. Peers that multicast does not reach " +
-        "receive unicast copies. Cannot be combined with certificates."),
+        "receive unicast copies. Cannot be combined with certificates or TCP."),
 
     MULTICAST_INTERFACE("multicastInterface", "",
         "Network interface for multicast. Defaults to the interface of the bind address, or to the host's only " +
@@ -94,7 +97,7 @@ public enum EngineProperty
         "Idle strategy of the engine thread: blocking, backoff, sleeping, yielding or spinning.");
 
     private static final Set<EngineProperty> SUPPORTED = EnumSet.of(
-        BIND, ADVERTISE, MULTICAST, DISCOVERY, DIRECTORY, NODE_NAME, ZONE, TAGS, CLUSTER, ALGORITHM,
+        BIND, TRANSPORT, ADVERTISE, MULTICAST, DISCOVERY, DIRECTORY, NODE_NAME, ZONE, TAGS, CLUSTER, ALGORITHM,
         KEY_FILE, PASSPHRASE_FILE, INSECURE, CERTIFICATES, ALLOWED_IDENTITIES, AUTHORIZATION_FILE, JOURNAL,
         JOURNAL_SYNC, METRICS);
 

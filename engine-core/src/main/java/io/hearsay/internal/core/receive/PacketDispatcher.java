@@ -37,6 +37,11 @@ public final class PacketDispatcher
         this.leases = leases;
     }
 
+    void onUnreachable(final int address)
+    {
+        probeReceiver.onUnreachable(address);
+    }
+
     void onPacket(final Packet packet)
     {
         if (packet.peer != null)

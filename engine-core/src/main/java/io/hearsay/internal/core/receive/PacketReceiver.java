@@ -35,6 +35,7 @@ public final class PacketReceiver implements PacketHandler
     private final PacketDispatcher dispatcher;
     private final IdRenewal idRenewal;
     private final SecurityPolicy security;
+    private boolean wasAuthentic;
 
     public PacketReceiver(
         final Env env,
@@ -65,8 +66,21 @@ public final class PacketReceiver implements PacketHandler
     }
 
     @Override
+    public boolean wasPacketAuthentic()
+    {
+        return wasAuthentic;
+    }
+
+    @Override
+    public void onUnreachable(final int address)
+    {
+        dispatcher.onUnreachable(address);
+    }
+
+    @Override
     public void onPacket(final int address, final MutableDirectBuffer buffer, final int offset, final int length)
     {
+        wasAuthentic = false;
         buffer.boundsCheck(offset, length); // The fields of the packet are read without further checks.
         clock.onDatagram(length);
         budget.spend(WorkBudget.DATAGRAM + length);
@@ -99,6 +113,7 @@ public final class PacketReceiver implements PacketHandler
         packet.wrap(address, buffer, offset, paddedLength);
         // The sender ID of a handshake packet is not authenticated, so only the handshake can detect a duplicate ID.
         final boolean isHandshake = packet.type == PacketFlyweight.KEY_EXCHANGE;
+        wasAuthentic = !isHandshake;
         if (!isHandshake && packet.sender == localNode.id())
         {
             idRenewal.onPacketWithLocalId(address, packet.number);

@@ -11,6 +11,23 @@ public interface PacketHandler
 {
     void onPacket(int address, MutableDirectBuffer buffer, int offset, int length);
 
+    /**
+     * Returns true if the latest packet came from a holder of the cluster's key or of a session key. A transport with
+     * connections limits them until they have carried such a packet.
+     */
+    default boolean wasPacketAuthentic()
+    {
+        return true;
+    }
+
+    /**
+     * Handles a report from the network that nothing listens at a retained address: ICMP "port unreachable", or a
+     * refused connection. The report is not authenticated, and a firewall can also cause it.
+     */
+    default void onUnreachable(final int address)
+    {
+    }
+
     /** Returns false if the transport should leave its remaining datagrams for the next poll. */
     default boolean acceptsMore()
     {

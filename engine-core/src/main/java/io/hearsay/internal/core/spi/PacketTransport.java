@@ -24,7 +24,7 @@ public interface PacketTransport extends AutoCloseable
     /** Result of {@link #send}: nothing was sent, because the send buffer is full. Try again in a later cycle. */
     int BACK_PRESSURED = -1;
 
-    /** Result of {@link #send}: the datagram cannot be sent to this address. The transport has counted the error. */
+    /** Result of {@link #send}: the datagram has been dropped, because it cannot be sent to this address. */
     int FAILED = -2;
 
     /** Returns true if multicast is configured. Whether a peer receives multicast must be probed separately. */
@@ -33,7 +33,7 @@ public interface PacketTransport extends AutoCloseable
         return false;
     }
 
-    /** Returns the largest UDP payload that the interface sends without IP fragmentation, at most 8,192 bytes. */
+    /** Returns the longest datagram that can be sent without IP fragmentation, at most 8,192 bytes. */
     int maxDatagramLength();
 
     /**
@@ -79,8 +79,8 @@ public interface PacketTransport extends AutoCloseable
 
     /**
      * Passes received datagrams to the handler and returns their count. The count can exceed {@code limit}, because one
-     * system call can return several datagrams and all of them are handled. A lower count does not imply that no
-     * datagram is left.
+     * system call can return several datagrams and all of them are handled. A transport with connections also counts
+     * its work on them. Only a count of 0 implies that no datagram is left.
      */
     int poll(PacketHandler handler, int limit);
 

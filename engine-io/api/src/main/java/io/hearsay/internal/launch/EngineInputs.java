@@ -64,6 +64,7 @@ public final class EngineInputs
     final Settings settings = new Settings();
     final ClusterSecret secret = new ClusterSecret();
     boolean hasWarmUp;
+    boolean usesTcp;
     Algorithm algorithm;
     Set<Algorithm> accepted;
     String nodeName;
@@ -269,6 +270,7 @@ public final class EngineInputs
         applyHostOverrides();
         settings.conclude();
         algorithm = parse(EngineProperty.ALGORITHM, get(EngineProperty.ALGORITHM), Algorithm::named);
+        concludeTransport();
         concludeAccepted();
         concludeSecret();
         if (isExternalAgent && (idleStrategy != null || threadFactory != null))
@@ -342,6 +344,24 @@ public final class EngineInputs
                 "Invalid " + EngineProperty.IDLE_STRATEGY.key() + "=" + name +
                 ": expected blocking, backoff, sleeping, yielding or spinning.");
         };
+    }
+
+    private void concludeTransport()
+    {
+        final String transport = get(EngineProperty.TRANSPORT);
+        usesTcp = "tcp".equalsIgnoreCase(transport);
+        if (!usesTcp && !"udp".equalsIgnoreCase(transport))
+        {
+            throw new IllegalArgumentException(
+                "Invalid " + EngineProperty.TRANSPORT.key() + "=" + transport + ": expected udp or tcp.");
+        }
+        if (usesTcp && !get(EngineProperty.MULTICAST).isEmpty())
+        {
+            throw new IllegalArgumentException(
+                "Option " + EngineProperty.MULTICAST.key() + "=" + get(EngineProperty.MULTICAST) +
+                " cannot be combined with " + EngineProperty.TRANSPORT.key() + "=tcp, because multicast uses UDP. " +
+                "Remove one of the two options.");
+        }
     }
 
     private void concludeAccepted()

@@ -182,10 +182,9 @@ public final class NodeBuilder implements HearsayBuilder
             inputs.errorHandler(errorHandler);
         }
         inputs.conclude();
-        return new NodeOptions(host, inputs.settings(), inputs.errorHandler(), maxBlockNs,
-            inputs.hasWarmUp() && host == Host.REAL ? new WarmUp(NodeBuilder::new, inputs.algorithm()) : null,
-            inputs,
-            null);
+        final WarmUp warmUp = inputs.hasWarmUp() && host == Host.REAL ?
+            new WarmUp(NodeBuilder::new, inputs.algorithm(), inputs.get(EngineProperty.TRANSPORT)) : null;
+        return new NodeOptions(host, inputs.settings(), inputs.errorHandler(), maxBlockNs, warmUp, inputs, null);
     }
 
     private NodeOptions attachedOptions()

@@ -26,6 +26,7 @@ import io.hearsay.Message;
 import io.hearsay.Table;
 import io.hearsay.Topic;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.host.DirectCall;
@@ -61,18 +62,25 @@ public final class WarmUp implements AutoCloseable
 
     private final Supplier<HearsayBuilder> builders;
     private final Algorithm algorithm;
+    private final String transport;
     private final int rounds;
     private final int timerRounds;
     private Thread thread;
     private volatile boolean isClosed;
 
-    WarmUp(final Supplier<HearsayBuilder> builders, final Algorithm algorithm)
+    WarmUp(final Supplier<HearsayBuilder> builders, final Algorithm algorithm, final String transport)
     {
-        this(builders, algorithm, ROUNDS, 0);
+        this(builders, algorithm, transport, ROUNDS, 0);
     }
 
-    WarmUp(final Supplier<HearsayBuilder> builders, final Algorithm algorithm, final int rounds, final int timerRounds)
+    WarmUp(
+        final Supplier<HearsayBuilder> builders,
+        final Algorithm algorithm,
+        final String transport,
+        final int rounds,
+        final int timerRounds)
     {
+        this.transport = transport;
         this.rounds = rounds;
         this.timerRounds = timerRounds;
         this.builders = builders;
@@ -89,7 +97,8 @@ public final class WarmUp implements AutoCloseable
         inputs.conclude();
         if (inputs.hasCustomIdling() && inputs.hasWarmUp() && Host.CURRENT.get() == Host.REAL && !DirectCall.isActive())
         {
-            final WarmUp warmUp = new WarmUp(builders, inputs.algorithm(), 1, TIMER_ROUNDS);
+            final WarmUp warmUp =
+                new WarmUp(builders, inputs.algorithm(), inputs.get(EngineProperty.TRANSPORT), 1, TIMER_ROUNDS);
             warmUp.startOnce(HAS_PRELOADED, text -> System.getLogger("io.hearsay").log(System.Logger.Level.INFO, text));
             warmUp.join();
         }
@@ -213,6 +222,7 @@ public final class WarmUp implements AutoCloseable
             context.option("hearsay.logLength", "256k").option("hearsay.tableLength", "256k")
                 .option("hearsay.publicationRingLength", "64k").option("hearsay.deliveryRingLength", "64k")
                 .option("hearsay.statusRows", 8).option("hearsay.maxClients", 2).option("hearsay.closeTimeout", "0s");
+            context.option(EngineProperty.TRANSPORT.key(), transport);
             if (algorithm == Algorithm.NONE)
             {
                 context.insecure(true);

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -34,26 +35,27 @@ class WarmUpTest
     {
         final Path directory = Files.createDirectory(parent.resolve("warm-up"));
 
-        assertTrue(new WarmUp(NodeBuilder::new, algorithm).run(directory) > 0);
+        assertTrue(new WarmUp(NodeBuilder::new, algorithm, "udp").run(directory) > 0);
 
         assertFalse(Files.exists(directory));
         assertEquals(Host.REAL, Host.CURRENT.get());
         TestEngines.assertNoLeaks(parent);
     }
 
-    @Test
-    void shouldRunTheTimersForLongerThanItsTimeoutByAdvancingItsClocks() throws IOException
+    @ParameterizedTest
+    @ValueSource(strings = {"udp", "tcp"})
+    void shouldRunTheTimersForLongerThanItsTimeoutByAdvancingItsClocks(final String transport) throws IOException
     {
         final Path directory = Files.createDirectory(parent.resolve("warm-up"));
 
-        assertEquals(61, new WarmUp(NodeBuilder::new, Algorithm.NONE, 1, 60).run(directory));
+        assertEquals(61, new WarmUp(NodeBuilder::new, Algorithm.NONE, transport, 1, 60).run(directory));
     }
 
     @Test
     void shouldRunNoRoundsAfterClose() throws IOException
     {
         final Path directory = Files.createDirectory(parent.resolve("warm-up"));
-        final WarmUp warmUp = new WarmUp(NodeBuilder::new, Algorithm.NONE);
+        final WarmUp warmUp = new WarmUp(NodeBuilder::new, Algorithm.NONE, "udp");
         warmUp.close();
 
         assertEquals(0, warmUp.run(directory));
@@ -86,7 +88,7 @@ class WarmUpTest
     {
         final Path directory = WarmUp.createDirectory(parent.resolve("missing"));
 
-        assertTrue(new WarmUp(NodeBuilder::new, Algorithm.NONE).run(directory) > 0);
+        assertTrue(new WarmUp(NodeBuilder::new, Algorithm.NONE, "udp").run(directory) > 0);
         assertFalse(Files.exists(directory));
     }
 }

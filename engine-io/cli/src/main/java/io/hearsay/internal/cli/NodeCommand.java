@@ -57,8 +57,13 @@ final class NodeCommand implements Callable<Integer>
     @Option(names = "--zone", paramLabel = "NAME", description = "Availability zone or site of this node.")
     private String zone;
 
-    @Option(names = "--bind", paramLabel = "HOST:PORT", description = "Local UDP address. Default: 0.0.0.0:7400.")
+    @Option(names = "--bind", paramLabel = "HOST:PORT", description = "Local address. Default: 0.0.0.0:7400.")
     private String bind;
+
+    @Option(
+        names = "--transport", paramLabel = "NAME",
+        description = "udp, or tcp where UDP is blocked. Must be the same on all nodes. Default: udp.")
+    private String transport;
 
     @Option(names = "--advertise", paramLabel = "HOST:PORT", description = "External address of a node that uses NAT.")
     private String advertised;
@@ -226,6 +231,7 @@ final class NodeCommand implements Callable<Integer>
         ifGiven(name, context::nodeName);
         ifGiven(zone, (text) -> context.option("hearsay.zone", text));
         ifGiven(bind, context::bind);
+        ifGiven(transport, text -> context.option(EngineProperty.TRANSPORT.key(), text));
         ifGiven(journal, context::journal);
         ifGiven(advertised, context::advertise);
         ifGiven(discovery, text -> context.discovery(text));

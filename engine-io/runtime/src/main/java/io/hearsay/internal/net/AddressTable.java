@@ -20,8 +20,11 @@ import static io.hearsay.internal.core.spi.PacketTransport.NULL_ADDRESS;
  * A lookup allocates memory only for an IPv6 address that differs from the address of the previous lookup. As in
  * {@link java.net.Inet6Address#equals}, IPv6 scopes are ignored.
  */
-final class AddressTable
+public final class AddressTable
 {
+    /** The reason why an otherwise valid address has no handle, as a clause for an error message. */
+    public static final String FULL_REASON = "the address table is full. Increase hearsay.maxPeers";
+
     private static final int INITIAL_CAPACITY = 64;
 
     private final int limit;
@@ -34,13 +37,13 @@ final class AddressTable
     private int end;
     private int provisional = NULL_ADDRESS;
 
-    AddressTable(final int limit)
+    public AddressTable(final int limit)
     {
         this.limit = limit;
     }
 
     /** Returns the address for a handle, or null if the handle is not in use. */
-    InetSocketAddress get(final int handle)
+    public InetSocketAddress get(final int handle)
     {
         return handle >= 0 && handle < end ? addresses[handle] : null;
     }
@@ -55,7 +58,7 @@ final class AddressTable
     }
 
     /** Returns the handle of an address that was stored with {@link #retain}, or NULL_ADDRESS for any other address. */
-    int find(final InetSocketAddress address)
+    public int find(final InetSocketAddress address)
     {
         // Reuse the previous lookup result if the address is the same object as last time. This is common, because the
         // JDK reuses one address object for consecutive datagrams from the same sender.
@@ -69,7 +72,20 @@ final class AddressTable
         return lastHandle;
     }
 
-    int retainedCount()
+    /** Formats the address of a handle for a message. */
+    public String describe(final int handle)
+    {
+        final InetSocketAddress address = get(handle);
+        return address == null ? "unknown address " + handle : AddressLiteral.format(address);
+    }
+
+    /** Returns the maximum number of retained addresses. */
+    public int limit()
+    {
+        return limit;
+    }
+
+    public int retainedCount()
     {
         return retained.size();
     }
@@ -93,7 +109,7 @@ final class AddressTable
      * Assigns a temporary integer handle to the address of an unknown sender. The handle is valid until
      * {@link #endProvisional()} is called. Returns the handle, or NULL_ADDRESS if the address table is full.
      */
-    int beginProvisional(final InetSocketAddress address)
+    public int beginProvisional(final InetSocketAddress address)
     {
         if (retained.size() >= limit)
         {
@@ -104,7 +120,7 @@ final class AddressTable
         return provisional;
     }
 
-    void endProvisional()
+    public void endProvisional()
     {
         if (provisional != NULL_ADDRESS)
         {
@@ -117,7 +133,7 @@ final class AddressTable
      * Adds an address to the table unless it is already present. Returns the integer handle that identifies the
      * address, or NULL_ADDRESS if the table is full.
      */
-    int retain(final InetSocketAddress address)
+    public int retain(final InetSocketAddress address)
     {
         final int known = find(address);
         if (known != NULL_ADDRESS)
@@ -146,7 +162,7 @@ final class AddressTable
      * Makes a temporary address handle valid until {@link #release} is called. Temporary handles are assigned to
      * unknown senders. Does nothing if the given handle is not temporary.
      */
-    void retain(final int handle)
+    public void retain(final int handle)
     {
         if (handle == provisional && handle != NULL_ADDRESS)
         {
@@ -158,7 +174,7 @@ final class AddressTable
     /**
      * Removes a stored address and frees its handle. Returns false and does nothing for an unused or temporary handle.
      */
-    boolean release(final int handle)
+    public boolean release(final int handle)
     {
         if (!isRetained(handle))
         {

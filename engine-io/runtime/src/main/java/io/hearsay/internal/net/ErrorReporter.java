@@ -13,7 +13,7 @@ import org.agrona.ErrorHandler;
  * 4th, 8th occurrence, and so on. Occurrences are counted separately for up to 32 combinations of exception class,
  * message and peer. All further combinations share one count.
  */
-final class ErrorReporter
+public final class ErrorReporter
 {
     private static final int MAX_DISTINCT = 32;
 
@@ -30,14 +30,14 @@ final class ErrorReporter
     {
     }
 
-    ErrorReporter(final ErrorHandler errorHandler, final LocalAddress local)
+    public ErrorReporter(final ErrorHandler errorHandler, final LocalAddress local)
     {
         this.errorHandler = errorHandler;
         this.local = local;
     }
 
     /** Reports a socket error that is not specific to a peer. */
-    void onError(final Throwable error)
+    public void onError(final Throwable error)
     {
         if (isDue(error, null))
         {
@@ -46,7 +46,13 @@ final class ErrorReporter
         }
     }
 
-    void onSendFailed(final IOException error, final InetSocketAddress peer)
+    /** Reports a condition whose rate the caller limits. */
+    public void report(final Warning warning)
+    {
+        errorHandler.onError(warning);
+    }
+
+    public void onSendFailed(final IOException error, final InetSocketAddress peer)
     {
         if (isDue(error, peer))
         {

@@ -8,7 +8,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.InterfaceAddress;
 import java.net.NetworkInterface;
+import java.net.ProtocolFamily;
 import java.net.SocketException;
+import java.net.StandardProtocolFamily;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.Set;
@@ -21,7 +23,7 @@ import java.util.concurrent.TimeoutException;
 import io.hearsay.internal.core.spi.Warning;
 
 /**
- * The local address of a UDP socket. This address determines which remote addresses the socket can reach. Immutable.
+ * The local address of a socket. This address determines which remote addresses the socket can reach. Immutable.
  */
 public final class LocalAddress
 {
@@ -32,7 +34,7 @@ public final class LocalAddress
     private final String otherFamily;
 
     /** Creates an instance from the address that the kernel reports for the bound socket. */
-    LocalAddress(final InetSocketAddress address)
+    public LocalAddress(final InetSocketAddress address)
     {
         this.address = address;
         this.broadcasts = broadcasts();
@@ -99,6 +101,19 @@ public final class LocalAddress
         }
     }
 
+    public static ProtocolFamily familyOf(final InetSocketAddress address)
+    {
+        return address.getAddress() instanceof Inet4Address ?
+            StandardProtocolFamily.INET : StandardProtocolFamily.INET6;
+    }
+
+    public static UncheckedIOException unsupportedFamily(
+        final InetSocketAddress address, final UnsupportedOperationException cause)
+    {
+        return bindFailure(address, new IOException(
+            "This JVM does not support the address family. Bind to an IPv4 address, or enable IPv6.", cause));
+    }
+
     public static UncheckedIOException bindFailure(final InetSocketAddress address, final IOException cause)
     {
         final String message = String.valueOf(cause.getMessage());
@@ -122,14 +137,14 @@ public final class LocalAddress
         final String reason = address.getAddress().isLoopbackAddress() && !peer.getAddress().isLoopbackAddress() ?
             "a loopback address cannot reach other hosts. Bind to a network address or to 0.0.0.0." :
             message.contains("not permitted") || message.contains("Permission denied") ?
-            "a local firewall blocked the datagram. Allow outbound UDP to that address." :
+            "a local firewall blocked the packet. Allow outbound traffic to that address." :
             message.contains("unreachable") || message.contains("No route") ?
             "no route to host. Check the address and the routing table." : message;
         return new Warning(Warning.Code.SOCKET_FAILED,
             "Cannot send to " + AddressLiteral.format(peer) + " from " + this + ": " + reason);
     }
 
-    boolean canReach(final InetSocketAddress remote)
+    public boolean canReach(final InetSocketAddress remote)
     {
         return rejectionReason(remote) == null;
     }
@@ -138,7 +153,7 @@ public final class LocalAddress
      * Returns the reason why this socket cannot send to an address, or null if it can. Only a socket bound to the IPv6
      * wildcard can reach both address families.
      */
-    String rejectionReason(final InetSocketAddress remote)
+    public String rejectionReason(final InetSocketAddress remote)
     {
         final InetAddress host = remote.getAddress();
         final byte[] bytes = host.getAddress();

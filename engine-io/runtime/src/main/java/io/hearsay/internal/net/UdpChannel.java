@@ -1,9 +1,7 @@
 package io.hearsay.internal.net;
 
 import java.io.IOException;
-import java.net.Inet4Address;
 import java.net.InetSocketAddress;
-import java.net.StandardProtocolFamily;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
@@ -208,8 +206,7 @@ final class UdpChannel
         final Setup setup)
         throws IOException
     {
-        final DatagramChannel channel = DatagramChannel.open(
-            local.getAddress() instanceof Inet4Address ? StandardProtocolFamily.INET : StandardProtocolFamily.INET6);
+        final DatagramChannel channel = DatagramChannel.open(LocalAddress.familyOf(local));
         try
         {
             channel.configureBlocking(false);

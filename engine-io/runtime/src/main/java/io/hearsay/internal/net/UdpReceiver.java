@@ -115,6 +115,10 @@ final class UdpReceiver
         catch (final PortUnreachableException ex)
         {
             errors.onUnreachable(channel);
+            if (channel.isConnected())
+            {
+                handler.onUnreachable(channel.address);
+            }
             return DROPPED;
         }
         catch (final IOException ex)

@@ -53,8 +53,8 @@ class ErrorReporterTest
                     "Bind to a network address or to 0.0.0.0.",
                 "Cannot send to 10.0.0.6:7400 from 127.0.0.1:7400: a loopback address cannot reach other hosts. " +
                     "Bind to a network address or to 0.0.0.0.",
-                "Cannot send to 127.0.0.1:7401 from 127.0.0.1:7400: a local firewall blocked the datagram. " +
-                    "Allow outbound UDP to that address.",
+                "Cannot send to 127.0.0.1:7401 from 127.0.0.1:7400: a local firewall blocked the packet. " +
+                    "Allow outbound traffic to that address.",
                 "Socket at 127.0.0.1:7400 failed: Too many open files"),
             reported.stream().map(Throwable::getMessage).toList());
     }

@@ -32,6 +32,9 @@ final class Deployment implements AutoCloseable
     static final int SIZE = 5;
     static final int LINK_MBPS = 1_000;
 
+    /** The transport of all tests on real processes. With TCP, the hosts drop all UDP. */
+    static final String TRANSPORT = System.getProperty("faults.transport", "udp");
+
     /** The host that has attached processes. */
     static final int SHARED = 1;
     /** The host whose journal is on a file system that can be filled. */
@@ -111,6 +114,11 @@ final class Deployment implements AutoCloseable
         for (int host = 0; host < SIZE; host++)
         {
             network.host(host).run("mount -t tmpfs -o size=50% none /dev/shm");
+            if ("tcp".equals(TRANSPORT))
+            {
+                network.host(host).run("nft 'table inet firewall { chain input { type filter hook input priority 0; " +
+                    "meta l4proto udp drop; }; }'");
+            }
         }
     }
 
@@ -120,6 +128,7 @@ final class Deployment implements AutoCloseable
         // With a fixed heap, any growth of the resident memory is off-heap.
         final List<String> properties = new ArrayList<>(List.of("-Xms256m", "-Xmx256m", "-XX:+AlwaysPreTouch"));
         properties.addAll(List.of(options));
+        properties.add("-Dhearsay.transport=" + TRANSPORT);
         properties.add("-Dhearsay.directory=" + ENGINE_DIRECTORY);
         if (hasCertificates)
         {

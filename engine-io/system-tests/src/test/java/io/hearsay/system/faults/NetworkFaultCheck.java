@@ -61,7 +61,7 @@ class NetworkFaultCheck
         assertTrue(RealTime.await(() -> count(deaf, "message") > 0, FaultRun.TIMEOUT));
 
         final Faults.Active firewall =
-            deployment.dropPackets("deaf", "ip daddr " + deployment.network().address(2) + " meta l4proto udp");
+            deployment.dropPackets("deaf", "ip daddr " + deployment.network().address(2) + " th dport 7400");
         try (firewall)
         {
             RealTime.pass(GRACE);

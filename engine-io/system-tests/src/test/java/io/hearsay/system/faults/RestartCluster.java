@@ -167,7 +167,7 @@ final class RestartCluster implements AutoCloseable
     {
         final List<String> options = new ArrayList<>(List.of(
             "-Dhearsay.injectedLossPercent=1", "-Dhearsay.bind=" + addresses.get(slot),
-            "-Dhearsay.discovery=" + String.join(",", addresses),
+            "-Dhearsay.transport=" + Deployment.TRANSPORT, "-Dhearsay.discovery=" + String.join(",", addresses),
             "-Dhearsay.keyFile=" + directory.resolve("cluster.key"), "-Dhearsay.directory=" + engineOf(slot)));
         if (hasJournals)
         {

@@ -43,7 +43,7 @@ public final class Demo
 
     /**
      * Runs the demo with the system properties {@code demo.input}, {@code demo.nodes}, {@code demo.loss},
-     * {@code demo.repeat} and {@code demo.timeout}.
+     * {@code demo.transport}, {@code demo.repeat} and {@code demo.timeout}.
      */
     public static void main(final String[] args) throws InterruptedException
     {
@@ -54,6 +54,7 @@ public final class Demo
     {
         final int count = (int)settings.number("demo.nodes", 5, 3, 64);
         final long loss = settings.number("demo.loss", 5, 0, 100);
+        final String transport = settings.text("demo.transport", "udp");
         final int repeat = (int)settings.number("demo.repeat", 1, 1, 1_000_000);
         final Path file = Path.of(settings.text("demo.input", "README.md"));
         final DemoInput input = DemoInput.read(file, repeat);
@@ -63,7 +64,7 @@ public final class Demo
         try (DemoCluster cluster = new DemoCluster(settings.timeoutNs()))
         {
             final Demo demo = new Demo(cluster, input, out);
-            demo.join(count, loss);
+            demo.join(count, loss, transport);
             demo.publishUpTo(input.total() / 2);
             demo.stopSeed();
             demo.publishUpTo(input.total());
@@ -74,12 +75,13 @@ public final class Demo
             count, input.total(), count - 1, ALGORITHM, loss);
     }
 
-    private void join(final int count, final long loss) throws IOException
+    private void join(final int count, final long loss, final String transport) throws IOException
     {
         for (int i = 0; i < count; i++)
         {
             final HearsayBuilder builder = cluster.newBuilder(i)
                 .algorithm(ALGORITHM)
+                .option("hearsay.transport", transport)
                 .option("hearsay.injectedLossPercent", Long.toString(loss));
             if (i > 0)
             {
@@ -95,7 +97,8 @@ public final class Demo
         }
 
         awaitMembers();
-        out.println(count + " nodes formed a cluster through one seed, node-0 at " + seedAddress());
+        out.println(count + " nodes formed a cluster over " + transport.toUpperCase(Locale.ROOT) +
+            " through one seed, node-0 at " + seedAddress());
     }
 
     private String seedAddress()
