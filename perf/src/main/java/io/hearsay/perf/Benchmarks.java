@@ -14,6 +14,7 @@ import io.hearsay.perf.defaults.DefaultsRig;
 import io.hearsay.perf.defaults.EchoRig;
 import io.hearsay.perf.defaults.FirstSecondsRig;
 import io.hearsay.perf.defaults.RegressionRig;
+import io.hearsay.perf.defaults.TransportRig;
 import io.hearsay.perf.link.FaultyMemberRig;
 import io.hearsay.perf.link.ShapedClusterRig;
 import io.hearsay.perf.link.ShapedLinkRig;
@@ -47,7 +48,7 @@ public final class Benchmarks
     private static final List<Rig> RIGS = List.of(
         new CycleTimesRig(), new DefaultsRig(), new EchoRig(), new ExchangeRig(), new FaultyMemberRig(),
         new FirstSecondsRig(), new GrowthRig(), new HeadToHeadRig(), new MemoryRig(), new OneWayRig(),
-        new RegressionRig(), new ScaleRig(), new ShapedClusterRig(), new ShapedLinkRig());
+        new RegressionRig(), new ScaleRig(), new ShapedClusterRig(), new ShapedLinkRig(), new TransportRig());
     private static final String SHORT = "short";
     private static final Map<String, String[]> SHORT_PARAMETERS = Map.of(
         "algorithm", new String[]{"AES_256_OCB"},

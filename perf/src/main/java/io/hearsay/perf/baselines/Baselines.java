@@ -75,6 +75,8 @@ public final class Baselines
                 new TypedHearsayProduct(spec, Hearsay.builder(), Hearsay.directExecutor(), handler);
             case "hearsay-no-warm-up" ->
                 new TypedHearsayProduct(spec, Hearsay.builder().option("hearsay.warmUp", "false"), null, handler);
+            case "hearsay-tcp" ->
+                new TypedHearsayProduct(spec, Hearsay.builder().option("hearsay.transport", "tcp"), null, handler);
             case "hearsay-polling" -> new HearsayProduct(spec, new GossipEngine.Context(), handler);
             case "hearsay-max-lag" ->
                 new HearsayProduct(spec, new GossipEngine.Context().option("hearsay.maxLag", "500ms"), handler);
@@ -87,7 +89,7 @@ public final class Baselines
             case NIO -> new BlockingNioProduct(spec, handler);
             default -> throw new IllegalArgumentException(
                 "Unknown system " + system +
-                ". Use hearsay, hearsay-direct, hearsay-no-warm-up, hazelcast, jgroups, nats or nio.");
+                ". Use hearsay, hearsay-direct, hearsay-no-warm-up, hearsay-tcp, hazelcast, jgroups, nats or nio.");
         };
     }
 }

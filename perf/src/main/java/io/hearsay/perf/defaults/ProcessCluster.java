@@ -42,6 +42,12 @@ final class ProcessCluster implements AutoCloseable
     /** Starts the processes one after the other, and waits until they know each other. */
     ProcessCluster(final String system, final List<String> flags) throws IOException
     {
+        this(system, flags, List.of());
+    }
+
+    /** Starts the processes through a launcher command, such as <code>nsenter</code>. */
+    ProcessCluster(final String system, final List<String> flags, final List<String> launcher) throws IOException
+    {
         this.system = system;
         try
         {
@@ -51,7 +57,7 @@ final class ProcessCluster implements AutoCloseable
                 final List<String> arguments = new ArrayList<>(List.of(system, "" + i, directory.path().toString()));
                 arguments.addAll(ports);
                 final long startNs = System.nanoTime();
-                nodes.add(ChildJvm.start(List.of(), flags, NodeProcess.class, arguments.toArray(String[]::new)));
+                nodes.add(ChildJvm.start(launcher, flags, NodeProcess.class, arguments.toArray(String[]::new)));
                 firstStartNs = i == 0 ? System.nanoTime() - startNs : firstStartNs;
             }
             for (final ChildJvm node : nodes)

@@ -96,6 +96,39 @@ class GossipAgentTest
     }
 
     @Test
+    void shouldProbeAPeerOnceIfItsPortIsReportedClosedWithoutFailingItEarlier()
+    {
+        connectPeer();
+        node.transport.takeSent();
+
+        node.transport.handler().onUnreachable(ADDRESS);
+        node.transport.handler().onUnreachable(ADDRESS);
+        node.transport.handler().onUnreachable(ADDRESS + 1);
+
+        assertEquals(BODY + PassThroughProtection.TAG_LENGTH, onlySent(PUSH).capacity());
+        for (int ms = 0; ms < 4_800; ms++)
+        {
+            node.advance(MS_NS);
+            agent.doWork();
+        }
+        assertEquals(1, agent.state().peers.livePeerCount());
+    }
+
+    @Test
+    void shouldTellTheTransportWhetherAPacketWasAuthentic()
+    {
+        receive(node.from(PEER, PUSH));
+        assertTrue(node.transport.handler().wasPacketAuthentic());
+
+        receive(ADDRESS, new byte[100]);
+        assertFalse(node.transport.handler().wasPacketAuthentic());
+
+        node.protection.openResult(PacketProtection.REPLAYED);
+        receive(node.from(PEER, PUSH));
+        assertFalse(node.transport.handler().wasPacketAuthentic());
+    }
+
+    @Test
     void shouldNotShortenRttSampleIfAckArrivesDuringPauseWithinDutyCycle()
     {
         discover(ADDRESS);

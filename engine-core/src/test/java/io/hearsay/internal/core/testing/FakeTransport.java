@@ -31,6 +31,7 @@ public final class FakeTransport implements PacketTransport
     private Runnable beforeNextPoll = () -> {};
     private int maxDatagramLength = 1_432;
     private int receiveBufferLength = Integer.MAX_VALUE;
+    private PacketHandler handler;
     private int sendResult;
     private boolean isClosed;
     private RuntimeException closeFailure;
@@ -72,6 +73,12 @@ public final class FakeTransport implements PacketTransport
     public void receive(final int address, final byte[] bytes)
     {
         inbound.add(new Packet(address, bytes));
+    }
+
+    /** Returns the handler of the latest poll. */
+    public PacketHandler handler()
+    {
+        return handler;
     }
 
     /** Returns the datagrams sent since the previous call. */
@@ -154,6 +161,7 @@ public final class FakeTransport implements PacketTransport
     @Override
     public int poll(final PacketHandler handler, final int limit)
     {
+        this.handler = handler;
         final Runnable action = beforeNextPoll;
         beforeNextPoll = () -> {};
         action.run();

@@ -13,6 +13,7 @@ import io.hearsay.internal.core.testing.Allocation;
 import io.hearsay.internal.core.testing.Seeded;
 import org.agrona.CloseHelper;
 import org.agrona.collections.MutableInteger;
+import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -231,6 +232,39 @@ class UdpConnectedTest
             final DatagramChannel third = openPeer(peerAddress);
             exchange(transport, third, handle);
             net.connect(transport, third);
+        }
+    }
+
+    @Test
+    void shouldReportAClosedPortToTheHandler() throws IOException
+    {
+        try (UdpTransport transport = net.bind(NetFixture.V4))
+        {
+            final DatagramChannel peer = openPeer(NetFixture.V4);
+            final int handle = transport.resolve(NetFixture.addressOf(peer));
+            net.connect(transport, peer);
+            final List<Integer> unreachable = new ArrayList<>();
+            final PacketHandler handler = new PacketHandler()
+            {
+                @Override
+                public void onPacket(
+                    final int address, final MutableDirectBuffer buffer, final int offset, final int length)
+                {
+                }
+
+                @Override
+                public void onUnreachable(final int address)
+                {
+                    unreachable.add(address);
+                }
+            };
+
+            peer.close();
+            transport.send(handle, packet, 0, 8);
+            transport.flush();
+            NetFixture.await(() -> transport.poll(handler, 10) == 0 && !unreachable.isEmpty());
+
+            assertEquals(List.of(handle), unreachable);
         }
     }
 

@@ -127,8 +127,8 @@ final class Deployment implements AutoCloseable
     {
         // With a fixed heap, any growth of the resident memory is off-heap.
         final List<String> properties = new ArrayList<>(List.of("-Xms256m", "-Xmx256m", "-XX:+AlwaysPreTouch"));
-        properties.addAll(List.of(options));
         properties.add("-Dhearsay.transport=" + TRANSPORT);
+        properties.addAll(List.of(options));
         properties.add("-Dhearsay.directory=" + ENGINE_DIRECTORY);
         if (hasCertificates)
         {

@@ -82,6 +82,7 @@ class NetworkFaultCheck
     @Test
     void shouldKeepStreamCurrentDuringRandomLossOnLongPath() throws IOException
     {
+        assumeTrue("udp".equals(Deployment.TRANSPORT), "TCP's congestion control cannot carry the stream.");
         final List<NodeProcess> nodes = start(2, LONG_PATH);
         final NodeProcess far = nodes.get(1);
         nodes.get(0).call("probe timed " + STREAM_RATE + " " + STREAM_LENGTH);
