@@ -55,7 +55,7 @@ class TcpFaultCheck
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldKeepAllMembersIfAFirewallForgetsEveryConnection(final boolean isBusy) throws IOException
+    void shouldKeepAllMembersIfAFirewallDropsEveryEstablishedConnection(final boolean isBusy) throws IOException
     {
         if (isBusy)
         {
@@ -68,10 +68,10 @@ class TcpFaultCheck
             deployment.network().host(host).run("ss -Htn state established dport = :7400").lines()
                 .forEach(line -> ports.add(line.split("\\s+")[2].replaceFirst(".*:", "")));
         }
-        assertEquals(2 * SIZE * (SIZE - 1), ports.size());
+        assertTrue(ports.size() >= 2 * SIZE * (SIZE - 1), ports::toString); // The seed also connects to itself.
 
         final String set = ports.stream().distinct().collect(Collectors.joining(", ", "{ ", " }"));
-        deployment.dropPackets("forgotten", "tcp sport " + set + " drop; tcp dport " + set);
+        deployment.dropPackets("established", "tcp sport " + set + " drop; tcp dport " + set);
 
         assertNoMemberFailsFor(ofSeconds(12));
         nodes.forEach(node -> assertEquals("0 []", node.call("probe failures")));
