@@ -6,7 +6,7 @@ import org.agrona.DirectBuffer;
 /**
  * The two connections that a node opens to a peer. Socket buffers and proxies can hold seconds of data on a slow link,
  * and nothing can overtake that data within a connection. The packets that decide whether a member is live therefore
- * have a connection of their own.
+ * have a separate connection.
  */
 enum Lane
 {

@@ -26,8 +26,8 @@ import org.agrona.collections.Object2IntHashMap;
 
 /**
  * Accepts connections and limits their number. A new connection is never refused, because it may be a member's.
- * Instead, it displaces the oldest unauthenticated connection of the host that has the most of them. Strangers can
- * therefore neither fill the limit nor displace a connection that has authenticated.
+ * Instead, it displaces the oldest unauthenticated connection of the host that has the most of them. Unknown hosts
+ * can therefore neither fill the limit nor displace a connection that has authenticated.
  */
 final class Listener extends Endpoint
 {

@@ -21,7 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** Tests the limits on connections from strangers. */
+/** Tests the limits on connections from unknown hosts. */
 @Timeout(60)
 class TcpHostileInputTest extends TcpFixture
 {
@@ -116,18 +116,18 @@ class TcpHostileInputTest extends TcpFixture
     }
 
     @Test
-    void shouldAdmitMembersWhileAStrangerHoldsIdleConnections() throws IOException
+    void shouldAdmitMembersWhileAnUnknownHostHoldsIdleConnections() throws IOException
     {
         final SocketChannel earlier = connect(node, frames(preamble(CLAIMED), data(1, SHORT)));
         awaitCount(node, 1);
-        final List<SocketChannel> strangers = openIdle(MAX_UNAUTHENTICATED + 20);
+        final List<SocketChannel> idle = openIdle(MAX_UNAUTHENTICATED + 20);
 
         node().send(node.address(), data(2, SHORT));
         awaitCount(node, 2);
 
         assertEquals(21, rejectedCount());
-        strangers.subList(0, 21).forEach(this::awaitClosed);
-        assertFalse(isClosed(strangers.get(21)));
+        idle.subList(0, 21).forEach(this::awaitClosed);
+        assertFalse(isClosed(idle.get(21)));
         assertFalse(isClosed(earlier));
     }
 

@@ -105,7 +105,7 @@ class TcpRecoveryTest extends TcpFixture
         assertEquals(List.of(), node.errors);
     }
 
-    /** A firewall that has forgotten the connection, or a host that has lost power, looks like this peer. */
+    /** A firewall that has lost its state, or a host that has lost power, looks like this peer. */
     @Test
     void shouldReplaceASilentConnectionAfterTimeoutsThatDouble() throws IOException
     {
@@ -118,7 +118,7 @@ class TcpRecoveryTest extends TcpFixture
         final SocketChannel socket = sendAndAccept(server);
         write(socket, HEARTBEAT);
         run(10 * MAX_TIMEOUT_NS);
-        assertFalse(isClosed(socket), "A connection without unanswered data needs no heartbeat");
+        assertFalse(isClosed(socket), "A connection without new data needs no heartbeat");
         node.send(addressOf(server), data(2, SHORT));
         assertReplacedAfter(MIN_TIMEOUT_NS, socket);
     }

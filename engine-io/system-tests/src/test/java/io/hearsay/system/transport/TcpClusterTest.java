@@ -55,13 +55,13 @@ class TcpClusterTest extends TcpClusterFixture
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldAdmitMembersButNotTheStrangersWhoHoldConnections(final boolean hasCertificates) throws IOException
+    void shouldAdmitMembersWhileAnUnknownHostHoldsConnections(final boolean hasCertificates) throws IOException
     {
         final Participant seed = start(builder("seed", hasCertificates));
         final String address = seed.node().self().address();
         for (int i = 0; i < 300; i++)
         {
-            connectAsStranger(AddressLiteral.parse(address, 1));
+            connectWithoutKey(AddressLiteral.parse(address, 1));
         }
         Await.until(() -> GossipEngine.of(seed.node()).counter("connections-rejected") >= 300 - 256, "the limit");
 
@@ -88,7 +88,7 @@ class TcpClusterTest extends TcpClusterFixture
     }
 
     /** Sends a valid preamble, and a frame that is no authentic packet. */
-    private void connectAsStranger(final InetSocketAddress node) throws IOException
+    private void connectWithoutKey(final InetSocketAddress node) throws IOException
     {
         final Socket socket = new Socket(node.getAddress(), node.getPort());
         open.add(socket);
