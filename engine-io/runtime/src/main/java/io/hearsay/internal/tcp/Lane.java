@@ -10,10 +10,10 @@ import org.agrona.DirectBuffer;
  */
 enum Lane
 {
-    /** Probes, ACKs and handshakes. The queue has space for the longest handshake message. */
+    /** Probes, ACKs, handshakes and departures. The queue has space for the longest handshake message. */
     CONTROL(20 * 1024),
 
-    /** All other packets. A PullSync must not overtake the messages that it advertises, or they would be pulled. */
+    /** All other packets. A PullSync that overtook the messages that it advertises would cause needless pulls. */
     DATA(64 * 1024);
 
     private final int queueCapacity;
@@ -30,6 +30,7 @@ enum Lane
         {
             case PacketFlyweight.PUSH_ACK, PacketFlyweight.KEY_EXCHANGE -> CONTROL;
             case PacketFlyweight.PUSH_MESSAGE -> isProbe(packet, offset, length) ? CONTROL : DATA;
+            case PacketFlyweight.PULL_SYNC -> isLeaving(packet, offset) ? CONTROL : DATA;
             default -> DATA;
         };
     }
@@ -37,6 +38,11 @@ enum Lane
     int queueCapacity()
     {
         return queueCapacity;
+    }
+
+    private static boolean isLeaving(final DirectBuffer packet, final int offset)
+    {
+        return (PacketFlyweight.flags(packet, offset) & PacketFlyweight.LEAVING) != 0;
     }
 
     private static boolean isProbe(final DirectBuffer packet, final int offset, final int length)

@@ -185,7 +185,7 @@ class TcpTransportTest extends TcpFixture
     }
 
     @Test
-    void shouldSendProbesAcksAndHandshakesAheadOfBulkData() throws IOException
+    void shouldSendProbesAcksHandshakesAndDeparturesAheadOfBulkData() throws IOException
     {
         final ServerSocketChannel server = listen();
         final Node node = node();
@@ -195,8 +195,10 @@ class TcpTransportTest extends TcpFixture
 
         final byte[] padded = packet(PacketFlyweight.PUSH_MESSAGE, 3, LONGEST);
         PacketFlyweight.padding(new UnsafeBuffer(padded), 0, LONGEST - 54);
+        final byte[] departure = packet(PacketFlyweight.PULL_SYNC, 5, SHORT);
+        PacketFlyweight.flags(new UnsafeBuffer(departure), 0, PacketFlyweight.LEAVING);
         final byte[][] urgent = {
-            preamble(node.address()), packet(PacketFlyweight.PUSH_ACK, 1, SHORT),
+            preamble(node.address()), departure, packet(PacketFlyweight.PUSH_ACK, 1, SHORT),
             packet(PacketFlyweight.PUSH_MESSAGE, 2, 54), padded, packet(PacketFlyweight.KEY_EXCHANGE, 4, 1_100)};
         for (int i = 1; i < urgent.length; i++)
         {

@@ -22,7 +22,7 @@ public record Fault(Kind kind, Set<NodeHistory> nodes, Interval period, long amo
         PARTITION,
         /** Two nodes cannot communicate in at least one direction, but can both reach the others. */
         BROKEN_LINK,
-        /** The node loses most datagrams in one direction. Unlike in a partition, some of them arrive. */
+        /** The node loses more packets than its transport can tolerate. Unlike in a partition, some arrive. */
         HEAVY_LOSS,
         PAUSE,
         LOW_MTU,

@@ -29,6 +29,12 @@ final class Faults
     private static final int BULK_COUNT = 3_500;
     private static final Duration BEYOND_CLIENT_TIMEOUT = ofSeconds(12);
 
+    /**
+     * From this loss, a TCP connection carries less than the workload (Padhye et al., 1998, with Linux's minimum
+     * timeout of 200 ms), and GUARANTEES.md treats the link as failing.
+     */
+    private static final int HEAVY_TCP_LOSS_PERCENT = 10;
+
     private final Deployment deployment;
     private final Random random;
     private final int maxSeconds;
@@ -126,6 +132,10 @@ final class Faults
         {
             drop.close();
             record(Fault.Kind.POOR_NETWORK, Set.of(), startNs, Fault.lossDelayNs(percent / 100.0));
+            if ("tcp".equals(Deployment.TRANSPORT) && percent >= HEAVY_TCP_LOSS_PERCENT)
+            {
+                record(Fault.Kind.HEAVY_LOSS, Set.of(), startNs, 0);
+            }
         };
     }
 
