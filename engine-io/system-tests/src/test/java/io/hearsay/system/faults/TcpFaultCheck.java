@@ -74,7 +74,10 @@ class TcpFaultCheck
         deployment.dropPackets("established", "tcp sport " + set + " drop; tcp dport " + set);
 
         assertNoMemberFailsFor(ofSeconds(12));
-        nodes.forEach(node -> assertEquals("0 []", node.call("probe failures")));
+        // A request can exceed its timeout of 2 s, because its response finds the second dead connection.
+        assertEquals("0 []", nodes.get(1).call("probe failures"));
+        final String receipts = nodes.get(0).call("probe receipt");
+        assertTrue(!isBusy || Long.parseLong(receipts.split(" ")[0]) > 250, receipts);
     }
 
     @Test
