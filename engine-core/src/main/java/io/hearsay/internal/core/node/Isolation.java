@@ -107,9 +107,9 @@ public final class Isolation
             {
                 errorHandler.onError(new Warning(Warning.Code.NO_CONTACT,
                     "No other node responded in the first 10 s. Check that other nodes are running, that " +
-                    "hearsay.discovery lists their addresses, and that firewalls allow both directions. Where UDP " +
-                    "is blocked, set hearsay.transport=tcp on all nodes. Nodes also ignore each other if their " +
-                    "transports, keys or cluster names differ, or if only one uses certificates."));
+                    "hearsay.discovery lists their addresses, and that they can reach this node's port too, or the " +
+                    "address in hearsay.advertise. All nodes need the same key, cluster name and transport, which is " +
+                    "hearsay.transport=tcp where UDP is blocked, and either all or none must use certificates."));
             }
         }
 

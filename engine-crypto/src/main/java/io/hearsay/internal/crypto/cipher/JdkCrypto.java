@@ -21,6 +21,15 @@ public final class JdkCrypto
     {
     }
 
+    /**
+     * Initializes the JDK's cipher framework, which reads policy files. If that first happened while the process had no
+     * free file descriptor, no code in the JVM could create a cipher again.
+     */
+    public static void initialize()
+    {
+        newCipher("AES/ECB/NoPadding");
+    }
+
     public static Cipher newCipher(final String transformation)
     {
         try

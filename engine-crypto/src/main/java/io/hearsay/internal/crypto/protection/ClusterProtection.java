@@ -9,6 +9,7 @@ import java.util.function.Function;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.crypto.cipher.JdkCrypto;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 
 /**
@@ -151,6 +152,8 @@ public final class ClusterProtection
 
     private SuiteRing keyedRing()
     {
+        JdkCrypto.initialize();
+
         // Without a cluster key, handshake packets use a key of zeros, which only separates the cluster names.
         final ClusterKey first = key == null ? ClusterKey.take(new byte[ClusterKey.LENGTH]) : key;
         try (ClusterKey named = first.forCluster(clusterName))

@@ -167,7 +167,7 @@ final class NodeCommand implements Callable<Integer>
             MetricsServer server = forMetrics(() -> MetricsCommand.start(metricsBind, engine.directory(), err)))
         {
             console.report("node " + Amounts.nodeId(engine.nodeId()) + " listening at " + engine.localAddress() +
-                ", directory " + engine.directory());
+                ", transport " + transportName() + ", directory " + engine.directory());
             if (server != null)
             {
                 console.report(MetricsCommand.describe(metricsBind, engine.directory(), server));
@@ -218,6 +218,12 @@ final class NodeCommand implements Callable<Integer>
         {
             throw new UncheckedIOException("--metrics: " + ex.getMessage(), ex.getCause());
         }
+    }
+
+    private String transportName()
+    {
+        final EngineProperty option = EngineProperty.TRANSPORT;
+        return transport != null ? transport : System.getProperty(option.key(), option.defaultValue());
     }
 
     private GossipEngine.Context context()

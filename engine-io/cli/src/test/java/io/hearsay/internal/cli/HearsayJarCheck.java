@@ -3,6 +3,7 @@ package io.hearsay.internal.cli;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,13 +17,17 @@ import java.util.regex.Pattern;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
+import org.agrona.CloseHelper;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -62,6 +67,44 @@ class HearsayJarCheck
             .filter((text) -> !text.startsWith("WARNING: ")).findFirst().orElse(null);
         assertFalse(line == null || line.contains("SLF4J"), line);
         assertTrue(line.startsWith("hearsay: node ") && line.contains(" listening "), line);
+    }
+
+    @Tag("system")
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Requires ulimit.")
+    void shouldAdmitAMemberAfterUnknownHostsHaveUsedAllDescriptors(@TempDir final Path directory) throws IOException
+    {
+        final Path key = TestEngines.keyFile(directory, "cluster.key");
+        final List<String> command = List.of(
+            "bash", "-c", "ulimit -n 128; exec \"$@\"", "bash",
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-jar", JAR.toString(), "node",
+            "--transport", "tcp", "--key-file", key.toString(), "--bind", "127.0.0.1:0",
+            "--dir", directory.resolve("node").toString());
+        final BufferedReader err = processes.fork(command, (builder) -> {}).errorReader(UTF_8);
+        final int port = Integer.parseInt(awaitMatch(err, "listening at 127.0.0.1:([0-9]+), transport tcp"));
+
+        final List<Socket> idle = new ArrayList<>();
+        try
+        {
+            while (idle.size() < 200)
+            {
+                idle.add(new Socket("127.0.0.1", port));
+            }
+            awaitMatch(err, "(Check ulimit -n)");
+
+            try (GossipEngine other = GossipEngine.launch(new GossipEngine.Context().option("hearsay.transport", "tcp")
+                .bind("127.0.0.1:0").discovery("127.0.0.1:" + port).directory(directory.resolve("other")).keyFile(key)))
+            {
+                assertTrue(other.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
+                final Socket displaced = idle.get(idle.size() / 2 + 20);
+                displaced.setSoTimeout(1);
+                assertEquals(-1, displaced.getInputStream().read(), "The node should have freed descriptors");
+            }
+        }
+        finally
+        {
+            CloseHelper.closeAll(idle);
+        }
     }
 
     /** Runs the Dockerfile's entry point with the arguments and security restrictions of the Kubernetes manifest. */

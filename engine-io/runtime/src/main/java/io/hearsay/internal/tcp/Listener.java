@@ -32,6 +32,7 @@ import org.agrona.collections.Object2IntHashMap;
 final class Listener extends Endpoint
 {
     static final int MAX_UNAUTHENTICATED = 256;
+    static final int MIN_UNAUTHENTICATED = 8;
 
     /** A peer needs two connections, and can leave half-open ones behind. */
     static final int MAX_AUTHENTICATED_PER_ADDRESS = 8;
@@ -51,6 +52,8 @@ final class Listener extends Endpoint
     private final Set<InboundConnection> unauthenticated = new LinkedHashSet<>();
     private final Object2IntHashMap<InetAddress> unauthenticatedByHost = new Object2IntHashMap<>(0);
     private final Set<InboundConnection> authenticated = new HashSet<>();
+    /** Is reduced from a lack of descriptors until no unauthenticated connection remains. */
+    private int unauthenticatedLimit = MAX_UNAUTHENTICATED;
     private long malformedCount;
 
     Listener(
@@ -87,9 +90,19 @@ final class Listener extends Endpoint
         {
             // Without a free descriptor, the socket remains ready, and the engine would spin.
             key.interestOps(0);
-            errors.onError(ex);
+            onAcceptFailed(ex);
         }
         return false;
+    }
+
+    /** Frees descriptors for the members and the application, if unauthenticated connections hold many of them. */
+    private void onAcceptFailed(final IOException error)
+    {
+        unauthenticatedLimit = Math.max(MIN_UNAUTHENTICATED, unauthenticated.size() / 2);
+        trimUnauthenticated(unauthenticatedLimit);
+        errors.onError(new IOException(
+            error.getMessage() + ", so a TCP connection was not accepted. Check ulimit -n, and whether unknown hosts " +
+            "connect to this port (connections-rejected)."));
     }
 
     @Override
@@ -102,6 +115,10 @@ final class Listener extends Endpoint
     boolean onTick(final long nowNs)
     {
         key.interestOps(SelectionKey.OP_ACCEPT);
+        if (unauthenticated.isEmpty())
+        {
+            unauthenticatedLimit = MAX_UNAUTHENTICATED;
+        }
         return true;
     }
 
@@ -164,16 +181,21 @@ final class Listener extends Endpoint
             reactor.register(channel, SelectionKey.OP_READ, connection);
             reactor.add(connection, nowNs);
             reactor.schedule(connection);
-            if (unauthenticated.size() == MAX_UNAUTHENTICATED)
-            {
-                reject(oldestOfBusiestHost());
-            }
+            trimUnauthenticated(unauthenticatedLimit - 1);
             unauthenticated.add(connection);
             unauthenticatedByHost.put(remote, unauthenticatedByHost.getValue(remote) + 1);
         }
         catch (final IOException ex)
         {
             CloseHelper.quietClose(channel); // The sender has reset the connection already.
+        }
+    }
+
+    private void trimUnauthenticated(final int count)
+    {
+        while (unauthenticated.size() > count)
+        {
+            reject(oldestOfBusiestHost());
         }
     }
 

@@ -36,6 +36,12 @@ final class OutboundConnection extends Endpoint
     /** Is shorter than the time after which the load balancers of the large clouds forget a connection. */
     static final long MAX_IDLE_NS = MINUTES.toNanos(3);
 
+    /** A connection that has worked for this long shows that the earlier ones did not stall for a lasting reason. */
+    static final long STABLE_NS = 2 * MAX_TIMEOUT_NS;
+
+    /** The last of these stalls has had the longest timeout, in which Linux would have probed for a lower MTU. */
+    private static final int STALLS_BEFORE_REPORT = 4;
+
     private static final long NOT_WAITING = Long.MIN_VALUE;
 
     private enum State
@@ -67,6 +73,9 @@ final class OutboundConnection extends Endpoint
     private long openedNs;
     private long waitingSinceNs = NOT_WAITING;
     private long timeoutNs = MIN_TIMEOUT_NS;
+    private long pathDelayNs;
+    /** The number of consecutive sockets that worked at first and then stalled, as if large packets were lost. */
+    private int stallCount;
     private long backoffNs;
     private long retryNs;
 
@@ -185,10 +194,19 @@ final class OutboundConnection extends Endpoint
         }
         if (isOverdue(nowNs) && !isScheduled)
         {
-            timeoutNs = Math.min(MAX_TIMEOUT_NS, 2 * timeoutNs);
-            abort();
+            onTimeout();
         }
         return true;
+    }
+
+    private void onTimeout()
+    {
+        if (state == State.CONFIRMED && stallCount < STALLS_BEFORE_REPORT && ++stallCount == STALLS_BEFORE_REPORT)
+        {
+            owner.onRepeatedStalls(peer);
+        }
+        timeoutNs = Math.min(MAX_TIMEOUT_NS, 2 * timeoutNs);
+        abort();
     }
 
     private boolean isConnected()
@@ -304,14 +322,23 @@ final class OutboundConnection extends Endpoint
 
     private void onHeartbeat(final long nowNs)
     {
-        waitingSinceNs = NOT_WAITING;
         if (state == State.CONNECTED)
         {
-            // Only the first heartbeat measures the path, because a later one may respond to earlier data.
-            timeoutNs = Math.min(MAX_TIMEOUT_NS, MIN_TIMEOUT_NS + nowNs - openedNs);
+            pathDelayNs = nowNs - openedNs;
             backoffNs = 0;
             state = State.CONFIRMED;
         }
+        else if (waitingSinceNs != NOT_WAITING)
+        {
+            // A heartbeat may respond to earlier data, so a short sample lowers the estimate only gradually.
+            pathDelayNs = Math.max(nowNs - waitingSinceNs, pathDelayNs - pathDelayNs / 8);
+        }
+        waitingSinceNs = NOT_WAITING;
+        if (nowNs - openedNs >= STABLE_NS)
+        {
+            stallCount = 0;
+        }
+        timeoutNs = Math.min(MAX_TIMEOUT_NS, (MIN_TIMEOUT_NS + pathDelayNs) << stallCount);
     }
 
     /** Resets a failed socket, so that the kernel does not deliver outdated packets when the path recovers. */

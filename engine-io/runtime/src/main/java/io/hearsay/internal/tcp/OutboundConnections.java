@@ -16,6 +16,8 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.net.AddressLiteral;
 import io.hearsay.internal.net.AddressTable;
 import io.hearsay.internal.net.ErrorReporter;
 import io.hearsay.internal.net.LocalAddress;
@@ -180,6 +182,14 @@ final class OutboundConnections
     void onOpenFailed(final InetSocketAddress peer, final IOException error)
     {
         errors.onSendFailed(error, peer);
+    }
+
+    void onRepeatedStalls(final InetSocketAddress peer)
+    {
+        errors.report(new Warning(Warning.Code.LOW_PATH_MTU,
+            "TCP connections to " + AddressLiteral.format(peer) + " keep stalling soon after they are established. " +
+            "The path probably drops large packets, as a tunnel with a low MTU does, or loses many packets. Lower " +
+            "the MTU of the interface, clamp the TCP MSS, or set net.ipv4.tcp_mtu_probing=1."));
     }
 
     void onRefused(final InetSocketAddress peer, final PacketHandler handler)

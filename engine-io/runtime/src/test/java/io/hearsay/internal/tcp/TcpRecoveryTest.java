@@ -123,6 +123,27 @@ class TcpRecoveryTest extends TcpFixture
         assertReplacedAfter(MIN_TIMEOUT_NS, socket);
     }
 
+    /** Behind a path that drops large packets, each new connection carries its first small packets. */
+    @Test
+    void shouldExtendTheTimeoutAndReportIfConnectionsKeepStallingAfterTheyHaveWorked() throws IOException
+    {
+        final ServerSocketChannel server = listen();
+        for (final long timeoutMs : List.of(800, 1_600, 3_200, 5_000, 5_000))
+        {
+            final SocketChannel socket = sendAndAccept(server);
+            confirmAndSend(server, socket);
+            assertReplacedAfter(timeoutMs * MS_NS, socket);
+            assertEquals(timeoutMs == 5_000 ? 1 : 0, node.errors.size());
+        }
+        assertTrue(node.errors.get(0).getMessage().contains("MTU"), node.errors::toString);
+
+        final SocketChannel stable = sendAndAccept(server);
+        write(stable, HEARTBEAT);
+        run(OutboundConnection.STABLE_NS);
+        confirmAndSend(server, stable);
+        assertReplacedAfter(MIN_TIMEOUT_NS, stable);
+    }
+
     @Test
     void shouldExtendTheTimeoutByTheDelayOfThePath() throws IOException
     {
@@ -135,6 +156,19 @@ class TcpRecoveryTest extends TcpFixture
         node.send(addressOf(server), data(2, SHORT));
 
         assertReplacedAfter(MIN_TIMEOUT_NS + 700 * MS_NS, socket);
+    }
+
+    @Test
+    void shouldKeepAConnectionWhileTheQueueOfItsPathGrows() throws IOException
+    {
+        final ServerSocketChannel server = listen();
+        final SocketChannel socket = sendAndAccept(server);
+        for (final long delayMs : List.of(600, 1_200, 1_800))
+        {
+            confirmAndSend(server, socket);
+            run(delayMs * MS_NS);
+            assertFalse(isClosed(socket));
+        }
     }
 
     @Test
@@ -197,6 +231,13 @@ class TcpRecoveryTest extends TcpFixture
 
         awaitClosed(first);
         sendAndAccept(server);
+    }
+
+    private void confirmAndSend(final ServerSocketChannel server, final SocketChannel socket) throws IOException
+    {
+        write(socket, HEARTBEAT);
+        poll();
+        node.send(addressOf(server), data(2, SHORT));
     }
 
     private void assertReplacedAfter(final long timeoutNs, final SocketChannel socket)
