@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 import io.hearsay.Hearsay;
@@ -146,6 +147,31 @@ class AttachedTableTest extends PollingFixture
 
         assertTrue(read.size() > 10, read::toString);
         assertEquals(List.of(), read.stream().filter(text -> !text.endsWith("=new")).toList());
+    }
+
+    @Test
+    void shouldNotBlameAListenerThatWaitsForTheTablesOfANewEngine()
+    {
+        final Hearsay service = service("service");
+        final List<CompletableFuture<Void>> calls = new ArrayList<>();
+        service.topic("notices").subscribeAsync(message ->
+        {
+            calls.add(new CompletableFuture<>());
+            return calls.get(calls.size() - 1);
+        }, SubscriptionOptions.defaults());
+        restartInIsolation(true);
+        List.of("first", "second").forEach(service.topic("notices")::publish);
+        simulation.run(ofSeconds(8));
+        assertEquals(List.of(), calls);
+
+        simulation.network().heal();
+        await(() -> !calls.isEmpty(), "the first call");
+        simulation.run(ofMillis(500));
+
+        assertFalse(service.health().notices().toString().contains("listener"), service.health()::toString);
+        calls.get(0).complete(null);
+        await(() -> calls.size() == 2, "the second call");
+        calls.get(1).complete(null);
     }
 
     @Test

@@ -56,6 +56,9 @@ public final class Mailbox
 
     /** The time at which a {@linkplain #sleep sleep} ends. */
     private long wakeNs = NEVER;
+
+    /** The listener is not to blame for the time that its calls have waited before this time. */
+    private long lagStartNs;
     private long processedLength;
     private long progressNs;
     private long sampleNs;
@@ -109,6 +112,7 @@ public final class Mailbox
         this.description = description;
         this.executor = executor;
         this.executorNs = executorNs;
+        lagStartNs = owner.clockNs();
     }
 
     /** Queues a call whose payload has a length in bytes. It may not start before the pool is flushed. */
@@ -166,6 +170,12 @@ public final class Mailbox
             suspend();
             wakeNs = owner.clockNs() + durationNs;
         }
+    }
+
+    /** Records that the node, and not the listener, has held the queued calls back until now. */
+    public synchronized void restartLag()
+    {
+        lagStartNs = owner.clockNs();
     }
 
     /** Ends the suspended call. */
@@ -361,7 +371,8 @@ public final class Mailbox
                 " cannot run, because blocked callbacks occupy all threads" :
                 " has been blocked for more than a second");
         }
-        return delayNs() > LAG_NS ? description + " is slow, and more than five seconds behind" : null;
+        final long lagNs = Math.min(delayNs(), owner.clockNs() - lagStartNs);
+        return lagNs > LAG_NS ? description + " is slow, and more than five seconds behind" : null;
     }
 
     /** Ends a sleep, and repeats a rejected turn. Returns false if the mailbox no longer needs the timer. */

@@ -316,6 +316,7 @@ public final class TopicSubscription
         if (isAwaitingTables)
         {
             mailbox.submitFirst(0, tablesWait);
+            mailbox.restartLag();
             mailbox.sleep(0);
         }
     }
