@@ -22,6 +22,16 @@ import io.hearsay.internal.core.wire.MemberTags;
  */
 public interface HearsayBuilder
 {
+    /** The network protocol between the nodes of a cluster. */
+    enum Transport
+    {
+        /** Sends each packet as a datagram. */
+        UDP,
+
+        /** Sends the packets through connections, for networks that block UDP. */
+        TCP
+    }
+
     /** The policy for flushing the journal to disk. */
     enum JournalSync
     {
@@ -55,6 +65,17 @@ public interface HearsayBuilder
     default HearsayBuilder bind(final String address)
     {
         return option(EngineProperty.BIND.key(), address);
+    }
+
+    /**
+     * Sets the network protocol, which is {@link Transport#UDP} by default. TCP excludes {@link #multicast}.
+     *
+     * @param transport the protocol, which must be the same on all nodes.
+     * @return this builder.
+     */
+    default HearsayBuilder transport(final Transport transport)
+    {
+        return option(EngineProperty.TRANSPORT.key(), transport.name().toLowerCase(Locale.ROOT));
     }
 
     /**

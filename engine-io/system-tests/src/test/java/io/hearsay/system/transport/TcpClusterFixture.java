@@ -44,7 +44,7 @@ abstract class TcpClusterFixture
     HearsayBuilder builder(final String name, final boolean hasCertificates)
     {
         final HearsayBuilder builder = Hearsay.builder().nodeName(name).bind("127.0.0.1:0")
-            .option("hearsay.transport", "tcp").directory(directory.resolve(name));
+            .transport(HearsayBuilder.Transport.TCP).directory(directory.resolve(name));
         return hasCertificates ?
             builder.certificates(ca.issue("spiffe://tcp/node").writeTo(directory.resolve("tls-" + name), ca)) :
             builder.keyFile(TestEngines.keyFile(directory, "cluster.key"));
