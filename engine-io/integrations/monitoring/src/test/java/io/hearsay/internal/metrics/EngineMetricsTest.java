@@ -99,7 +99,7 @@ class EngineMetricsTest
             # HELP hearsay_peers_live Peers that the failure detector considers live.
             # TYPE hearsay_peers_live gauge
             hearsay_peers_live 2.0
-            # HELP hearsay_received_bytes_total UDP payload bytes received.
+            # HELP hearsay_received_bytes_total Bytes received, without the headers of the transport.
             # TYPE hearsay_received_bytes_total counter
             hearsay_received_bytes_total 3456.0
             # HELP hearsay_start_timestamp_seconds Unix time at which the engine started.
