@@ -62,7 +62,7 @@ final class NodeCommand implements Callable<Integer>
 
     @Option(
         names = "--transport", paramLabel = "NAME",
-        description = "udp, or tcp where UDP is blocked. Must be the same on all nodes. Default: udp.")
+        description = "udp (default) or tcp. The same on all nodes.")
     private String transport;
 
     @Option(names = "--advertise", paramLabel = "HOST:PORT", description = "External address of a node that uses NAT.")
@@ -91,7 +91,7 @@ final class NodeCommand implements Callable<Integer>
 
     @Option(
         names = "--authorization-file", paramLabel = "FILE",
-        description = "Rules that define what each identity may publish, serve and write. Default: everything.")
+        description = "Rules that limit what each identity may do.")
     private Path authorizationFile;
 
     @Option(names = "--algorithm", paramLabel = "NAME", description = "Cipher suite. Default: AES-256-OCB.")
