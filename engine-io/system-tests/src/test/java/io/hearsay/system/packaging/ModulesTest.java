@@ -29,7 +29,7 @@ class ModulesTest
         CORE, internal("crypto|platform"),
         "javax.crypto..", "javax.security..", "com.sun.security..", "org.bouncycastle..");
     private static final Layer RUNTIME = new Layer(
-        CRYPTO, internal("authorization|discovery|engine|host|journal|keys|net|shm|status"),
+        CRYPTO, internal("authorization|discovery|engine|host|journal|keys|net|shm|status|tcp"),
         "javax.naming..", "net.openhft.chronicle..");
     private static final Layer API = new Layer(
         RUNTIME, "io.hearsay io.hearsay.engine " + internal("client|codec|launch|member|node"),
