@@ -28,7 +28,7 @@ public interface Gap
     /**
      * Returns the reason for the loss.
      *
-     * @return the cause, never {@link GapCause#UNDELIVERABLE}.
+     * @return the cause, never {@link GapCause#MEMBER_UNREACHABLE}.
      */
     GapCause cause();
 

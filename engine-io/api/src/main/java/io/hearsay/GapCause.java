@@ -18,7 +18,7 @@ public enum GapCause
     SLOW_CONSUMER("the reader was too slow, and skipped the messages"),
 
     /** The destination did not acknowledge point-to-point messages that this client sent. */
-    UNDELIVERABLE("the destination node did not acknowledge the messages"),
+    MEMBER_UNREACHABLE("the destination node did not acknowledge the messages"),
 
     /**
      * Gap cause: this client could not reassemble a fragmented message, because it reached a memory limit, the

@@ -326,7 +326,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder journalLength(final long bytes)
     {
-        return option("hearsay.journalLength", bytes);
+        return option("hearsay.journalLength", String.valueOf(bytes));
     }
 
     /**
@@ -337,7 +337,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder journalAge(final Duration age)
     {
-        return option("hearsay.journalAge", TimeUnit.NANOSECONDS.convert(age));
+        return option("hearsay.journalAge", TimeUnit.NANOSECONDS.convert(age) + "ns");
     }
 
     /**
@@ -348,7 +348,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder peerTimeout(final Duration timeout)
     {
-        return option("hearsay.peerTimeout", TimeUnit.NANOSECONDS.convert(timeout));
+        return option("hearsay.peerTimeout", TimeUnit.NANOSECONDS.convert(timeout) + "ns");
     }
 
     /**
@@ -359,7 +359,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder deliveryTimeout(final Duration timeout)
     {
-        return option("hearsay.deliveryTimeout", TimeUnit.NANOSECONDS.convert(timeout));
+        return option("hearsay.deliveryTimeout", TimeUnit.NANOSECONDS.convert(timeout) + "ns");
     }
 
     /**
@@ -370,7 +370,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder closeTimeout(final Duration timeout)
     {
-        return option("hearsay.closeTimeout", TimeUnit.NANOSECONDS.convert(timeout));
+        return option("hearsay.closeTimeout", TimeUnit.NANOSECONDS.convert(timeout) + "ns");
     }
 
     /**
@@ -381,7 +381,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder minMembers(final int count)
     {
-        return option(EngineOption.MIN_MEMBERS.key(), count);
+        return option(EngineOption.MIN_MEMBERS.key(), String.valueOf(count));
     }
 
     /**
@@ -394,7 +394,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder maxLag(final Duration lag)
     {
-        return option(EngineOption.MAX_LAG.key(), TimeUnit.NANOSECONDS.convert(lag));
+        return option(EngineOption.MAX_LAG.key(), TimeUnit.NANOSECONDS.convert(lag) + "ns");
     }
 
     /**
@@ -405,7 +405,33 @@ public interface HearsayBuilder
      */
     default HearsayBuilder logLength(final long bytes)
     {
-        return option(EngineOption.LOG_LENGTH.key(), bytes);
+        return option(EngineOption.LOG_LENGTH.key(), String.valueOf(bytes));
+    }
+
+    /**
+     * Sets the size of the buffer between this node and its engine, which is 2 MiB by default. A message can have half
+     * of this size, and at most 16 MiB.
+     *
+     * @param bytes a power of two from 64 KiB to 1 GiB.
+     * @return this builder.
+     */
+    default HearsayBuilder publicationRingLength(final long bytes)
+    {
+        return option(EngineOption.PUBLICATION_RING_LENGTH.key(), String.valueOf(bytes));
+    }
+
+    /**
+     * Sets what the engine thread does while it has no work. To pass an Agrona idle strategy instead, use
+     * {@link io.hearsay.engine.GossipEngine#configure}.
+     *
+     * @param name <code>blocking</code>, which is the default and uses no CPU time, or <code>backoff</code>,
+     *     <code>sleeping</code>, <code>yielding</code> or <code>spinning</code>. Spinning has the lowest latency, and
+     *     occupies a core.
+     * @return this builder.
+     */
+    default HearsayBuilder idleStrategy(final String name)
+    {
+        return option(EngineProperty.IDLE_STRATEGY.key(), name);
     }
 
     /**
@@ -417,7 +443,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder tableLength(final long bytes)
     {
-        return option("hearsay.tableLength", bytes);
+        return option("hearsay.tableLength", String.valueOf(bytes));
     }
 
     /**
@@ -428,15 +454,6 @@ public interface HearsayBuilder
      * @return this builder.
      */
     HearsayBuilder option(String key, String text);
-
-    /**
-     * Sets a numeric option from the reference.
-     *
-     * @param key the name of the system property, such as <code>hearsay.maxPeers</code>.
-     * @param value the value. Lengths are in bytes and durations are in nanoseconds.
-     * @return this builder.
-     */
-    HearsayBuilder option(String key, long value);
 
     /**
      * Uses an engine that is already running, usually in another process on the same machine, instead of starting
@@ -454,10 +471,13 @@ public interface HearsayBuilder
      * outlasts the detection of a crashed member. The time also limits how long a {@link Table} read waits for the
      * initial copy.
      *
-     * @param time the time, or zero to fail instead of blocking.
+     * @param time the time, at most 366 days, or zero to fail instead of blocking.
      * @return this builder.
      */
-    HearsayBuilder maxBlockTime(Duration time);
+    default HearsayBuilder maxBlockTime(final Duration time)
+    {
+        return option(EngineOption.MAX_BLOCK_TIME.key(), TimeUnit.NANOSECONDS.convert(time) + "ns");
+    }
 
     /**
      * Sets the handler for failed callbacks, gaps, rejected operations and problems of the engine. By default, they

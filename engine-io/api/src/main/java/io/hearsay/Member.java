@@ -46,8 +46,8 @@ public interface Member
         JOINED,
 
         /**
-         * The event reported when a member's address, tags or metadata change, or when its attributes arrive after it
-         * has joined. The event also follows the departure of another member with the same name.
+         * The event reported when a member's address or tags change, or when its attributes arrive after it has
+         * joined. The event also follows the departure of another member with the same name.
          */
         UPDATED,
 
@@ -106,21 +106,6 @@ public interface Member
      * @return the version, or an empty string if the member does not run from a packaged jar.
      */
     String version();
-
-    /**
-     * Returns the name of the cluster that the member is configured to join, for display.
-     *
-     * @return the first 63 characters of the member's <code>hearsay.cluster</code>, or an empty string if that option
-     *     is not set.
-     */
-    String cluster();
-
-    /**
-     * Returns the free text that the member advertises.
-     *
-     * @return the member's metadata, which is empty by default.
-     */
-    String metadata();
 
     /**
      * Returns the key-value pairs that the member advertises.

@@ -166,7 +166,7 @@ public final class SubscriptionOptions
      *
      * @return the name, or null if the subscription is not durable.
      */
-    public @Nullable String durableName()
+    public @Nullable String durable()
     {
         return durableName;
     }
@@ -176,7 +176,7 @@ public final class SubscriptionOptions
      *
      * @return the time, or null if the subscription replays nothing.
      */
-    public @Nullable Instant historyStart()
+    public @Nullable Instant historySince()
     {
         return historyStart;
     }
@@ -206,7 +206,7 @@ public final class SubscriptionOptions
      *
      * @return true if a slow listener skips messages.
      */
-    public boolean skipsWhenSlow()
+    public boolean skipWhenSlow()
     {
         return skipsWhenSlow;
     }

@@ -121,12 +121,13 @@ public interface Table<V>
      * write does not undo earlier entries. The remaining entries are skipped once a write has failed.
      *
      * @param entries the keys and values, which are written in iteration order.
-     * @return a future that completes when every live member has all entries, or fails with the first failure.
+     * @return a future that completes when every live member has all entries, or fails with the first failure. The
+     *     receipt has the lowest member count of the entries, or a count of 0 if there are no entries.
      * @throws CodecException if a value cannot be encoded.
      * @throws IllegalArgumentException if a key or a value is too long.
      * @throws IllegalStateException if the node has not been started.
      */
-    CompletableFuture<Void> putAll(Map<String, ? extends V> entries);
+    CompletableFuture<Receipt> putAll(Map<String, ? extends V> entries);
 
     /**
      * Removes a key, including the ephemeral values of all its owners. A removal needs no free space in the table.

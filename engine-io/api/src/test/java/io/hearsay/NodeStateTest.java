@@ -73,6 +73,10 @@ class NodeStateTest extends HearsayFixture
         assertThrows(IllegalArgumentException.class, () -> Hearsay.builder().build());
         assertThrows(IllegalArgumentException.class, () -> Hearsay.builder().peerTimeout(Duration.ZERO));
         assertThrows(IllegalArgumentException.class, () -> Hearsay.builder().attach(parent).nodeName("a").build());
+        assertThrows(IllegalArgumentException.class, () -> Hearsay.builder().maxBlockTime(Duration.ofSeconds(-1)));
+        assertEquals(
+            Hearsay.State.CREATED,
+            Hearsay.builder().attach(parent).option("hearsay.maxBlockTime", "0s").build().state());
     }
 
     @Test
@@ -135,7 +139,7 @@ class NodeStateTest extends HearsayFixture
         join("a", context -> context.insecure(false).cluster("shop").keyFile(file));
 
         final Hearsay b = join("b", context -> context.insecure(false).cluster("shop").key(key));
-        assertEquals(List.of("shop", "shop"), b.members().stream().map(Member::cluster).toList());
+        assertEquals(2, b.members().size());
         assertArrayEquals(KeyFile.read(file).bytes(), key);
         assertThrows(IllegalArgumentException.class, () -> Hearsay.builder().key(new byte[31]));
         assertThrows(IllegalArgumentException.class, () -> Hearsay.builder().key(key).keyFile(file).build());

@@ -50,9 +50,9 @@ public final class CloseEngineStress
         {
             engine = GossipEngine.launch(TestInputs.seed(TestEngines.emptyContext(), 1)
                 .bind("127.0.0.1:0").directory(parent.resolve("node")).nodeName("node").insecure(true)
-                .option(EngineOption.LOG_LENGTH.key(), SMALLEST)
-                .option(EngineOption.PUBLICATION_RING_LENGTH.key(), SMALLEST)
-                .option(EngineOption.DELIVERY_RING_LENGTH.key(), SMALLEST)
+                .option(EngineOption.LOG_LENGTH.key(), String.valueOf(SMALLEST))
+                .option(EngineOption.PUBLICATION_RING_LENGTH.key(), String.valueOf(SMALLEST))
+                .option(EngineOption.DELIVERY_RING_LENGTH.key(), String.valueOf(SMALLEST))
                 .discovery().errorHandler(this::onError));
         }
 

@@ -1,5 +1,6 @@
 package io.hearsay.engine;
 
+import io.hearsay.Change;
 import org.agrona.DirectBuffer;
 
 /**
@@ -51,9 +52,10 @@ public interface ChangeHandler
      * @param buffer the buffer that contains the key, valid only during this call.
      * @param keyOffset the offset of the key in the buffer, in bytes.
      * @param keyLength the key length in bytes.
-     * @param cause the reason for the removal.
+     * @param cause {@link Change.Cause#REMOVED}, {@link Change.Cause#EXPIRED} or {@link Change.Cause#OWNER_ABSENT}.
+     *     The first is also reported if the handler was too slow to observe the actual cause.
      */
-    default void onRemove(final DirectBuffer buffer, final int keyOffset, final int keyLength, final RemovalCause cause)
+    default void onRemove(final DirectBuffer buffer, final int keyOffset, final int keyLength, final Change.Cause cause)
     {
         onChange(buffer, keyOffset, keyLength, keyOffset + keyLength, REMOVED);
     }

@@ -76,8 +76,8 @@ public final class ClientContext
      * they are delivered as they occur. The engine deletes old journal files without waiting for the client, which is
      * notified if it had not read them.
      * <p>
-     * With {@link #reattach}, such a client receives each message once, even across engine restarts. Reattachment fails
-     * if the restarted engine has a different journal or no journal.
+     * With {@link #reattach(boolean)}, such a client receives each message once, even across engine restarts.
+     * Reattachment fails if the restarted engine has a different journal or no journal.
      *
      * @param source the source and starting point of the history.
      * @return this context.
@@ -129,7 +129,7 @@ public final class ClientContext
      * cannot send point-to-point messages or requests. The application does not need to call <code>poll</code>, which
      * always returns 0. The client's ring buffer for incoming messages has the minimum size.
      *
-     * @param isPublishOnly true to receive nothing, whatever {@link #topics} are set. The default is false.
+     * @param isPublishOnly true to receive nothing, whatever {@link #topics(int...)} are set. The default is false.
      * @return this context.
      */
     public ClientContext publishOnly(final boolean isPublishOnly)
@@ -314,51 +314,51 @@ public final class ClientContext
     }
 
     /**
-     * Returns the value of the {@link #manualKeepAlive} option.
+     * Returns the value of the {@link #manualKeepAlive(boolean)} option.
      *
      * @return true if the application must call {@link GossipClient#keepAlive()}.
      */
-    public boolean isManualKeepAlive()
+    public boolean manualKeepAlive()
     {
         return isManualKeepAlive;
     }
 
     /**
-     * Returns the value of the {@link #deliverLocal} option.
+     * Returns the value of the {@link #deliverLocal(boolean)} option.
      *
      * @return true if the client receives the broadcasts that it has published itself.
      */
-    public boolean deliversLocal()
+    public boolean deliverLocal()
     {
         return deliversLocal;
     }
 
     /**
-     * Returns the value of the {@link #skipWhenSlow} option.
+     * Returns the value of the {@link #skipWhenSlow(boolean)} option.
      *
      * @return true if the client never applies back pressure.
      */
-    public boolean skipsWhenSlow()
+    public boolean skipWhenSlow()
     {
         return skipsWhenSlow;
     }
 
     /**
-     * Returns the value of the {@link #publishOnly} option.
+     * Returns the value of the {@link #publishOnly(boolean)} option.
      *
      * @return true if the client receives nothing.
      */
-    public boolean isPublishOnly()
+    public boolean publishOnly()
     {
         return isPublishOnly;
     }
 
     /**
-     * Returns the value of the {@link #reattach} option.
+     * Returns the value of the {@link #reattach(boolean)} option.
      *
      * @return true if the client reattaches after losing its connection.
      */
-    public boolean reattaches()
+    public boolean reattach()
     {
         return reattaches;
     }
@@ -374,11 +374,11 @@ public final class ClientContext
     }
 
     /**
-     * Returns the value of the {@link #topics} option.
+     * Returns the value of the {@link #topics(int...)} option.
      *
      * @return a sorted copy of the topic numbers, or null if all topics are delivered.
      */
-    public int @Nullable [] topicFilter()
+    public int @Nullable [] topics()
     {
         return topics == null ? null : topics.clone();
     }

@@ -18,11 +18,14 @@ public enum CloseReason
 
     /**
      * Indicates that the client was closed because its engine shut down. Connect a new client after the engine
-     * restarts, or enable {@link ClientContext#reattach} to reconnect automatically.
+     * restarts, or enable {@link ClientContext#reattach(boolean)} to reconnect automatically.
      */
     ENGINE_CLOSED("the engine was closed"),
 
-    /** The engine's process has ended without closing. Enable {@link ClientContext#reattach} to outlive an engine. */
+    /**
+     * The engine's process has ended without closing. Enable {@link ClientContext#reattach(boolean)} to outlive an
+     * engine.
+     */
     ENGINE_FAILED("the engine has died, so unconfirmed messages may be lost"),
 
     /** Close reason: the application itself closed the client. */

@@ -2,6 +2,7 @@ package io.hearsay.engine;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 import io.hearsay.GapCause;
 import io.hearsay.Member;
@@ -36,8 +37,8 @@ import org.agrona.DirectBuffer;
  * </ul>
  * <p>
  * By default, one daemon thread sends heartbeats to the engine for all clients in the process. With
- * {@link ClientContext#manualKeepAlive}, the application sends them by calling {@link #keepAlive()}. Blocking methods
- * then also send heartbeats while they wait, so they must run on the thread that calls {@link #keepAlive()}.
+ * {@link ClientContext#manualKeepAlive(boolean)}, the application sends them by calling {@link #keepAlive()}. Blocking
+ * methods then also send heartbeats while they wait, so they must run on the thread that calls {@link #keepAlive()}.
  * <p>
  * A client uses two shared-memory ring buffers, and a bounded share of the heap for reassembly. After reconnecting to
  * the engine, it also keeps the two old ring buffers until their messages have been polled.
@@ -164,7 +165,8 @@ public interface GossipClient extends AutoCloseable
      * @param length the payload length in bytes, at most {@link #maxMessageLength()}.
      * @param topic the topic number.
      * @param flags {@link #RELIABLE} or {@link #BEST_EFFORT}.
-     * @param timeoutNs the maximum time to wait, in nanoseconds.
+     * @param timeout the maximum time to wait.
+     * @param unit the unit of the timeout.
      * @return the position at which the message ends in this client's outgoing stream, or a negative
      *     {@linkplain OfferResult result code}. After a timeout or interrupt, the code is {@link #BACK_PRESSURED} or
      *     {@link #NOT_CONNECTED}.
@@ -177,7 +179,8 @@ public interface GossipClient extends AutoCloseable
         int length,
         int topic,
         int flags,
-        long timeoutNs);
+        long timeout,
+        TimeUnit unit);
 
     /**
      * Returns the maximum payload length, which is half of the {@linkplain ClientContext#publicationRingLength
@@ -224,12 +227,13 @@ public interface GossipClient extends AutoCloseable
      * returns true. None of them has failed if {@link #unconfirmedPosition()} is below the position of the first.
      *
      * @param position a position returned by an offer, claim or table write of this client.
-     * @param timeoutNs the maximum time to wait, in nanoseconds.
+     * @param timeout the maximum time to wait.
+     * @param unit the unit of the timeout.
      * @return true if the message {@linkplain #isConfirmed is confirmed}. The result is false if confirmation has
      *     failed, on timeout or interrupt, or if the client is closed or permanently disconnected. A wait continues
      *     while the engine closes gracefully, because that engine still confirms messages.
      */
-    boolean awaitConfirmed(long position, long timeoutNs);
+    boolean awaitConfirmed(long position, long timeout, TimeUnit unit);
 
     /**
      * Checks whether the delivery of a message is confirmed. Any thread may call this method, which does not block or
@@ -314,7 +318,7 @@ public interface GossipClient extends AutoCloseable
      * @param length the payload length in bytes, at most {@link #maxMessageLength()}.
      * @return a positive value if the message was accepted, or a negative {@linkplain OfferResult result code}. The
      *     value cannot be used with {@link #awaitConfirmed}.
-     * @throws IllegalStateException if this client is {@linkplain ClientContext#publishOnly publish-only}.
+     * @throws IllegalStateException if this client is {@linkplain ClientContext#publishOnly(boolean) publish-only}.
      * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      * @see #offerTo(long, DirectBuffer, int, int, int)
      */
@@ -325,7 +329,7 @@ public interface GossipClient extends AutoCloseable
      * and in order, and are not relayed. Without certificates, any party with the cluster key can still decrypt a
      * captured packet.
      * <p>
-     * Delivery failures are reported to this client's gap handler as {@link GapCause#UNDELIVERABLE}. The report is
+     * Delivery failures are reported to this client's gap handler as {@link GapCause#MEMBER_UNREACHABLE}. The report is
      * immediate if the destination has left or is unknown. If the destination has failed or is unresponsive, the report
      * follows after <code>hearsay.deliveryTimeout</code> without progress.
      *
@@ -336,7 +340,7 @@ public interface GossipClient extends AutoCloseable
      * @param topic the topic number.
      * @return a positive value if the message was accepted, or a negative {@linkplain OfferResult result code}. The
      *     value cannot be used with {@link #awaitConfirmed}.
-     * @throws IllegalStateException if this client is {@linkplain ClientContext#publishOnly publish-only}.
+     * @throws IllegalStateException if this client is {@linkplain ClientContext#publishOnly(boolean) publish-only}.
      * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      */
     long offerTo(
@@ -346,11 +350,12 @@ public interface GossipClient extends AutoCloseable
      * Waits until the engine has read from the publication ring, after an offer has returned {@link #BACK_PRESSURED}.
      * The next offer can still fail, for example because another thread has used the space.
      *
-     * @param timeoutNs the maximum time to wait in nanoseconds.
+     * @param timeout the maximum time to wait.
+     * @param unit the unit of the timeout.
      * @return true if space has been freed or the ring is empty, or false on timeout, on interrupt, or if the client is
      *     closed.
      */
-    boolean awaitSpace(long timeoutNs);
+    boolean awaitSpace(long timeout, TimeUnit unit);
 
     /**
      * Sends a request to the {@linkplain ClientContext#requestHandler request handlers} of one node without blocking. A
@@ -361,11 +366,12 @@ public interface GossipClient extends AutoCloseable
      * @param offset the offset of the payload in the buffer, in bytes.
      * @param length the payload length in bytes, at most {@link #maxMessageLength()} minus the 16-byte request header.
      * @param topic the topic number.
-     * @param timeoutNs the time allowed for the response, in nanoseconds.
+     * @param timeout the time allowed for the response.
+     * @param unit the unit of the timeout.
      * @param handler the response handler, which is called once if the request is accepted, and otherwise never.
      * @return a positive value if the message was accepted, or a negative {@linkplain OfferResult result code}. The
      *     value cannot be used with {@link #awaitConfirmed}.
-     * @throws IllegalStateException if this client is {@linkplain ClientContext#publishOnly publish-only}.
+     * @throws IllegalStateException if this client is {@linkplain ClientContext#publishOnly(boolean) publish-only}.
      * @throws IndexOutOfBoundsException if the payload extends outside the buffer.
      */
     long request(
@@ -374,7 +380,8 @@ public interface GossipClient extends AutoCloseable
         int offset,
         int length,
         int topic,
-        long timeoutNs,
+        long timeout,
+        TimeUnit unit,
         ResponseHandler handler);
 
     /**
@@ -394,8 +401,8 @@ public interface GossipClient extends AutoCloseable
     long respond(MessageHeader request, DirectBuffer buffer, int offset, int length);
 
     /**
-     * Responds to a request with a failure, so that the requester receives {@link ResponseHandler.Outcome#FAILED}. This
-     * method allocates.
+     * Responds to a request with a failure, so that the requester receives
+     * {@link ResponseHandler.Outcome#REMOTE_FAILURE}. This method allocates.
      *
      * @param request the header that the request handler received, or a {@linkplain MessageHeader#copy() copy} of that
      *     header.
@@ -450,7 +457,7 @@ public interface GossipClient extends AutoCloseable
      * Blocks the polling thread until {@link #poll} may have something to do, so that an idle client uses no CPU. This
      * also works if the engine runs in another process. The method does not allocate.
      * <pre>{@code
-     * while (client.poll(handler, 256) > 0 || client.awaitDelivery(Long.MAX_VALUE))
+     * while (client.poll(handler, 256) > 0 || client.awaitDelivery(Long.MAX_VALUE, TimeUnit.NANOSECONDS))
      * {
      *     // If the engine closes, the loop ends after the last message that the engine delivers.
      * }
@@ -458,11 +465,12 @@ public interface GossipClient extends AutoCloseable
      * If the client reads the journal, only its polling thread may call this method, which then also returns true after
      * each heartbeat.
      *
-     * @param timeoutNs the maximum time to wait in nanoseconds.
+     * @param timeout the maximum time to wait.
+     * @param unit the unit of the timeout.
      * @return true if the caller should poll, or false on timeout, interrupt or close, or if the client has lost its
      *     engine and does not reattach. The interrupt flag is preserved.
      */
-    boolean awaitDelivery(long timeoutNs);
+    boolean awaitDelivery(long timeout, TimeUnit unit);
 
     /**
      * Returns the journal position from which {@link History#inJournalFrom} resumes with the next message, without
@@ -494,7 +502,7 @@ public interface GossipClient extends AutoCloseable
      * for the engine, but performs file I/O when reattaching.
      *
      * @return 1 if a heartbeat was due, otherwise 0.
-     * @throws IllegalStateException if {@link ClientContext#manualKeepAlive} is not enabled.
+     * @throws IllegalStateException if {@link ClientContext#manualKeepAlive(boolean)} is not enabled.
      */
     int keepAlive();
 
@@ -507,14 +515,15 @@ public interface GossipClient extends AutoCloseable
     boolean isConnected();
 
     /**
-     * Waits until the cluster has at least the given number of members. With {@link ClientContext#reattach}, the wait
-     * continues across an engine restart.
+     * Waits until the cluster has at least the given number of members. With {@link ClientContext#reattach(boolean)},
+     * the wait continues across an engine restart.
      *
      * @param count the minimum number of members, including the local node.
-     * @param timeoutNs the maximum time to wait, in nanoseconds.
+     * @param timeout the maximum time to wait.
+     * @param unit the unit of the timeout.
      * @return true if the count was reached, or false on timeout, interrupt or close.
      */
-    boolean awaitMembers(int count, long timeoutNs);
+    boolean awaitMembers(int count, long timeout, TimeUnit unit);
 
     /**
      * Lists the live members, including the local node. Together with {@link #formerMembers()}, the list has at most

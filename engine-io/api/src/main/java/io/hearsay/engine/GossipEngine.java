@@ -162,11 +162,12 @@ public interface GossipEngine extends AutoCloseable
      * Waits until the cluster has at least the given number of members.
      *
      * @param count the minimum number of members, including this node.
-     * @param timeoutNs the maximum time to wait, in nanoseconds.
+     * @param timeout the maximum time to wait.
+     * @param unit the unit of the timeout.
      * @return true if the count was reached, or false on timeout, interrupt or close. The interrupt flag is preserved.
      * @throws IllegalStateException if the thread that runs the engine would have to wait.
      */
-    boolean awaitMembers(int count, long timeoutNs);
+    boolean awaitMembers(int count, long timeout, TimeUnit unit);
 
     /**
      * Lists the live members, including the local node. Together with {@link #formerMembers()}, the list has at most
@@ -182,14 +183,6 @@ public interface GossipEngine extends AutoCloseable
      * @return a snapshot with the oldest member first, which is empty once the engine is closed.
      */
     List<Member> formerMembers();
-
-    /**
-     * Replaces the {@linkplain Member#metadata() metadata} that this node advertises. This method allocates.
-     *
-     * @param text the new metadata.
-     * @throws IllegalArgumentException if the text exceeds 1,024 bytes in UTF-8.
-     */
-    void updateMetadata(String text);
 
     /**
      * Replaces the {@linkplain Member#tags() tags} that this node advertises. Every member then reports an
@@ -484,20 +477,6 @@ public interface GossipEngine extends AutoCloseable
         }
 
         /**
-         * Sets a numeric option.
-         *
-         * @param key the name of the option's system property, for example <code>"hearsay.peerTimeout"</code>.
-         * @param value the value. Lengths are in bytes and durations are in nanoseconds.
-         * @return this context.
-         * @throws IllegalArgumentException if the option is unknown or not numeric, or the value is out of range.
-         */
-        public Context option(final String key, final long value)
-        {
-            inputs.set(key, value);
-            return this;
-        }
-
-        /**
          * Sets the number of members that must have a broadcast message or table write for its delivery to be
          * confirmed. With a majority of the cluster, confirmation fails on the minority side of a network partition.
          *
@@ -507,7 +486,7 @@ public interface GossipEngine extends AutoCloseable
          */
         public Context minMembers(final int count)
         {
-            return option(EngineOption.MIN_MEMBERS.key(), count);
+            return option(EngineOption.MIN_MEMBERS.key(), String.valueOf(count));
         }
 
         /**
@@ -520,7 +499,7 @@ public interface GossipEngine extends AutoCloseable
          */
         public Context maxLag(final Duration lag)
         {
-            return option(EngineOption.MAX_LAG.key(), TimeUnit.NANOSECONDS.convert(lag));
+            return option(EngineOption.MAX_LAG.key(), TimeUnit.NANOSECONDS.convert(lag) + "ns");
         }
 
         /**
@@ -532,7 +511,7 @@ public interface GossipEngine extends AutoCloseable
          */
         public Context logLength(final long bytes)
         {
-            return option(EngineOption.LOG_LENGTH.key(), bytes);
+            return option(EngineOption.LOG_LENGTH.key(), String.valueOf(bytes));
         }
 
         /**

@@ -1,5 +1,9 @@
 package io.hearsay.engine;
 
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+
 /**
  * Selects the earlier messages that a newly attached client receives before live messages. Instances are immutable.
  *
@@ -76,12 +80,13 @@ public final class History
      * Selects the messages to replay from the engine's journal, starting with the first message that the engine
      * accepted at or after the given time.
      *
-     * @param timeMs the time in milliseconds since the epoch.
+     * @param time the time, accurate to a millisecond.
      * @return the selection of messages to replay.
      */
-    public static History inJournalSince(final long timeMs)
+    public static History inJournalSince(final Instant time)
     {
-        return new History(Kind.SINCE_TIME, timeMs);
+        // The conversion saturates, so that Instant.MIN and Instant.MAX work.
+        return new History(Kind.SINCE_TIME, TimeUnit.MILLISECONDS.convert(Duration.between(Instant.EPOCH, time)));
     }
 
     /**

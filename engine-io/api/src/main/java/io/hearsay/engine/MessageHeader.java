@@ -59,7 +59,7 @@ public interface MessageHeader
      *
      * @return the time in milliseconds since the epoch.
      */
-    long publishedMs();
+    long publishedAtMs();
 
     /**
      * Returns the number of node-to-node hops that the message has traveled.

@@ -12,8 +12,9 @@ public enum OfferResult
     ACCEPTED(1, "the message will be published"),
 
     /**
-     * The message was rejected because the client is not connected to an engine. If {@link ClientContext#reattach} is
-     * enabled, retry the call. If it is disabled, close the client and connect again.
+     * The message was rejected because the client is not connected to an engine. If
+     * {@link ClientContext#reattach(boolean)} is enabled, retry the call. If it is disabled, close the client and
+     * connect again.
      */
     NOT_CONNECTED(GossipClient.NOT_CONNECTED, "the client is not connected to a running engine"),
 

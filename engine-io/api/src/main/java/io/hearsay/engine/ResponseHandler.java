@@ -25,7 +25,7 @@ public interface ResponseHandler
          * The outcome of a request whose destination node has left, has failed or is unreachable. That node may still
          * have processed the request.
          */
-        UNDELIVERABLE,
+        MEMBER_UNREACHABLE,
         /**
          * Request outcome: the request was not processed, because no client on the destination node handles requests
          * for its topic.
@@ -35,7 +35,7 @@ public interface ResponseHandler
          * The outcome of a request whose handler failed on the destination node. The response payload contains the
          * reason in UTF-8.
          */
-        FAILED,
+        REMOTE_FAILURE,
         /**
          * The request failed because this client was disconnected from its engine. The destination node may still have
          * processed the request.

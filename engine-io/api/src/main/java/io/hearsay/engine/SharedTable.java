@@ -1,5 +1,7 @@
 package io.hearsay.engine;
 
+import java.util.concurrent.TimeUnit;
+
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.TableReader;
 import org.agrona.DirectBuffer;
@@ -61,7 +63,8 @@ public interface SharedTable
      * @param value the buffer that contains the value.
      * @param valueOffset the offset of the value in its buffer, in bytes.
      * @param valueLength the value length in bytes, at most {@link #MAX_VALUE_LENGTH}.
-     * @param ttlNs the time to live in nanoseconds.
+     * @param ttl the time to live.
+     * @param unit the unit of the time to live.
      * @return the position after the write, or a negative {@linkplain OfferResult result code}.
      * @throws IllegalArgumentException if the time to live is not positive.
      */
@@ -72,7 +75,8 @@ public interface SharedTable
         DirectBuffer value,
         int valueOffset,
         int valueLength,
-        long ttlNs);
+        long ttl,
+        TimeUnit unit);
 
     /**
      * Sets a value that this client owns, and that the engine withdraws when the client closes, dies or times out.
@@ -171,11 +175,12 @@ public interface SharedTable
     /**
      * Blocks until {@link #poll} may have something to deliver. A change to any table ends the wait.
      *
-     * @param timeoutNs the maximum time to wait in nanoseconds.
+     * @param timeout the maximum time to wait.
+     * @param unit the unit of the timeout.
      * @return true if the caller should poll, or false on timeout, interrupt or close, or if the client has lost its
      *     engine and does not reattach. The interrupt flag is preserved.
      */
-    boolean awaitChange(long timeoutNs);
+    boolean awaitChange(long timeout, TimeUnit unit);
 
     /**
      * Visits the entries of the local replica in no particular order, including this client's earlier writes. A key
@@ -219,11 +224,12 @@ public interface SharedTable
      * After a reattachment, this method waits until the engine has synced and the client has restored its ephemeral
      * entries. Until then, a client whose engine has restarted reads the previous engine's replica.
      *
-     * @param timeoutNs the maximum time to wait in nanoseconds, or 0 to check without waiting.
+     * @param timeout the maximum time to wait, or 0 to check without waiting.
+     * @param unit the unit of the timeout.
      * @return true if the initial sync has finished, or false on timeout, interrupt or close. The interrupt flag is
      *     preserved.
      */
-    boolean awaitInitialSync(long timeoutNs);
+    boolean awaitInitialSync(long timeout, TimeUnit unit);
 
     /**
      * Sets the value of a key on all nodes asynchronously. This method allocates.

@@ -18,7 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-import static io.hearsay.internal.core.testing.TimeUnits.HOUR_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -123,8 +122,8 @@ class DepartureTest
     private GossipEngine.Context context(final String name)
     {
         return TestInputs.seed(TestEngines.context(parent.resolve(name)), 1).nodeName(name)
-            .option(EngineOption.CLOSE_TIMEOUT.key(), HOUR_NS)
-            .option(EngineOption.PEER_TIMEOUT.key(), HOUR_NS)
+            .option(EngineOption.CLOSE_TIMEOUT.key(), "1h")
+            .option(EngineOption.PEER_TIMEOUT.key(), "1h")
             .discovery(() -> engines.stream().map(GossipEngine::localAddress).toList())
             .errorHandler(errors::add);
     }

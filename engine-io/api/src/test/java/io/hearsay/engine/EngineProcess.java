@@ -39,7 +39,7 @@ public final class EngineProcess
         final GossipEngine engine = GossipEngine.launch(TestEngines.emptyContext()
             .bind("127.0.0.1:0")
             .directory(Path.of(args[0]))
-            .option(EngineOption.CLIENT_LIVENESS_TIMEOUT.key(), Long.parseLong(args[1]))
+            .option(EngineOption.CLIENT_LIVENESS_TIMEOUT.key(), args[1] + "ns")
             .insecure(true)
             .discovery(peers)
             .errorHandler(error -> System.out.println("error " + error)));

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32;
 
 import io.hearsay.internal.core.options.EngineOption;
@@ -50,8 +51,8 @@ class FragmentationTest
         final GossipEngine first = launch(context("a"));
         final GossipEngine second =
             launch(context("b").discovery(first.localAddress()));
-        assertTrue(second.awaitMembers(2, 10_000_000_000L));
-        assertTrue(first.awaitMembers(2, 10_000_000_000L));
+        assertTrue(second.awaitMembers(2, 10_000_000_000L, TimeUnit.NANOSECONDS));
+        assertTrue(first.awaitMembers(2, 10_000_000_000L, TimeUnit.NANOSECONDS));
         final GossipClient from = connect(first, new ClientContext().publicationRingLength(32 * MIB).publishOnly(true));
         final GossipClient to = connect(second, new ClientContext());
 
@@ -63,7 +64,7 @@ class FragmentationTest
 
         Await.until(() -> poll(to) == offered.size(), "all messages");
         assertEquals(offered, received);
-        assertTrue(from.awaitConfirmed(position, 10_000_000_000L));
+        assertTrue(from.awaitConfirmed(position, 10_000_000_000L, TimeUnit.NANOSECONDS));
         assertEquals(position, from.confirmedPosition());
     }
 
@@ -119,7 +120,7 @@ class FragmentationTest
     private GossipEngine.Context context(final String name)
     {
         return TestEngines.context(directory.resolve(name)).errorHandler(errors::add)
-            .option(EngineOption.DELIVERY_RING_LENGTH.key(), MIB);
+            .option(EngineOption.DELIVERY_RING_LENGTH.key(), "1m");
     }
 
     private GossipEngine launch(final GossipEngine.Context context)

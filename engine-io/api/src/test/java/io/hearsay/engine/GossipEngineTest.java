@@ -107,7 +107,7 @@ class GossipEngineTest
             clients.add(GossipClient.attach(launch(context).directory()));
         }
 
-        assertTrue(engines.get(0).awaitMembers(3, Await.TIMEOUT_NS));
+        assertTrue(engines.get(0).awaitMembers(3, Await.TIMEOUT_NS, TimeUnit.NANOSECONDS));
         offer(clients.get(0), "hello");
         await(() -> received.size() == 2, () -> clients.forEach(this::poll));
 
@@ -121,7 +121,7 @@ class GossipEngineTest
     {
         final GossipEngine here = launch(context("here"));
         final GossipEngine there = launch(context("there"));
-        assertTrue(here.awaitMembers(2, TimeUnit.SECONDS.toNanos(10)));
+        assertTrue(here.awaitMembers(2, 10, TimeUnit.SECONDS));
         try (GossipClient sender = here.newClient(new ClientContext().deliverLocal(true));
             GossipClient first = there.newClient())
         {

@@ -56,7 +56,7 @@ class HostileFilesTest
     {
         engine = GossipEngine.launch(TestEngines.context(parent.resolve("engine"))
             .externalAgent(true)
-            .option(EngineOption.LOG_LENGTH.key(), 1 << 20)
+            .option(EngineOption.LOG_LENGTH.key(), "1m")
             .errorHandler(errors::add));
         invoker = new AgentInvoker(errors::add, null, engine.agent());
         invoker.start();

@@ -2,6 +2,7 @@ package io.hearsay.engine;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.spi.PublicationPort;
 import io.hearsay.internal.engine.FakeEngine;
@@ -55,9 +56,9 @@ class LateReceiptTest
     @Test
     void shouldReturnOutcomeAndCountOfEachMessage()
     {
-        assertTrue(client.awaitConfirmed(positions[0], 0));
+        assertTrue(client.awaitConfirmed(positions[0], 0, TimeUnit.NANOSECONDS));
         assertEquals(5, client.memberCount(positions[0]));
-        assertFalse(client.awaitConfirmed(positions[1], 0));
+        assertFalse(client.awaitConfirmed(positions[1], 0, TimeUnit.NANOSECONDS));
         assertEquals(2, client.memberCount(positions[1]));
         assertTrue(client.isConfirmed(positions[2]));
         assertEquals(3, client.memberCount(positions[2], positions[3]));

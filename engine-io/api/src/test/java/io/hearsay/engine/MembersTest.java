@@ -29,10 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -63,7 +61,7 @@ class MembersTest
     private GossipEngine launch(final String name, final boolean isExternal, final String... peers)
     {
         return opened(GossipEngine.launch(TestEngines.context(parent.resolve(name))
-            .option(EngineOption.PROBE_INTERVAL.key(), 100 * MS_NS)
+            .option(EngineOption.PROBE_INTERVAL.key(), "100ms")
             .nodeName(name)
             .externalAgent(isExternal)
             .discovery(peers)));
@@ -88,24 +86,25 @@ class MembersTest
         final GossipEngine b = launch("b", false, a.localAddress());
         final GossipClient client = connect(a, new ClientContext());
 
-        assertTrue(a.awaitMembers(2, LONG_TIMEOUT_NS));
+        assertTrue(a.awaitMembers(2, LONG_TIMEOUT_NS, TimeUnit.NANOSECONDS));
         final Member member = find(a.members(), b.nodeId());
         assertEquals("b", member.name());
         assertEquals(b.localAddress(), member.address());
         assertEquals(Member.State.ALIVE, member.state());
         assertTrue(member.lastSeenAt().isPresent() && member.startedAt().isAfter(Instant.EPOCH));
         assertEquals(Member.State.ALIVE, find(a.members(), a.nodeId()).state());
-        assertTrue(client.awaitMembers(2, LONG_TIMEOUT_NS));
+        assertTrue(client.awaitMembers(2, LONG_TIMEOUT_NS, TimeUnit.NANOSECONDS));
         assertEquals(2, client.members().size());
-        assertFalse(a.awaitMembers(3, MS_NS), "The cluster has only two members");
+        assertFalse(a.awaitMembers(3, 1, TimeUnit.MILLISECONDS), "The cluster has only two members");
 
         b.close();
-        Await.until(() -> !a.awaitMembers(2, 0) && !client.awaitMembers(2, 0), "the member count to drop");
+        Await.until(() -> !a.awaitMembers(2, 0, TimeUnit.NANOSECONDS) &&
+            !client.awaitMembers(2, 0, TimeUnit.NANOSECONDS), "the member count to drop");
         Await.until(() -> a.members().size() == 1, "the departure");
         assertEquals(Member.State.LEFT, find(a.formerMembers(), b.nodeId()).state());
         assertEquals(a.members(), client.members());
         assertEquals(List.of(member), client.formerMembers());
-        assertFalse(b.awaitMembers(0, LONG_TIMEOUT_NS), "a closed engine has no members");
+        assertFalse(b.awaitMembers(0, LONG_TIMEOUT_NS, TimeUnit.NANOSECONDS), "a closed engine has no members");
         assertEquals(List.of(), b.members());
     }
 
@@ -144,7 +143,7 @@ class MembersTest
         final GossipEngine newer = opened(GossipEngine.launch(
             TestEngines.context(parent.resolve("b")).nodeName("twin").discovery(a.localAddress())));
         pollUntil(client, owners, 2);
-        assertTrue(older.awaitMembers(3, LONG_TIMEOUT_NS));
+        assertTrue(older.awaitMembers(3, LONG_TIMEOUT_NS, TimeUnit.NANOSECONDS));
 
         older.close();
         pollUntil(client, owners, 4);
@@ -169,21 +168,22 @@ class MembersTest
         final List<String> events = new ArrayList<>();
         final GossipEngine a = launch("a", false);
         final GossipClient client = connect(a, new ClientContext().memberHandler(
-            (event, member) -> events.add(event + " " + member.name() + " " + member.metadata())));
+            (event, member) -> events.add(event + " " + member.name() + " " + member.tags())));
         final MessageHandler handler = (buffer, offset, length, header) ->
             events.add(header.sender().name() + " sent " + buffer.getStringWithoutLengthAscii(offset, length));
 
         final GossipEngine b = launch("b", false, a.localAddress());
         publish(b, "1");
         Await.until(() -> client.poll(handler, 10) > 0, "the first message");
-        b.updateMetadata("zone=b");
+        b.updateTags(Map.of("zone", "b"));
         Await.until(() -> client.poll(handler, 10) == 0 && events.size() == 4, "the change");
         publish(b, "2");
         b.close();
         Await.until(() -> client.poll(handler, 10) == 0 && events.size() == 6, "the LEFT event");
 
         assertEquals(
-            List.of("JOINED a ", "JOINED b ", "b sent 1", "UPDATED b zone=b", "b sent 2", "LEFT b zone=b"), events);
+            List.of("JOINED a {}", "JOINED b {}", "b sent 1", "UPDATED b {zone=b}", "b sent 2", "LEFT b {zone=b}"),
+            events);
     }
 
     private void publish(final GossipEngine engine, final String text)
@@ -199,7 +199,7 @@ class MembersTest
     {
         final List<String> seen = new ArrayList<>();
         final GossipEngine a = opened(GossipEngine.launch(TestEngines.context(parent.resolve("a"))
-            .option(EngineOption.STATUS_ROWS.key(), 1).nodeName("a").discovery(new String[0])));
+            .option(EngineOption.STATUS_ROWS.key(), "1").nodeName("a").discovery(new String[0])));
         final GossipClient client =
             connect(a, new ClientContext().memberHandler((event, member) -> seen.add(event + " " + member.name())));
 
@@ -227,26 +227,15 @@ class MembersTest
         final GossipEngine engine = launch("a", false, unresponsiveAddress());
         final GossipClient client = connect(engine, new ClientContext());
 
-        assertFalse(engine.awaitMembers(2, 200 * MS_NS));
-        assertFalse(client.awaitMembers(2, 200 * MS_NS));
+        assertFalse(engine.awaitMembers(2, 200, TimeUnit.MILLISECONDS));
+        assertFalse(client.awaitMembers(2, 200, TimeUnit.MILLISECONDS));
         final long allocated = Allocation.of(() ->
         {
-            assertFalse(engine.awaitMembers(2, 200 * MS_NS));
-            assertFalse(client.awaitMembers(2, 200 * MS_NS));
+            assertFalse(engine.awaitMembers(2, 200, TimeUnit.MILLISECONDS));
+            assertFalse(client.awaitMembers(2, 200, TimeUnit.MILLISECONDS));
         });
         assertTrue(allocated < 1_024, "Bytes allocated while waiting: " + allocated);
         assertEquals(List.of("a"), engine.members().stream().map(Member::name).toList());
-    }
-
-    @Test
-    void shouldRejectOversizedMetadata()
-    {
-        final GossipEngine engine = launch("a", false);
-        assertThrows(IllegalArgumentException.class, () -> engine.updateMetadata("x".repeat(1_025)));
-        engine.updateMetadata("x".repeat(1_024));
-        Await.until(
-            () -> engine.members().stream().anyMatch((member) -> member.metadata().length() == 1_024),
-            "the metadata update");
     }
 
     @Test
@@ -255,9 +244,9 @@ class MembersTest
         final GossipEngine engine = launch("a", false);
         final GossipClient client = connect(engine, new ClientContext());
         final GossipClient other = connect(engine, new ClientContext());
-        final Waiter byClient = new Waiter(() -> client.awaitMembers(2, LONG_TIMEOUT_NS));
-        final Waiter byOther = new Waiter(() -> other.awaitMembers(2, LONG_TIMEOUT_NS));
-        final Waiter byEngine = new Waiter(() -> engine.awaitMembers(2, LONG_TIMEOUT_NS));
+        final Waiter byClient = new Waiter(() -> client.awaitMembers(2, LONG_TIMEOUT_NS, TimeUnit.NANOSECONDS));
+        final Waiter byOther = new Waiter(() -> other.awaitMembers(2, LONG_TIMEOUT_NS, TimeUnit.NANOSECONDS));
+        final Waiter byEngine = new Waiter(() -> engine.awaitMembers(2, LONG_TIMEOUT_NS, TimeUnit.NANOSECONDS));
 
         client.close();
         assertFalse(byClient.result());
@@ -273,7 +262,7 @@ class MembersTest
     {
         final GossipEngine engine = launch("a", false);
         Thread.currentThread().interrupt();
-        assertFalse(engine.awaitMembers(2, LONG_TIMEOUT_NS));
+        assertFalse(engine.awaitMembers(2, LONG_TIMEOUT_NS, TimeUnit.NANOSECONDS));
         assertTrue(Thread.interrupted(), "The interrupt flag must be preserved");
     }
 
@@ -286,7 +275,7 @@ class MembersTest
         invoker.start();
         final GossipClient client = connect(a, new ClientContext().engineInvoker(invoker).manualKeepAlive(true));
 
-        assertTrue(client.awaitMembers(2, LONG_TIMEOUT_NS));
+        assertTrue(client.awaitMembers(2, LONG_TIMEOUT_NS, TimeUnit.NANOSECONDS));
     }
 
     /** Runs a blocking call on a separate thread. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
@@ -49,7 +50,7 @@ class MulticastBridgeTest
     public static void main(final String[] args)
     {
         ChildJvm.endWithParent();
-        GossipEngine.launch(new GossipEngine.Context().option(EngineOption.PROBE_INTERVAL.key(), 100_000_000));
+        GossipEngine.launch(new GossipEngine.Context().option(EngineOption.PROBE_INTERVAL.key(), "100ms"));
         System.out.println("ready");
     }
 
@@ -93,7 +94,7 @@ class MulticastBridgeTest
             clients.add(GossipClient.attach(parent.resolve("node-" + i), new ClientContext()
                 .gapHandler((origin, first, last, cause) -> lostCount += last - first + 1)));
         }
-        assertTrue(clients.get(0).awaitMembers(HOSTS, Await.TIMEOUT_NS));
+        assertTrue(clients.get(0).awaitMembers(HOSTS, Await.TIMEOUT_NS, TimeUnit.NANOSECONDS));
 
         publishUntilMulticastReaches(HOSTS - 1);
         setMulticastForwarding(1, false);

@@ -105,7 +105,7 @@ class MulticastTest
             .bind("127.0.0.1:0")
             .directory(parent.resolve("node-" + number))
             .insecure(true)
-            .option(EngineOption.PROBE_INTERVAL.key(), 10_000_000)
+            .option(EngineOption.PROBE_INTERVAL.key(), "10ms")
             .errorHandler(errors::add)
             .externalAgent(true)
             .discovery(() -> engines.stream().map(GossipEngine::localAddress).toList());

@@ -98,7 +98,7 @@ class MutualBackPressureTest
             for (final Node node : nodes)
             {
                 node.engine.discover();
-                assertTrue(node.engine.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
+                assertTrue(node.engine.awaitMembers(2, 30, TimeUnit.SECONDS));
             }
             Await.until(() ->
             {

@@ -73,7 +73,7 @@ class ReceiptTest
 
     private long offer(final GossipClient client, final int length)
     {
-        return client.offer(message, 0, length, 0, GossipClient.RELIABLE, LONG_TIMEOUT_NS);
+        return client.offer(message, 0, length, 0, GossipClient.RELIABLE, LONG_TIMEOUT_NS, TimeUnit.NANOSECONDS);
     }
 
     @Test
@@ -101,7 +101,7 @@ class ReceiptTest
         final long[] all = positions.stream().flatMapToLong(LongStream::of).sorted().distinct().toArray();
         assertEquals(40_000, all.length);
         final long last = all[all.length - 1];
-        assertTrue(client.awaitConfirmed(last, LONG_TIMEOUT_NS));
+        assertTrue(client.awaitConfirmed(last, LONG_TIMEOUT_NS, TimeUnit.NANOSECONDS));
         assertEquals(last, client.confirmedPosition());
         assertEquals(0, client.unconfirmedPosition());
         assertTrue(a.counter("messages-by-push") + a.counter("messages-by-pull") >= 40_000);
@@ -113,7 +113,7 @@ class ReceiptTest
         final GossipClient client = connect(launch("alone"));
         final long position = offer(client, 10);
 
-        assertTrue(client.awaitConfirmed(position, LONG_TIMEOUT_NS));
+        assertTrue(client.awaitConfirmed(position, LONG_TIMEOUT_NS, TimeUnit.NANOSECONDS));
         assertEquals(0, client.unconfirmedPosition());
         assertEquals(position, client.confirmedPosition());
     }
@@ -125,7 +125,7 @@ class ReceiptTest
         final GossipClient client = opened(GossipClient.attach(engine.directory()));
         final long position = offer(client, 10);
         final CompletableFuture<Boolean> isConfirmed =
-            CompletableFuture.supplyAsync(() -> client.awaitConfirmed(position, LONG_TIMEOUT_NS));
+            CompletableFuture.supplyAsync(() -> client.awaitConfirmed(position, LONG_TIMEOUT_NS, TimeUnit.NANOSECONDS));
         engine.close();
 
         assertFalse(isConfirmed.join());
@@ -148,7 +148,7 @@ class ReceiptTest
         final ClientContext context = new ClientContext().engineInvoker(both).errorHandler(error -> {});
         final GossipClient client =
             opened(isAttached ? GossipClient.attach(engine.directory(), context) : engine.newClient(context));
-        assertTrue(client.awaitMembers(2, LONG_TIMEOUT_NS));
+        assertTrue(client.awaitMembers(2, LONG_TIMEOUT_NS, TimeUnit.NANOSECONDS));
 
         final long position = offer(client, 10);
         engine.requestClose();
@@ -158,9 +158,10 @@ class ReceiptTest
         }
         assertFalse(client.isConfirmed(position), "The peer has not run yet");
 
-        assertTrue(client.awaitConfirmed(position, LONG_TIMEOUT_NS));
+        assertTrue(client.awaitConfirmed(position, LONG_TIMEOUT_NS, TimeUnit.NANOSECONDS));
         assertEquals(2, client.memberCount(position));
-        assertFalse(client.awaitConfirmed(position + 1, LONG_TIMEOUT_NS), "The wait must end with the engine");
+        assertFalse(client.awaitConfirmed(position + 1, LONG_TIMEOUT_NS, TimeUnit.NANOSECONDS),
+            "The wait must end with the engine");
     }
 
     @Test
@@ -170,7 +171,7 @@ class ReceiptTest
         final GossipEngine first = launch("engine", other.localAddress());
         final GossipClient client = connect(first);
         final long before = offer(client, 100);
-        assertTrue(client.awaitConfirmed(before, LONG_TIMEOUT_NS));
+        assertTrue(client.awaitConfirmed(before, LONG_TIMEOUT_NS, TimeUnit.NANOSECONDS));
         first.close();
         launch("engine", other.localAddress());
         Await.until(client::isConnected, "the next engine");
@@ -179,7 +180,7 @@ class ReceiptTest
         assertTrue(client.unconfirmedPosition() >= before, "Offers to the previous engine must be unconfirmed");
         final long after = offer(client, 100);
         assertTrue(after > client.unconfirmedPosition());
-        assertTrue(client.awaitConfirmed(after, LONG_TIMEOUT_NS));
+        assertTrue(client.awaitConfirmed(after, LONG_TIMEOUT_NS, TimeUnit.NANOSECONDS));
         assertTrue(client.confirmedPosition() >= after);
         assertTrue(client.memberCount(after) > 0);
         assertFalse(client.isConfirmed(before));

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -121,8 +122,9 @@ class ReplayResumeTest
         appendFragments(4, 2);
         launch();
 
-        replay(History.inJournalSince(4), 2);
-        try (GossipClient client = engine.newClient(new ClientContext().history(History.inJournalSince(4))))
+        replay(History.inJournalSince(Instant.ofEpochMilli(4)), 2);
+        try (GossipClient client =
+            engine.newClient(new ClientContext().history(History.inJournalSince(Instant.ofEpochMilli(4)))))
         {
             replay(History.inJournalFrom(client.replayedPosition()), 2);
         }

@@ -5,6 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -134,10 +135,10 @@ class ReplayTest
             new ClientContext().history(History.inJournalFrom(position)));
         receive(second, 2 * COUNT);
         received = 0;
-        receive(connect(new ClientContext().history(History.inJournalSince(0))), 2 * COUNT);
+        receive(connect(new ClientContext().history(History.inJournalSince(Instant.MIN))), 2 * COUNT);
         received = 2 * COUNT;
         final GossipClient last = connect(
-            new ClientContext().history(History.inJournalSince(Long.MAX_VALUE)));
+            new ClientContext().history(History.inJournalSince(Instant.MAX)));
         Await.until(
             () -> last.poll(this::onMessage, 1) == 0 && isAtEnd(last),
             "the replay to reach the end");
@@ -405,7 +406,7 @@ class ReplayTest
             Await.until(() -> client.offer(message, 0, message.capacity()) > 0, "free capacity");
             while (received == i)
             {
-                assertTrue(client.awaitDelivery(TimeUnit.SECONDS.toNanos(30)));
+                assertTrue(client.awaitDelivery(30, TimeUnit.SECONDS));
                 client.poll(this::onMessage, 1);
             }
         }
@@ -420,7 +421,7 @@ class ReplayTest
         final GossipEngine peer =
             GossipEngine.launch(context().directory(directory.resolve("peer")).discovery(engine.localAddress()));
         open.add(peer);
-        assertTrue(peer.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
+        assertTrue(peer.awaitMembers(2, 30, TimeUnit.SECONDS));
         final GossipClient sender = peer.newClient();
         open.add(sender);
 

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -68,8 +67,8 @@ final class RotatingCluster implements Agent, AutoCloseable
                 .bind("127.0.0.1:0")
                 .directory(parent.resolve("node-" + launched++))
                 .discovery(() -> List.of(addresses()))
-                .option(EngineOption.PROBE_INTERVAL.key(), TimeUnit.MILLISECONDS.toNanos(50))
-                .option(EngineOption.PEER_TIMEOUT.key(), TimeUnit.SECONDS.toNanos(1))
+                .option(EngineOption.PROBE_INTERVAL.key(), "50ms")
+                .option(EngineOption.PEER_TIMEOUT.key(), "1s")
                 .errorHandler(error -> faults.add(error.toString()))
                 .externalAgent(true)));
             agent = new AgentInvoker(error -> faults.add(error.toString()), null, engine.agent());

@@ -30,7 +30,7 @@ class SeedRetryTest
             relay = new Thread(() -> relay(service, addressOf(seed), addressOf(node)));
             relay.start();
 
-            assertTrue(node.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
+            assertTrue(node.awaitMembers(2, 30, TimeUnit.SECONDS));
         }
         relay.join();
     }

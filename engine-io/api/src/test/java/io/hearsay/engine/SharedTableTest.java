@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.testing.Await;
@@ -72,7 +73,7 @@ class SharedTableTest
         final SharedTable atB = table(b, "limits");
         Await.until(() -> "1000000".equals(atB.get("EURUSD")), "the table update");
         final SharedTable atC = table(launch("c", a.localAddress()), "limits");
-        assertTrue(atC.awaitInitialSync(10_000_000_000L));
+        assertTrue(atC.awaitInitialSync(10_000_000_000L, TimeUnit.NANOSECONDS));
         assertEquals("1000000", atC.get("EURUSD"));
         assertEquals("x".repeat(SharedTable.MAX_VALUE_LENGTH), atC.get("long"));
 
@@ -159,7 +160,7 @@ class SharedTableTest
     void shouldRejectOversizedEntriesAndWritesToFullTable()
     {
         final GossipEngine engine = opened(GossipEngine.launch(TestEngines.context(parent.resolve("a"))
-            .option(EngineOption.TABLE_LENGTH.key(), 256 * 1024).errorHandler(errors::add)));
+            .option(EngineOption.TABLE_LENGTH.key(), "256k").errorHandler(errors::add)));
         final SharedTable table = table(engine, "limits");
         final SharedTable observer = table(engine, "limits");
         assertEquals(GossipClient.TOO_LONG, table.put("k".repeat(SharedTable.MAX_KEY_LENGTH + 1), ""));
@@ -202,7 +203,7 @@ class SharedTableTest
         for (int i = 0; i < 2; i++)
         {
             final GossipEngine next = GossipEngine.launch(TestEngines.context(parent.resolve("a"))
-                .option(EngineOption.TABLE_LENGTH.key(), 128 * 1024 * 1024)
+                .option(EngineOption.TABLE_LENGTH.key(), "128m")
                 .journal(journal.resolve("journal")).errorHandler(errors::add));
             try (GossipClient client = GossipClient.attach(next.directory(), new ClientContext().publishOnly(true)))
             {

@@ -121,12 +121,13 @@ class ThreadingTest
         {
             try (GossipClient client = engine.newClient())
             {
-                final long position = client.offer(MESSAGE, 0, MESSAGE.capacity(), 0, GossipClient.RELIABLE, WAIT_NS);
-                assertFalse(client.awaitConfirmed(position, 0));
-                assertTrue(engine.awaitMembers(0, WAIT_NS));
-                assertRefused("engineInvoker", () -> client.awaitConfirmed(position, WAIT_NS));
-                assertRefused("engineInvoker", () -> client.awaitDelivery(WAIT_NS));
-                assertRefused("engineInvoker", () -> engine.awaitMembers(2, WAIT_NS));
+                final long position = client.offer(MESSAGE, 0, MESSAGE.capacity(), 0, GossipClient.RELIABLE, WAIT_NS,
+                    TimeUnit.NANOSECONDS);
+                assertFalse(client.awaitConfirmed(position, 0, TimeUnit.NANOSECONDS));
+                assertTrue(engine.awaitMembers(0, WAIT_NS, TimeUnit.NANOSECONDS));
+                assertRefused("engineInvoker", () -> client.awaitConfirmed(position, WAIT_NS, TimeUnit.NANOSECONDS));
+                assertRefused("engineInvoker", () -> client.awaitDelivery(WAIT_NS, TimeUnit.NANOSECONDS));
+                assertRefused("engineInvoker", () -> engine.awaitMembers(2, WAIT_NS, TimeUnit.NANOSECONDS));
             }
         });
     }
@@ -140,8 +141,8 @@ class ThreadingTest
         {
             moved.agent().doWork();
             AgentRunner.startOnThread(runner);
-            assertTrue(client.awaitDelivery(Await.TIMEOUT_NS));
-            assertFalse(client.awaitMembers(2, TimeUnit.MILLISECONDS.toNanos(1)));
+            assertTrue(client.awaitDelivery(Await.TIMEOUT_NS, TimeUnit.NANOSECONDS));
+            assertFalse(client.awaitMembers(2, 1, TimeUnit.MILLISECONDS));
         }
     }
 
@@ -149,7 +150,7 @@ class ThreadingTest
     void shouldNotWaitForAClientSlotOnTheEngineThread() throws Exception
     {
         try (GossipEngine limited = GossipEngine.launch(
-            TestEngines.context(parent.resolve("engine")).externalAgent(true).option("hearsay.maxClients", 1)))
+            TestEngines.context(parent.resolve("engine")).externalAgent(true).option("hearsay.maxClients", "1")))
         {
             limited.agent().doWork();
             limited.newClient().close();
@@ -168,7 +169,7 @@ class ThreadingTest
     void shouldEnforceTheClientLimitWithoutADutyCycle()
     {
         try (GossipEngine limited = GossipEngine.launch(
-            TestEngines.context(parent.resolve("engine")).externalAgent(true).option("hearsay.maxClients", 1));
+            TestEngines.context(parent.resolve("engine")).externalAgent(true).option("hearsay.maxClients", "1"));
             GossipClient client = GossipClient.attach(limited.directory()))
         {
             assertTrue(client.isConnected());

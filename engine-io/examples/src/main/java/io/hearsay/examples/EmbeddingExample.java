@@ -24,7 +24,7 @@ final class EmbeddingExample
                 .discovery("127.0.0.1:7401", "127.0.0.1:7402"));
             GossipClient client = engine.newClient())
         {
-            engine.awaitMembers(2, TimeUnit.SECONDS.toNanos(5)); // Returns false if no other node joins in time.
+            engine.awaitMembers(2, 5, TimeUnit.SECONDS); // Returns false if no other node joins in time.
             final UnsafeBuffer message = new UnsafeBuffer("hello".getBytes(StandardCharsets.UTF_8));
             final long result = client.offer(message, 0, message.capacity()); // A negative result is an error code.
 

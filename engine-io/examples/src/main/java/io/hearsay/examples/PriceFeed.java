@@ -51,7 +51,7 @@ public final class PriceFeed
                 new CompositeAgent(new PriceService(trader.newClient(), reports::add), trader.agent())))
         {
             AgentRunner.startOnThread(runner);
-            if (!gateway.awaitMembers(2, TIMEOUT_NS))
+            if (!gateway.awaitMembers(2, TIMEOUT_NS, TimeUnit.NANOSECONDS))
             {
                 throw new IllegalStateException("The trader has not joined. Check that UDP works on 127.0.0.1.");
             }

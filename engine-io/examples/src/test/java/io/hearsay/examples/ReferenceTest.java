@@ -62,7 +62,7 @@ class ReferenceTest
     @Test
     void shouldLimitSupportedOptionsAndMetrics()
     {
-        assertTrue(options(true).size() <= 29, "More than 29 options are supported");
+        assertTrue(options(true).size() <= 33, "More than 33 options are supported");
         assertTrue(supportedMetrics().size() <= 42, "More than 42 metrics are supported");
     }
 

@@ -217,10 +217,10 @@ class TestClusterTest
         {
             final GossipClient a = GossipEngine.of(cluster.join("a")).newClient();
             final GossipClient b = GossipEngine.of(cluster.join("b")).newClient();
-            assertTrue(a.awaitMembers(2, SECOND.toNanos()));
+            assertTrue(a.awaitMembers(2, 1, TimeUnit.SECONDS));
 
             final long position = a.offer(new UnsafeBuffer(new byte[3]), 0, 3);
-            assertTrue(a.awaitConfirmed(position, SECOND.toNanos()));
+            assertTrue(a.awaitConfirmed(position, 1, TimeUnit.SECONDS));
             cluster.run(SECOND);
 
             assertEquals(1, b.poll((buffer, offset, length, header) -> received.add("" + length), 10));

@@ -45,7 +45,7 @@ final class AttachedHearsayProduct implements Product
                 .bind(Loopback.HOST + ":0")
                 .directory(directory.resolve("" + i))
                 .passphrase(HearsayProduct.PASSPHRASE)
-                .option("hearsay.maxDatagramLength", Integer.parseInt(spec.variant().split(" ")[1]))
+                .option("hearsay.maxDatagramLength", spec.variant().split(" ")[1])
                 .externalAgent(true);
             engines.add(GossipEngine.launch(i == 0 ? context : context.discovery(engines.get(0).localAddress())));
         }

@@ -71,7 +71,7 @@ final class HearsayProduct implements Product
             {
                 final boolean isReceiver = i >= spec.publishers() || spec.publishers() > 1;
                 final GossipEngine.Context context = context(i, certificates)
-                    .option("hearsay.maxDatagramLength", Integer.parseInt(words[1]))
+                    .option("hearsay.maxDatagramLength", words[1])
                     .externalAgent(true);
                 if (isSigned)
                 {
@@ -126,7 +126,7 @@ final class HearsayProduct implements Product
         {
             if (client.poll(handler, POLL_LIMIT) == 0)
             {
-                client.awaitDelivery(WAIT_NS);
+                client.awaitDelivery(WAIT_NS, TimeUnit.NANOSECONDS);
             }
         }
         throw new IOException("The receiving client was closed: " + client.closeReason());
@@ -142,7 +142,7 @@ final class HearsayProduct implements Product
         if (journals != null)
         {
             context.journal(journals.resolve("node-" + number))
-                .option(EngineOption.JOURNAL_LENGTH.key(), JOURNAL_LENGTH);
+                .option(EngineOption.JOURNAL_LENGTH.key(), String.valueOf(JOURNAL_LENGTH));
         }
         return certificates == null ? context.passphrase(PASSPHRASE) : context.certificates(certificates);
     }
@@ -225,7 +225,7 @@ final class HearsayProduct implements Product
     @Override
     public void awaitMembers(final int count)
     {
-        if (!singleEngine.awaitMembers(count, TimeUnit.SECONDS.toNanos(JOIN_TIMEOUT_S)))
+        if (!singleEngine.awaitMembers(count, JOIN_TIMEOUT_S, TimeUnit.SECONDS))
         {
             throw new IllegalStateException(
                 "Expected " + count + " members within " + JOIN_TIMEOUT_S + " s, but found " + singleEngine.members());

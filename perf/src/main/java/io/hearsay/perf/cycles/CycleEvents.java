@@ -100,7 +100,7 @@ public final class CycleEvents
                     final Path files = ca.issue("node").writeTo(cluster.path("tls"), ca);
                     flood(group, 3, SMALL_LENGTH, i -> context().certificates(files));
                 }
-                case "loss" -> flood(group, 3, SMALL_LENGTH, i -> context().option("hearsay.injectedLossPercent", 2));
+                case "loss" -> flood(group, 3, SMALL_LENGTH, i -> context().option("hearsay.injectedLossPercent", "2"));
                 case "32-members" -> flood(group, 32, SMALL_LENGTH, i -> context());
                 case "bulk-load" -> replication();
                 case "growth" ->
@@ -269,12 +269,13 @@ public final class CycleEvents
 
     private GossipEngine.Context context()
     {
-        return new GossipEngine.Context().keyFile(cluster.path("key")).option("hearsay.maxDatagramLength", 8_192);
+        return new GossipEngine.Context().keyFile(cluster.path("key")).option("hearsay.maxDatagramLength", "8k");
     }
 
     private GossipEngine.Context tableContext()
     {
-        return context().option("hearsay.tableLength", BitUtil.findNextPositivePowerOfTwo(500 * entries));
+        return context().option("hearsay.tableLength",
+            String.valueOf(BitUtil.findNextPositivePowerOfTwo(500 * entries)));
     }
 
     private void writeKeys(final String keys)
@@ -310,7 +311,7 @@ public final class CycleEvents
         {
             key.putLong(0, i % keys);
             result = ttlNs == null ? table.put(key, 0, Long.BYTES, payload, 0, VALUE_LENGTH) :
-                table.put(key, 0, Long.BYTES, payload, 0, VALUE_LENGTH, ttlNs.getAsLong());
+                table.put(key, 0, Long.BYTES, payload, 0, VALUE_LENGTH, ttlNs.getAsLong(), TimeUnit.NANOSECONDS);
             if (!isAccepted(result) || ++i % perCycle == 0)
             {
                 cluster.cycle();

@@ -169,7 +169,8 @@ public final class ExchangeRig implements Rig
         /** Runs the engines until they are members of each other, which they may not be after a long pause. */
         void resume()
         {
-            until(() -> List.of(clients).stream().allMatch((client) -> client.awaitMembers(2, 0)));
+            until(() ->
+                List.of(clients).stream().allMatch((client) -> client.awaitMembers(2, 0, TimeUnit.NANOSECONDS)));
         }
 
         /** Broadcasts a message in each direction and returns the elapsed time in nanoseconds. */
@@ -189,7 +190,7 @@ public final class ExchangeRig implements Rig
             final int before = responses;
             final long startNs = System.nanoTime();
             final long result = clients[0].request(
-                engines[1].nodeId(), message, 0, message.capacity(), 0, REQUEST_TIMEOUT_NS,
+                engines[1].nodeId(), message, 0, message.capacity(), 0, REQUEST_TIMEOUT_NS, TimeUnit.NANOSECONDS,
                 (outcome, payload, offset, length) -> responses += outcome == ResponseHandler.Outcome.OK ? 1 : 0);
             if (result < 0)
             {

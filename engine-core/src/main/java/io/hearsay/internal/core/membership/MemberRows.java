@@ -66,7 +66,7 @@ final class MemberRows
             }
             member.entry().attributes().forEach((name, value) ->
                 attributes.putIfAbsent(name, name.equals(MemberEntry.SERIAL) ? "" : value));
-            descriptions.put(member.row(), member.id(), new MemberEntry(attributes, member.entry().metadata()).value());
+            descriptions.put(member.row(), member.id(), new MemberEntry(attributes).value());
         }
     }
 

@@ -35,6 +35,9 @@ public enum EngineOption
         "Time after which a silent client in another process, or one with an open claim, is disconnected."),
     CLOSE_TIMEOUT("closeTimeout", TIME, 5_000_000_000L, 0, 3_600_000_000_000L,
         "Maximum time that a closing engine waits for peers to acknowledge its remaining messages."),
+    MAX_BLOCK_TIME("maxBlockTime", TIME, 10_000_000_000L, 0, 8_784L * 3_600_000_000_000L,
+        "Maximum time for which the typed API blocks a message, table write or request during back pressure. Use 0s " +
+        "to fail instead of blocking."),
     LOG_LENGTH("logLength", BYTES, 16 * 1024 * 1024, 64 * 1024, 1 << 30,
         "Size of the message log in native memory, which buffers messages for delivery and repair. Must be a power " +
         "of two."),
@@ -75,8 +78,8 @@ public enum EngineOption
         "Age after which journal segments are deleted. Use 0s for no age limit.");
 
     private static final Set<EngineOption> SUPPORTED = EnumSet.of(
-        PEER_TIMEOUT, DELIVERY_TIMEOUT, MIN_MEMBERS, MAX_LAG, CLOSE_TIMEOUT, LOG_LENGTH, TABLE_LENGTH, JOURNAL_LENGTH,
-        JOURNAL_AGE);
+        PEER_TIMEOUT, DELIVERY_TIMEOUT, MIN_MEMBERS, MAX_LAG, CLOSE_TIMEOUT, MAX_BLOCK_TIME, LOG_LENGTH, TABLE_LENGTH,
+        PUBLICATION_RING_LENGTH, JOURNAL_LENGTH, JOURNAL_AGE);
 
     /** Prefix of all option keys. */
     public static final String PREFIX = "hearsay.";

@@ -108,7 +108,7 @@ public final class DeliveryDescriptor
      */
     public static final int MEMBER_JOINED = 1;
 
-    /** Membership event: a member's name, address or metadata changed. */
+    /** Membership event: a member's name, address or tags changed. */
     public static final int MEMBER_UPDATED = 2;
 
     /** The event code for a member that left the cluster gracefully. */

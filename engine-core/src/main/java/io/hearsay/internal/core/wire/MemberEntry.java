@@ -1,7 +1,6 @@
 package io.hearsay.internal.core.wire;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,13 +12,11 @@ import org.agrona.concurrent.UnsafeBuffer;
 /**
  * The immutable description that a node publishes about itself in its {@linkplain MemberRecordFlyweight member record}.
  * <p>
- * The encoding starts with UTF-8 lines of the form <code>attribute=value</code>. They are followed by an empty line and
- * up to {@link #MAX_METADATA_LENGTH} bytes of application metadata.
+ * The encoding consists of UTF-8 lines of the form <code>attribute=value</code>, and ends with an empty line.
  *
  * @param attributes the attributes, in the order in which they are encoded. They must not contain line breaks.
- * @param metadata the application metadata, which callers must not modify.
  */
-public record MemberEntry(Map<String, String> attributes, byte[] metadata)
+public record MemberEntry(Map<String, String> attributes)
 {
     public static final String NAME = "name";
 
@@ -74,8 +71,6 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
     /** Is <code>none</code> if the member is a minimal implementation that does not replicate tables. */
     public static final String TABLES = "tables";
 
-    public static final int MAX_METADATA_LENGTH = 1_024;
-
     /** Member state: this node recently received a packet from the member. */
     public static final int STATE_ALIVE = 1;
 
@@ -88,23 +83,19 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
     /** Member state: this node's failure detector considers the member unreachable. */
     public static final int STATE_FAILED = 4;
 
-    /** Placeholder for a node whose attributes and metadata have not been received. */
-    public static final MemberEntry UNKNOWN = new MemberEntry(Map.of(), new byte[0]);
+    /** Placeholder for a node whose attributes have not been received. */
+    public static final MemberEntry UNKNOWN = new MemberEntry(Map.of());
 
-    /**
-     * The maximum combined length in bytes of a member's encoded attributes and metadata. The decoder ignores bytes
-     * beyond this length.
-     */
+    /** The maximum length in bytes of a member's encoded attributes. The decoder ignores bytes beyond this length. */
     public static final int MAX_LENGTH = MemberRecordFlyweight.MAX_DESCRIPTION_LENGTH;
 
     /** The decoder ignores further attributes, so that a short description cannot occupy much more heap. */
     static final int MAX_ATTRIBUTES = 24;
 
-    /** Copies both arguments. */
-    public MemberEntry(final Map<String, String> attributes, final byte[] metadata)
+    /** Copies the attributes. */
+    public MemberEntry
     {
-        this.attributes = Collections.unmodifiableMap(new LinkedHashMap<>(attributes));
-        this.metadata = metadata.clone();
+        attributes = Collections.unmodifiableMap(new LinkedHashMap<>(attributes));
     }
 
     /** Returns a copy of this entry with an attribute added or replaced. */
@@ -112,25 +103,7 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
     {
         final Map<String, String> changed = new LinkedHashMap<>(attributes);
         changed.put(attribute, text);
-        return new MemberEntry(changed, metadata);
-    }
-
-    /**
-     * Returns a copy of this entry with different metadata.
-     *
-     * @throws IllegalArgumentException if the text is longer than {@link #MAX_METADATA_LENGTH} bytes in UTF-8.
-     */
-    public MemberEntry with(final String text)
-    {
-        final byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        if (bytes.length > MAX_METADATA_LENGTH)
-        {
-            throw new IllegalArgumentException(
-                "The member metadata is " + bytes.length + " bytes long. Shorten it to at most " + MAX_METADATA_LENGTH +
-                " bytes.");
-        }
-
-        return new MemberEntry(attributes, bytes);
+        return new MemberEntry(changed);
     }
 
     /** Returns the value of an attribute, or an empty string if the attribute is absent. */
@@ -177,12 +150,6 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
         return get(UNREACHABLE).isEmpty() ? List.of() : List.of(get(UNREACHABLE).split(","));
     }
 
-    /** Returns the member's metadata, decoded as UTF-8. */
-    public String text()
-    {
-        return new String(metadata, StandardCharsets.UTF_8);
-    }
-
     /**
      * Returns the node's start time in epoch milliseconds, or 0 if the {@link #STARTED} attribute is absent or
      * malformed.
@@ -204,29 +171,26 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
         return MemberTags.decode(get(TAGS));
     }
 
-    /** Encodes this member's attributes and metadata in the format that {@link #read} decodes. */
+    /** Encodes this member's attributes in the format that {@link #read} decodes. */
     public byte[] value()
     {
         final StringBuilder text = new StringBuilder();
         attributes.forEach((attribute, value) -> text.append(attribute).append('=').append(value).append('\n'));
-        final byte[] lines = text.append('\n').toString().getBytes(StandardCharsets.UTF_8);
-        final byte[] value = Arrays.copyOf(lines, lines.length + metadata.length);
-        System.arraycopy(metadata, 0, value, lines.length, metadata.length);
-        return value;
+        return text.append('\n').toString().getBytes(StandardCharsets.UTF_8);
     }
 
     /**
-     * Returns true if this entry and the given earlier entry differ in the member's name, address, tags, metadata,
-     * endpoints or state. Only these changes are reported to clients.
+     * Returns true if this entry and the given earlier entry differ in the member's name, address, tags, endpoints or
+     * state. Only these changes are reported to clients.
      */
     public boolean isUpdateOf(final MemberEntry earlier)
     {
-        return !Arrays.equals(metadata, earlier.metadata) || !get(NAME).equals(earlier.get(NAME)) ||
+        return !get(NAME).equals(earlier.get(NAME)) ||
             !get(ADDRESS).equals(earlier.get(ADDRESS)) || !get(TAGS).equals(earlier.get(TAGS)) ||
             !get(ENDPOINTS).equals(earlier.get(ENDPOINTS)) || !get(READY).equals(earlier.get(READY));
     }
 
-    /** Decodes the value of a member entry. Skips malformed attribute lines and truncates oversized metadata. */
+    /** Decodes the value of a member entry. Skips malformed attribute lines, and anything after the empty line. */
     public static MemberEntry read(final DirectBuffer buffer, final int offset, final int length)
     {
         final byte[] value = new byte[Math.min(length, MAX_LENGTH)];
@@ -246,9 +210,7 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
             end = lineEnd(value, line);
         }
 
-        final int metadata = Math.min(end + 1, value.length);
-        return new MemberEntry(
-            attributes, Arrays.copyOfRange(value, metadata, Math.min(value.length, metadata + MAX_METADATA_LENGTH)));
+        return new MemberEntry(attributes);
     }
 
     /** Decodes a whole array, or returns {@link #UNKNOWN} for null. */
@@ -266,18 +228,5 @@ public record MemberEntry(Map<String, String> attributes, byte[] metadata)
         }
 
         return end;
-    }
-
-    @Override
-    public boolean equals(final Object other)
-    {
-        return other instanceof MemberEntry entry && attributes.equals(entry.attributes) &&
-            Arrays.equals(metadata, entry.metadata);
-    }
-
-    @Override
-    public int hashCode()
-    {
-        return 31 * attributes.hashCode() + Arrays.hashCode(metadata);
     }
 }

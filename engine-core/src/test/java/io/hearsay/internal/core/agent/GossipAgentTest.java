@@ -139,7 +139,7 @@ class GossipAgentTest
         assertEquals(81 * MS_NS, agent.state().peers.find(PEER).rttNs());
 
         node.transport.takeSent();
-        agent.describe(TestMembers.LOCAL.with("changed"));
+        agent.describe(TestMembers.LOCAL.with(MemberEntry.TAGS, "changed=true"));
         node.advance(MS_NS);
         agent.doWork();
         final long push = PacketFlyweight.packetNumber(firstSent(PUSH, ADDRESS), 0);

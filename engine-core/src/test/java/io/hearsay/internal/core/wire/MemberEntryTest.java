@@ -29,17 +29,17 @@ class MemberEntryTest
         attributes.put(MemberEntry.NAME, "a");
         attributes.put(MemberEntry.ADDRESS, "10.0.0.5:7400");
 
-        final byte[] value = "name=a\naddress=10.0.0.5:7400\n\n\1\2".getBytes(StandardCharsets.US_ASCII);
+        final byte[] value = "name=a\naddress=10.0.0.5:7400\n\n".getBytes(StandardCharsets.US_ASCII);
 
         final int length = MemberRecordFlyweight.put(buffer, 0xfedcba9876543210L, 7, 258 * MS_NS,
-            MemberRecordFlyweight.LEFT, new MemberEntry(attributes, new byte[]{1, 2}).value());
+            MemberRecordFlyweight.LEFT, new MemberEntry(attributes).value());
 
         assertEquals(
             "fedcba9876543210" + "0000000000000007" + "00000102" + "01" + HexFormat.of().formatHex(value),
             HexFormat.of().formatHex(Arrays.copyOf(buffer.byteArray(), length)));
         assertEquals(258 * MS_NS, MemberRecordFlyweight.absenceNs(buffer, 0));
         assertArrayEquals(value, MemberRecordFlyweight.description(buffer, 0, length));
-        assertEquals(new MemberEntry(attributes, new byte[]{1, 2}), read(value));
+        assertEquals(new MemberEntry(attributes), read(value));
     }
 
     @Test
@@ -48,11 +48,10 @@ class MemberEntryTest
         assertEquals(
             Map.of("a", "", "b", "="), read("x\n=y\na=\nb==\n\n".getBytes(StandardCharsets.UTF_8)).attributes());
         assertEquals(Map.of("a", "b"), read("a=b".getBytes(StandardCharsets.UTF_8)).attributes());
-        assertArrayEquals(new byte[0], read(new byte[0]).metadata());
+        assertEquals(MemberEntry.UNKNOWN, read(new byte[0]));
         assertEquals(0, read("started=soon\n\n".getBytes(StandardCharsets.UTF_8)).startedMs());
         assertEquals(7, read("started=7\n\n".getBytes(StandardCharsets.UTF_8)).startedMs());
-        final byte[] tooLong = ("\n" + "x".repeat(3_000)).getBytes(StandardCharsets.UTF_8);
-        assertEquals(MemberEntry.MAX_METADATA_LENGTH, read(tooLong).metadata().length);
+        assertEquals(Map.of("a", "b"), read("a=b\n\nc=d\n".getBytes(StandardCharsets.UTF_8)).attributes());
 
         final Random random = new Random(1);
         for (int i = 0; i < 10_000; i++)
@@ -66,14 +65,6 @@ class MemberEntryTest
             final MemberEntry entry = read(value);
             assertEquals(entry, read(entry.value()));
         }
-    }
-
-    @Test
-    void shouldRejectOversizedMetadata()
-    {
-        final MemberEntry entry = new MemberEntry(Map.of(), new byte[0]);
-        assertEquals("é".repeat(512), entry.with("é".repeat(512)).text());
-        assertThrows(IllegalArgumentException.class, () -> entry.with("é".repeat(513)));
     }
 
     @Test

@@ -19,36 +19,36 @@ final class AttachOptions
     /** Returns the topic filter including the reserved request and response topics, or null to deliver all topics. */
     static int[] topicsToDeliver(final ClientContext context)
     {
-        if (context.topicFilter() == null || context.isPublishOnly())
+        if (context.topics() == null || context.publishOnly())
         {
-            return context.isPublishOnly() ? NO_TOPICS : null;
+            return context.publishOnly() ? NO_TOPICS : null;
         }
 
         final IntStream reserved = context.requestHandler() == null ?
             IntStream.of(Requests.RESPONSE_TOPIC) : IntStream.of(Requests.REQUEST_TOPIC, Requests.RESPONSE_TOPIC);
-        return IntStream.concat(reserved, Arrays.stream(context.topicFilter())).toArray();
+        return IntStream.concat(reserved, Arrays.stream(context.topics())).toArray();
     }
 
     static int flags(final ClientContext context)
     {
-        return (context.deliversLocal() ? ClientFileDescriptor.FLAG_LOCAL : 0) |
+        return (context.deliverLocal() ? ClientFileDescriptor.FLAG_LOCAL : 0) |
             (context.history() != null && !replays(context) ? ClientFileDescriptor.FLAG_RETAINED : 0) |
             (replays(context) ? ClientFileDescriptor.FLAG_REPLAYS : 0) |
             (context.requestHandler() != null ? ClientFileDescriptor.FLAG_RESPONDS : 0) |
-            (context.skipsWhenSlow() ? ClientFileDescriptor.FLAG_SKIPS : 0);
+            (context.skipWhenSlow() ? ClientFileDescriptor.FLAG_SKIPS : 0);
     }
 
     static void validate(final ClientContext context)
     {
         final String ignored =
-            context.deliversLocal() ? "deliverLocal" :
+            context.deliverLocal() ? "deliverLocal" :
             context.history() != null ? "history" :
-            context.skipsWhenSlow() ? "skipWhenSlow" :
+            context.skipWhenSlow() ? "skipWhenSlow" :
             context.gapHandler() != null ? "gapHandler" :
             context.memberHandler() != null ? "memberHandler" :
             context.deliveryRingLength() != 0 ? "deliveryRingLength" :
             context.requestHandler() != null ? "requestHandler" : null;
-        if (context.isPublishOnly() && ignored != null)
+        if (context.publishOnly() && ignored != null)
         {
             throw new IllegalArgumentException(
                 "Option " + ignored + " cannot be combined with publishOnly, which disables delivery.");
@@ -68,7 +68,7 @@ final class AttachOptions
 
     static int deliveryRingLengthOr(final ClientContext context, final int defaultLength)
     {
-        if (context.isPublishOnly())
+        if (context.publishOnly())
         {
             return ClientFileDescriptor.MIN_RING_LENGTH;
         }

@@ -101,10 +101,10 @@ public final class Attachment implements AutoCloseable
         final boolean isNode)
     {
         connector = new Connector(directory, preferred, context, members, host, isNode);
-        reconnector = context.reattaches() ? new Reconnector(connector) : null;
-        tables = new TableRecovery(host, context.reattaches(), connector.errorHandler);
-        isPublishOnly = context.isPublishOnly();
-        isManualKeepAlive = context.isManualKeepAlive();
+        reconnector = context.reattach() ? new Reconnector(connector) : null;
+        tables = new TableRecovery(host, context.reattach(), connector.errorHandler);
+        isPublishOnly = context.publishOnly();
+        isManualKeepAlive = context.manualKeepAlive();
         this.host = host;
         heartbeatDeadlineNs = host.nanoTime();
         current = connector.connect();

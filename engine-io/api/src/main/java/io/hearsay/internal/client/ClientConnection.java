@@ -86,7 +86,7 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
         view = new EngineView(handle, uses, this::isConnected, host, handle.local() == null ? remoteClock : host);
         rules = new ClientRules(handle);
         reader = new MessageReader(connector, file, view, replay);
-        reattaches = connector.context.reattaches();
+        reattaches = connector.context.reattach();
         nodeId = engine.nodeId();
         final long timeoutNs = engine.info().livenessTimeoutNs();
         claims = new OpenClaims(main, timeoutNs, connector.errorHandler);

@@ -102,8 +102,10 @@ public final class ClientTable implements SharedTable
         final DirectBuffer value,
         final int valueOffset,
         final int valueLength,
-        final long ttlNs)
+        final long ttl,
+        final TimeUnit unit)
     {
+        final long ttlNs = unit.toNanos(ttl);
         if (ttlNs <= 0)
         {
             throw new IllegalArgumentException("The time to live must be positive, but is " + ttlNs + " ns.");
@@ -404,9 +406,9 @@ public final class ClientTable implements SharedTable
     }
 
     @Override
-    public boolean awaitChange(final long timeoutNs)
+    public boolean awaitChange(final long timeout, final TimeUnit unit)
     {
-        return wait.await(1, timeoutNs, changeState);
+        return wait.await(1, unit.toNanos(timeout), changeState);
     }
 
     @Override
@@ -443,9 +445,9 @@ public final class ClientTable implements SharedTable
     }
 
     @Override
-    public boolean awaitInitialSync(final long timeoutNs)
+    public boolean awaitInitialSync(final long timeout, final TimeUnit unit)
     {
-        return wait.await(1, timeoutNs, syncState);
+        return wait.await(1, unit.toNanos(timeout), syncState);
     }
 
     /** Works like {@link #awaitInitialSync}, but waits only until the replica that it reads has the tables. */

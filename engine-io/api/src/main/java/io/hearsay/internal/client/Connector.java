@@ -79,7 +79,7 @@ final class Connector
         flags = AttachOptions.flags(context) | (isNode ? ClientFileDescriptor.FLAG_THREE_RINGS : 0);
         this.preferred = preferred;
         followsEngineRestarts = preferred == null || !isNode;
-        readSequences = followsEngineRestarts && context.reattaches() ? new ReadSequences() : null;
+        readSequences = followsEngineRestarts && context.reattach() ? new ReadSequences() : null;
         this.directory = directory;
         this.context = context;
         this.host = host;

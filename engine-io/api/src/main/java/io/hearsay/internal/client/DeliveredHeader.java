@@ -74,7 +74,7 @@ public final class DeliveredHeader implements MessageHeader
     }
 
     @Override
-    public long publishedMs()
+    public long publishedAtMs()
     {
         return publishedMs;
     }

@@ -360,7 +360,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         final int cause = buffer.getInt(index + GAP_CAUSE_OFFSET);
         try
         {
-            if (causeOf(cause) == GapCause.UNDELIVERABLE && requests != null)
+            if (causeOf(cause) == GapCause.MEMBER_UNREACHABLE && requests != null)
             {
                 if (!requests.hasSent())
                 {
@@ -418,7 +418,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         {
             case DeliveryDescriptor.GAP_CAUSE_NOT_IN_JOURNAL -> GapCause.NOT_IN_JOURNAL;
             case DeliveryDescriptor.GAP_CAUSE_SLOW_CONSUMER -> GapCause.SLOW_CONSUMER;
-            case GAP_CAUSE_UNDELIVERABLE, GAP_CAUSE_CALL_UNDELIVERABLE -> GapCause.UNDELIVERABLE;
+            case GAP_CAUSE_UNDELIVERABLE, GAP_CAUSE_CALL_UNDELIVERABLE -> GapCause.MEMBER_UNREACHABLE;
             case DeliveryDescriptor.GAP_CAUSE_INCOMPLETE -> GapCause.INCOMPLETE;
             default -> GapCause.LOST;
         };

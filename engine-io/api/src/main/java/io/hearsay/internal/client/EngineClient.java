@@ -2,6 +2,7 @@ package io.hearsay.internal.client;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 import io.hearsay.Member;
@@ -64,7 +65,7 @@ public final class EngineClient implements GossipClient
         final Attachment attachment =
             new Attachment(directory, engine, context, new MemberMap(context.memberHandler()), host, false);
         final EngineClient client = new EngineClient(attachment);
-        if (!context.isManualKeepAlive())
+        if (!context.manualKeepAlive())
         {
             ClientHeartbeat.add(host, attachment);
         }
@@ -110,8 +111,10 @@ public final class EngineClient implements GossipClient
         final int length,
         final int topic,
         final int flags,
-        final long timeoutNs)
+        final long timeout,
+        final TimeUnit unit)
     {
+        final long timeoutNs = unit.toNanos(timeout);
         final long startNs = spaceWait.host().nanoTime();
         long token = Wait.FIRST;
         long result = offer(buffer, offset, length, topic, flags);
@@ -161,9 +164,9 @@ public final class EngineClient implements GossipClient
     }
 
     @Override
-    public boolean awaitConfirmed(final long position, final long timeoutNs)
+    public boolean awaitConfirmed(final long position, final long timeout, final TimeUnit unit)
     {
-        receiptWait.await(position, timeoutNs, settledPosition);
+        receiptWait.await(position, unit.toNanos(timeout), settledPosition);
         return isConfirmed(position);
     }
 
@@ -243,8 +246,9 @@ public final class EngineClient implements GossipClient
     }
 
     @Override
-    public boolean awaitSpace(final long timeoutNs)
+    public boolean awaitSpace(final long timeout, final TimeUnit unit)
     {
+        final long timeoutNs = unit.toNanos(timeout);
         final long startNs = spaceWait.host().nanoTime();
         final long position = attachment().current().main.publishedPosition();
         for (long token = Wait.FIRST; token != Wait.EXPIRED && !attachment().isTerminated();)
@@ -267,7 +271,8 @@ public final class EngineClient implements GossipClient
         final int offset,
         final int length,
         final int topic,
-        final long timeoutNs,
+        final long timeout,
+        final TimeUnit unit,
         final ResponseHandler handler)
     {
         final ClientConnection connection = attachment().current();
@@ -275,7 +280,7 @@ public final class EngineClient implements GossipClient
         {
             requireServer(connection, nodeId, topic, buffer, offset, length);
         }
-        return requestAuthorized(nodeId, buffer, offset, length, topic, timeoutNs, handler);
+        return requestAuthorized(nodeId, buffer, offset, length, topic, unit.toNanos(timeout), handler);
     }
 
     /** The polled members are cheaper to read than the engine's list, but a client need not poll before it asks. */
@@ -361,8 +366,9 @@ public final class EngineClient implements GossipClient
     }
 
     @Override
-    public boolean awaitDelivery(final long timeoutNs)
+    public boolean awaitDelivery(final long timeout, final TimeUnit unit)
     {
+        final long timeoutNs = unit.toNanos(timeout);
         final long startNs = deliveryWait.host().nanoTime();
         long token = Wait.FIRST;
         while (!attachment().hasDeliveries() && attachment().requests().idleNs() > 0)
@@ -413,9 +419,9 @@ public final class EngineClient implements GossipClient
     }
 
     @Override
-    public boolean awaitMembers(final int count, final long timeoutNs)
+    public boolean awaitMembers(final int count, final long timeout, final TimeUnit unit)
     {
-        return memberWait.await(count, timeoutNs, memberCount);
+        return memberWait.await(count, unit.toNanos(timeout), memberCount);
     }
 
     private long memberCount()

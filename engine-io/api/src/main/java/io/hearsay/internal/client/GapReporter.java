@@ -109,7 +109,7 @@ final class GapReporter implements GapHandler
         losses.forEachLong((nodeId, loss) -> amounts.add(
             (loss.hasUnknownCount ? "an unknown number of" : "up to " + loss.count) +
             (loss.count == 1 && !loss.hasUnknownCount ? " message " : " messages ") +
-            (cause == GapCause.UNDELIVERABLE ? "to " : "from ") +
+            (cause == GapCause.MEMBER_UNREACHABLE ? "to " : "from ") +
             (nodeId == 0 ? "any member" : loss.member == null ? "node %016x".formatted(nodeId) : loss.member)));
         return new Warning(
             Warning.Code.CLIENT_GAP,
@@ -125,7 +125,7 @@ final class GapReporter implements GapHandler
             case LOST -> "To bridge longer outages, increase hearsay.logLength or enable the journal.";
             case NOT_IN_JOURNAL -> "Check the journal's disk and retention limits.";
             case SLOW_CONSUMER -> "Poll more often, and avoid blocking in handlers.";
-            case UNDELIVERABLE -> "Check that the destination is a member, because a restart changes its node ID.";
+            case MEMBER_UNREACHABLE -> "Check that the destination is a member, because a restart changes its node ID.";
             case INCOMPLETE -> "Send smaller messages, or increase -Xmx, which also limits the reassembly memory.";
             case DISCONNECTED -> "To miss no broadcasts while reattaching, read the journal with history(...).";
             case LISTENER_FAILED -> "Fix the listener, or increase maxAttempts.";

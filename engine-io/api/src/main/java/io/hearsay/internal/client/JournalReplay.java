@@ -96,7 +96,7 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
         endPosition = end;
         walker = new DeliveryWalker(ring, gaps, null,
             DeliveryWalker.newAssembler(gaps, new ReassemblyBudget(), clock), null);
-        walker.filterTopics(context.topicFilter());
+        walker.filterTopics(context.topics());
         errorHandler = context.errorHandler();
         files = JournalReader.open(journal);
         reader = new ResumingReader(files);

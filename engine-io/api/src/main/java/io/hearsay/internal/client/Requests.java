@@ -258,7 +258,7 @@ final class Requests
         final int status = isResponse ? payload.getByte(offset + ID_LENGTH) : -1;
         if (status == STATUS_UNDELIVERED && hasSent)
         {
-            handler.onGap(header.origin, 1, 1, GapCause.UNDELIVERABLE);
+            handler.onGap(header.origin, 1, 1, GapCause.MEMBER_UNREACHABLE);
         }
         else if (status == STATUS_ABANDONED)
         {
@@ -363,7 +363,7 @@ final class Requests
 
         // The node may take seconds to depart, and cannot decline these requests in all of that time.
         Arrays.stream(pending.idsTo(nodeId)).filter(id -> id > lastExecutedId)
-            .forEach(id -> complete(nodeId, id, ResponseHandler.Outcome.UNDELIVERABLE, NOT_EXECUTED));
+            .forEach(id -> complete(nodeId, id, ResponseHandler.Outcome.MEMBER_UNREACHABLE, NOT_EXECUTED));
     }
 
     private void onDeclined(
@@ -404,7 +404,8 @@ final class Requests
         else if (target != null)
         {
             final ResponseHandler.Outcome outcome = status == STATUS_OK ? ResponseHandler.Outcome.OK :
-                status == STATUS_DECLINED ? ResponseHandler.Outcome.NO_RESPONDER : ResponseHandler.Outcome.FAILED;
+                status == STATUS_DECLINED ?
+                ResponseHandler.Outcome.NO_RESPONDER : ResponseHandler.Outcome.REMOTE_FAILURE;
             target.onResponse(outcome, payload, offset, length);
         }
     }
@@ -453,7 +454,7 @@ final class Requests
         for (long id = pending.oldestTo(destinationId); id <= maxId; id = pending.oldestTo(destinationId))
         {
             final DirectBuffer reason = mayExecute(destinationId, id) ? EMPTY : NOT_EXECUTED;
-            complete(destinationId, id, ResponseHandler.Outcome.UNDELIVERABLE, reason);
+            complete(destinationId, id, ResponseHandler.Outcome.MEMBER_UNREACHABLE, reason);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.hearsay.internal.client;
 
+import java.util.concurrent.TimeUnit;
+
 import io.hearsay.Member;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.internal.core.table.TableLimits;
@@ -72,7 +74,7 @@ public final class RingClient extends ClientView
     public boolean isRejoining()
     {
         return (attachment().polled() != attachment().current() || attachment().members().isRejoining()) &&
-            !client.reservedTable(TableLimits.RESERVED_PREFIX).awaitInitialSync(0);
+            !client.reservedTable(TableLimits.RESERVED_PREFIX).awaitInitialSync(0, TimeUnit.NANOSECONDS);
     }
 
     /** Reports how many accepted broadcasts are not in a ring yet, so that a closing engine waits for them. */

@@ -1,7 +1,7 @@
 package io.hearsay.internal.client;
 
+import io.hearsay.Change;
 import io.hearsay.engine.ChangeHandler;
-import io.hearsay.engine.RemovalCause;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.core.table.TableWatcher;
@@ -47,9 +47,9 @@ final class TableChanges implements TableWatcher.Handler
     {
         if (isHidden || EntryFlyweight.isRemoved(buffer, offset))
         {
-            final RemovalCause cause = EntryFlyweight.keepsOwners(buffer, offset) ? RemovalCause.OWNER_ABSENT :
+            final Change.Cause cause = EntryFlyweight.keepsOwners(buffer, offset) ? Change.Cause.OWNER_ABSENT :
                 isHidden || EntryFlyweight.hasFlag(buffer, offset, EntryFlyweight.EXPIRED) ?
-                RemovalCause.EXPIRED : RemovalCause.REMOVED;
+                Change.Cause.EXPIRED : Change.Cause.REMOVED;
             handler.onRemove(buffer, keyOffset(buffer, offset), EntryFlyweight.keyLength(buffer, offset), cause);
         }
         else

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 import io.hearsay.Member;
@@ -137,9 +138,9 @@ public final class EmbeddedEngine implements GossipEngine
     }
 
     @Override
-    public boolean awaitMembers(final int count, final long timeoutNs)
+    public boolean awaitMembers(final int count, final long timeout, final TimeUnit unit)
     {
-        return stateWait.await(count, timeoutNs, memberCount);
+        return stateWait.await(count, unit.toNanos(timeout), memberCount);
     }
 
     @Override
@@ -158,12 +159,6 @@ public final class EmbeddedEngine implements GossipEngine
     public List<Member> allMembers()
     {
         return MemberSnapshot.listOf(counters.members());
-    }
-
-    @Override
-    public void updateMetadata(final String text)
-    {
-        member.metadata(text);
     }
 
     @Override

@@ -123,17 +123,6 @@ public final class EngineInputs
         }
     }
 
-    /** Sets a numeric option. Lengths are in bytes and durations are in nanoseconds. */
-    public void set(final String key, final long value)
-    {
-        EngineProperty.requireKnown(key);
-        settings.set(
-            Arrays.stream(EngineOption.values()).filter(option -> option.key().equals(key)).findFirst()
-                .orElseThrow(
-                    () -> new IllegalArgumentException("Invalid " + key + "=" + value + ": expected a string value.")),
-            value);
-    }
-
     /** Adds seeds to those of earlier calls. Together, they override the value of the property. */
     public void discovery(final String... sources)
     {

@@ -48,12 +48,6 @@ final class LocalMember
         return discovered == null ? port.advertisedAddress().apply(List.of()) : entry.get(MemberEntry.ADDRESS);
     }
 
-    synchronized void metadata(final String text)
-    {
-        entry = entry.with(text);
-        entryListener.accept(entry);
-    }
-
     synchronized void tags(final Map<String, String> tags)
     {
         entry = entry.with(MemberEntry.TAGS, MemberTags.encode(tags));

@@ -85,11 +85,11 @@ public record MemberSnapshot(
         return of(snapshot.nodeId, snapshot.entry, state, snapshot.lastSeenMs);
     }
 
-    /** Returns true if the name, address, tags or metadata differ between two snapshots. */
+    /** Returns true if the name, address or tags differ between two snapshots. */
     public static boolean isUpdate(final Member earlier, final Member later)
     {
         return !later.name().equals(earlier.name()) || !later.address().equals(earlier.address()) ||
-            !later.tags().equals(earlier.tags()) || !later.metadata().equals(earlier.metadata());
+            !later.tags().equals(earlier.tags());
     }
 
     /** Finds a present member by node ID, name, identity or address; see {@link io.hearsay.Hearsay#member}. */
@@ -134,18 +134,6 @@ public record MemberSnapshot(
     public String version()
     {
         return entry.get(MemberEntry.VERSION);
-    }
-
-    @Override
-    public String cluster()
-    {
-        return entry.get(MemberEntry.CLUSTER);
-    }
-
-    @Override
-    public String metadata()
-    {
-        return entry.text();
     }
 
     @Override

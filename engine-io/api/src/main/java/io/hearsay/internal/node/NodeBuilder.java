@@ -1,9 +1,7 @@
 package io.hearsay.internal.node;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -11,6 +9,7 @@ import javax.sql.DataSource;
 import io.hearsay.Discovery;
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.host.Host;
@@ -20,11 +19,8 @@ import org.agrona.ErrorHandler;
 /** Implements {@link HearsayBuilder}. {@link EngineInputs} validates and stores all options of the engine. */
 public final class NodeBuilder implements HearsayBuilder
 {
-    static final long DEFAULT_MAX_BLOCK_NS = TimeUnit.SECONDS.toNanos(10);
-
     private final Host host = Host.CURRENT.get();
     private final EngineInputs inputs = new EngineInputs(host::property);
-    private long maxBlockNs = DEFAULT_MAX_BLOCK_NS;
     private ErrorHandler errorHandler;
     private Path attachedDirectory;
     private boolean hasEngineOptions;
@@ -125,14 +121,9 @@ public final class NodeBuilder implements HearsayBuilder
     @Override
     public HearsayBuilder option(final String key, final String text)
     {
-        engineOptions().set(key, text);
-        return this;
-    }
-
-    @Override
-    public HearsayBuilder option(final String key, final long value)
-    {
-        engineOptions().set(key, value);
+        requireUnused();
+        hasEngineOptions |= !EngineOption.MAX_BLOCK_TIME.key().equals(key); // An attached node also has this option.
+        inputs.set(key, text);
         return this;
     }
 
@@ -140,17 +131,6 @@ public final class NodeBuilder implements HearsayBuilder
     public HearsayBuilder attach(final Path directory)
     {
         attachedDirectory = Objects.requireNonNull(directory, "directory");
-        return this;
-    }
-
-    @Override
-    public HearsayBuilder maxBlockTime(final Duration time)
-    {
-        if (time.isNegative())
-        {
-            throw new IllegalArgumentException("The maxBlockTime must not be negative, but is " + time + ".");
-        }
-        maxBlockNs = TimeUnit.NANOSECONDS.convert(time);
         return this;
     }
 
@@ -184,7 +164,7 @@ public final class NodeBuilder implements HearsayBuilder
         inputs.conclude();
         final WarmUp warmUp = inputs.hasWarmUp() && host == Host.REAL ?
             new WarmUp(NodeBuilder::new, inputs.algorithm(), inputs.get(EngineProperty.TRANSPORT)) : null;
-        return new NodeOptions(host, inputs.settings(), inputs.errorHandler(), maxBlockNs, warmUp, inputs, null);
+        return new NodeOptions(host, inputs.settings(), inputs.errorHandler(), maxBlockNs(), warmUp, inputs, null);
     }
 
     private NodeOptions attachedOptions()
@@ -194,7 +174,12 @@ public final class NodeBuilder implements HearsayBuilder
             throw new IllegalArgumentException("Engine options have no effect on a node that attaches to the engine " +
                 "in " + attachedDirectory + ". Set them in the process that runs the engine.");
         }
-        return new NodeOptions(host, new Settings(), errorHandler, maxBlockNs, null, null, attachedDirectory);
+        return new NodeOptions(host, new Settings(), errorHandler, maxBlockNs(), null, null, attachedDirectory);
+    }
+
+    private long maxBlockNs()
+    {
+        return inputs.settings().get(EngineOption.MAX_BLOCK_TIME);
     }
 
     private void requireUnused()

@@ -1,5 +1,7 @@
 package io.hearsay.internal.node;
 
+import java.util.concurrent.TimeUnit;
+
 import io.hearsay.engine.ClientContext;
 import io.hearsay.internal.client.Attachment;
 import io.hearsay.internal.client.MemberMap;
@@ -102,9 +104,9 @@ final class NodeEngine implements Component
     /** Waits until the local node appears in its member list. */
     void awaitStart()
     {
-        if (owned != null && owned.awaitMembers(1, Lifecycle.ENGINE_GRACE_NS))
+        if (owned != null && owned.awaitMembers(1, Lifecycle.ENGINE_GRACE_NS, TimeUnit.NANOSECONDS))
         {
-            client.api().awaitMembers(1, Lifecycle.ENGINE_GRACE_NS);
+            client.api().awaitMembers(1, Lifecycle.ENGINE_GRACE_NS, TimeUnit.NANOSECONDS);
         }
         if (options.warmUp() != null)
         {

@@ -221,7 +221,8 @@ public final class WarmUp implements AutoCloseable
         {
             context.option("hearsay.logLength", "256k").option("hearsay.tableLength", "256k")
                 .option("hearsay.publicationRingLength", "64k").option("hearsay.deliveryRingLength", "64k")
-                .option("hearsay.statusRows", 8).option("hearsay.maxClients", 2).option("hearsay.closeTimeout", "0s");
+                .option("hearsay.statusRows", "8").option("hearsay.maxClients", "2")
+                .option("hearsay.closeTimeout", "0s");
             context.option(EngineProperty.TRANSPORT.key(), transport);
             if (algorithm == Algorithm.NONE)
             {

@@ -108,7 +108,8 @@ final class PollingAllocationProcess
 
     private void run(final GossipEngine engine)
     {
-        while (!client.awaitMembers(2, 0) || !server.awaitMembers(2, 0) || !server.table("t").awaitInitialSync(0))
+        while (!client.awaitMembers(2, 0, TimeUnit.NANOSECONDS) || !server.awaitMembers(2, 0, TimeUnit.NANOSECONDS) ||
+            !server.table("t").awaitInitialSync(0, TimeUnit.NANOSECONDS))
         {
             step();
         }
@@ -118,7 +119,7 @@ final class PollingAllocationProcess
         measure("GossipEngine.localAddress/0", engine::localAddress);
         measure("GossipEngine.nodeId/0", engine::nodeId);
         measure("GossipEngine.isClosed/0", engine::isClosed);
-        measureWait("GossipEngine.awaitMembers/2", () -> engine.awaitMembers(3, WAIT_NS));
+        measureWait("GossipEngine.awaitMembers/3", () -> engine.awaitMembers(3, WAIT_NS, TimeUnit.NANOSECONDS));
         measureOffers(server.nodeId(), client.newClaim());
         measureRequests(server.nodeId());
         measureQueries();
@@ -138,7 +139,8 @@ final class PollingAllocationProcess
         measureOffer("GossipClient.offer/3", () -> client.offer(bytes, 0, 8));
         measureOffer("GossipClient.offer/4", () -> client.offer(bytes, 0, 8_000, 1_000));
         measureOffer("GossipClient.offer/5", () -> client.offer(bytes, 0, 8, 1_000, GossipClient.RELIABLE));
-        measureOffer("GossipClient.offer/6", () -> client.offer(bytes, 0, 8, 1_000, GossipClient.RELIABLE, 1));
+        measureOffer("GossipClient.offer/7", () ->
+            client.offer(bytes, 0, 8, 1_000, GossipClient.RELIABLE, 1, TimeUnit.NANOSECONDS));
         measureOffer("GossipClient.offerTo/4", () -> client.offerTo(nodeId, bytes, 0, 8));
         measureOffer("GossipClient.offerTo/5", () -> client.offerTo(nodeId, bytes, 0, 8_000, 1_000));
         measureOffer("GossipClient.tryClaim/2,MessageClaim.buffer/0,MessageClaim.commit/0", () ->
@@ -157,7 +159,7 @@ final class PollingAllocationProcess
 
     private void measureRequests(final long nodeId)
     {
-        measure("GossipClient.request/7,GossipClient.respond/4", () -> request(nodeId, ECHOED, HOUR_NS, Outcome.OK));
+        measure("GossipClient.request/8,GossipClient.respond/4", () -> request(nodeId, ECHOED, HOUR_NS, Outcome.OK));
         measure("GossipClient.declineRequest/1", () -> request(nodeId, DECLINED, HOUR_NS, Outcome.NO_RESPONDER));
         measure("timeout", () -> request(nodeId, IGNORED, 0, Outcome.TIMED_OUT));
     }
@@ -171,10 +173,11 @@ final class PollingAllocationProcess
         });
         measure("GossipClient.controlledPoll/2", () ->
             client.controlledPoll((buffer, offset, length, header) -> ControlledMessageHandler.Action.CONTINUE, 1));
-        measureWait("GossipClient.awaitConfirmed/2", () -> client.awaitConfirmed(Long.MAX_VALUE, WAIT_NS));
-        measureWait("GossipClient.awaitSpace/1", () -> client.awaitSpace(WAIT_NS));
-        measureWait("GossipClient.awaitDelivery/1", () -> client.awaitDelivery(WAIT_NS));
-        measureWait("GossipClient.awaitMembers/2", () -> client.awaitMembers(3, WAIT_NS));
+        measureWait("GossipClient.awaitConfirmed/3", () ->
+            client.awaitConfirmed(Long.MAX_VALUE, WAIT_NS, TimeUnit.NANOSECONDS));
+        measureWait("GossipClient.awaitSpace/2", () -> client.awaitSpace(WAIT_NS, TimeUnit.NANOSECONDS));
+        measureWait("GossipClient.awaitDelivery/2", () -> client.awaitDelivery(WAIT_NS, TimeUnit.NANOSECONDS));
+        measureWait("GossipClient.awaitMembers/3", () -> client.awaitMembers(3, WAIT_NS, TimeUnit.NANOSECONDS));
         measure("GossipClient.isConfirmed/1", () -> client.isConfirmed(position));
         measure("GossipClient.memberCount/1", () -> client.memberCount(position));
         measure("GossipClient.memberCount/2", () -> client.memberCount(1, position));
@@ -196,7 +199,7 @@ final class PollingAllocationProcess
     {
         final ChangeHandler handler = (buffer, keyOffset, keyLength, valueOffset, valueLength) -> table.size();
         measureOffer("SharedTable.put/6", () -> table.put(bytes, 0, 1, bytes, 0, 2_000));
-        measureOffer("SharedTable.put/7", () -> table.put(bytes, 0, 2, bytes, 0, 8, HOUR_NS));
+        measureOffer("SharedTable.put/8", () -> table.put(bytes, 0, 2, bytes, 0, 8, 1, TimeUnit.HOURS));
         measureOffer("SharedTable.putEphemeral/6", () -> table.putEphemeral(bytes, 0, 3, bytes, 0, 8));
         measureOffer("SharedTable.remove/3", () -> table.remove(bytes, 0, 4));
         measureOffer("SharedTable.get/5,SharedTable.forEach/1,SharedTable.size/0,SharedTable.poll/2", () ->
@@ -217,8 +220,8 @@ final class PollingAllocationProcess
             return table.withdraw(bytes, 0, 6);
         });
         table.poll(handler, 10);
-        measureWait("SharedTable.awaitChange/1", () -> table.awaitChange(WAIT_NS));
-        measureWait("SharedTable.awaitInitialSync/1", () -> table.awaitInitialSync(WAIT_NS));
+        measureWait("SharedTable.awaitChange/2", () -> table.awaitChange(WAIT_NS, TimeUnit.NANOSECONDS));
+        measureWait("SharedTable.awaitInitialSync/2", () -> table.awaitInitialSync(WAIT_NS, TimeUnit.NANOSECONDS));
     }
 
     private void measureValues(final TopicName name)
@@ -241,7 +244,7 @@ final class PollingAllocationProcess
         measure("MessageHeader.sender/0", header::sender);
         measure("MessageHeader.sequence/0", header::sequence);
         measure("MessageHeader.topic/0", header::topic);
-        measure("MessageHeader.publishedMs/0", header::publishedMs);
+        measure("MessageHeader.publishedAtMs/0", header::publishedAtMs);
         measure("MessageHeader.hops/0", header::hops);
         measure("MessageHeader.isHistory/0", header::isHistory);
         measure("MessageHeader.isLocal/0", header::isLocal);
@@ -252,7 +255,7 @@ final class PollingAllocationProcess
     private void request(final long nodeId, final int topic, final long timeoutNs, final Outcome expected)
     {
         outcome = null;
-        assertTrue(client.request(nodeId, bytes, 0, 64, topic, timeoutNs, onResponse) > 0);
+        assertTrue(client.request(nodeId, bytes, 0, 64, topic, timeoutNs, TimeUnit.NANOSECONDS, onResponse) > 0);
         while (outcome == null)
         {
             step();

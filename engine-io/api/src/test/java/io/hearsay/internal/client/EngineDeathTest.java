@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 import io.hearsay.GapCause;
@@ -160,7 +161,7 @@ class EngineDeathTest
             .gapHandler((origin, first, last, cause) -> gaps.add(cause))));
         nonReattaching = closeable(GossipClient.attach(directory, context()));
 
-        await(() -> peerClient.table("t").awaitInitialSync(0), "the cluster to be founded");
+        await(() -> peerClient.table("t").awaitInitialSync(0, TimeUnit.NANOSECONDS), "the cluster to be founded");
         Seeded.run(Seeded.count(1, 3), random ->
         {
             killAndAwaitNotConnected(engine[0], nodeId[0], random);
@@ -175,9 +176,10 @@ class EngineDeathTest
         awaitTraffic(nodeId[0], 100);
         assertTrue(gaps.contains(GapCause.DISCONNECTED), gaps::toString);
         assertFalse(nonReattaching.isConnected());
-        assertEquals(GossipClient.CLOSED, nonReattaching.offer(message, 0, 1, 0, 0, Long.MAX_VALUE));
+        assertEquals(GossipClient.CLOSED,
+            nonReattaching.offer(message, 0, 1, 0, 0, Long.MAX_VALUE, TimeUnit.NANOSECONDS));
         final SharedTable table = nonReattaching.table("t");
-        while (table.awaitChange(Long.MAX_VALUE))
+        while (table.awaitChange(Long.MAX_VALUE, TimeUnit.NANOSECONDS))
         {
             table.poll((buffer, keyOffset, keyLength, valueOffset, valueLength) -> {}, 10);
         }

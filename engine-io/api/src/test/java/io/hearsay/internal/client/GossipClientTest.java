@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import com.sun.management.ThreadMXBean;
@@ -509,7 +510,7 @@ class GossipClientTest
                     final long offered = client.offer(message, 0, 10);
                     final long claimed = client.tryClaim(10, claim);
                     claim.commit();
-                    client.awaitConfirmed(claimed, 0);
+                    client.awaitConfirmed(claimed, 0, TimeUnit.NANOSECONDS);
                     client.memberCount(1, claimed);
                     final long between = threads.getCurrentThreadAllocatedBytes();
                     invoker.invoke();

@@ -56,7 +56,7 @@ class RequestTest
                 .nodeName(name).errorHandler(errors::add).discovery(() -> List.of(addresses()))));
             engines.forEach(GossipEngine::discover);
         }
-        engines.forEach((engine) -> assertTrue(engine.awaitMembers(3, LONG_NS)));
+        engines.forEach((engine) -> assertTrue(engine.awaitMembers(3, LONG_NS, TimeUnit.NANOSECONDS)));
     }
 
     @AfterEach
@@ -98,7 +98,7 @@ class RequestTest
     {
         final int length = message.putStringWithoutLengthAscii(0, request);
         final long result = client.request(
-            engines.get(engine).nodeId(), message, 0, length, 7, timeoutNs,
+            engines.get(engine).nodeId(), message, 0, length, 7, timeoutNs, TimeUnit.NANOSECONDS,
             (outcome, payload, offset, responseLength) ->
                 events.add(outcome + " " + text(payload, offset, responseLength)));
         assertTrue(result > 0);
@@ -204,7 +204,8 @@ class RequestTest
         {
             events.clear();
             assertTrue(
-                requester.request(to, request, 0, length, 7, LONG_NS, (outcome, payload, offset, responseLength) ->
+                requester.request(to, request, 0, length, 7, LONG_NS, TimeUnit.NANOSECONDS,
+                    (outcome, payload, offset, responseLength) ->
                 events.add(outcome + " " + new UnsafeBuffer(payload, offset, responseLength).equals(
                     new UnsafeBuffer(request, 0, length)))) > 0);
             await(() -> events.equals(List.of("OK true")));
@@ -215,7 +216,8 @@ class RequestTest
         await(() -> events.contains("0 got " + "x".repeat(message.capacity()) + " point-to-point"));
         assertEquals(
             GossipClient.TOO_LONG,
-            requester.request(to, new UnsafeBuffer(new byte[maxLength + 1]), 0, maxLength + 1, 7, 0, UNUSED));
+            requester.request(to, new UnsafeBuffer(new byte[maxLength + 1]), 0, maxLength + 1, 7, 0,
+                TimeUnit.NANOSECONDS, UNUSED));
     }
 
     @Test
@@ -248,7 +250,7 @@ class RequestTest
 
         assertThrows(ArithmeticException.class, () -> await(() -> false));
         await(() -> !events.isEmpty());
-        assertEquals(List.of("FAILED the responder threw java.lang.ArithmeticException: overflow"), events);
+        assertEquals(List.of("REMOTE_FAILURE the responder threw java.lang.ArithmeticException: overflow"), events);
     }
 
     @Test
@@ -269,7 +271,7 @@ class RequestTest
         }
 
         await(() -> events.size() == 4);
-        assertEquals(List.of("OK ok", "FAILED why", "NO_RESPONDER ", "FAILED unknown"), events);
+        assertEquals(List.of("OK ok", "REMOTE_FAILURE why", "NO_RESPONDER ", "REMOTE_FAILURE unknown"), events);
     }
 
     @Test
@@ -280,7 +282,7 @@ class RequestTest
         final List<Long> lost = new ArrayList<>();
         final GossipClient requester = connect(0, new ClientContext().gapHandler((node, first, last, cause) ->
         {
-            assertEquals(GapCause.UNDELIVERABLE, cause);
+            assertEquals(GapCause.MEMBER_UNREACHABLE, cause);
             lost.add(node);
         }));
         sendRequest(requester, 1, "ignored", TimeUnit.MILLISECONDS.toNanos(20));
@@ -288,11 +290,12 @@ class RequestTest
 
         engines.get(2).close();
         sendRequest(requester, 2, "undeliverable", LONG_NS);
-        await(() -> events.equals(List.of("TIMED_OUT ", "UNDELIVERABLE ")));
+        await(() -> events.equals(List.of("TIMED_OUT ", "MEMBER_UNREACHABLE ")));
         await(() -> lost.equals(List.of(engines.get(2).nodeId())));
 
         final GossipClient publishOnly = connect(0, new ClientContext().publishOnly(true));
-        assertThrows(IllegalStateException.class, () -> publishOnly.request(1, message, 0, 0, 0, 0, UNUSED));
+        assertThrows(IllegalStateException.class, () ->
+            publishOnly.request(1, message, 0, 0, 0, 0, TimeUnit.NANOSECONDS, UNUSED));
         assertThrows(IllegalStateException.class, () -> publishOnly.offerTo(1, message, 0, 0));
     }
 }

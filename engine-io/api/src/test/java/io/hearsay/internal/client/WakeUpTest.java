@@ -66,7 +66,7 @@ class WakeUpTest
         final GossipClient client =
             GossipClient.attach(Path.of(args[0]), new ClientContext().deliverLocal(true).topics(1));
         System.out.println("ready");
-        while (client.awaitDelivery(NEVER_NS))
+        while (client.awaitDelivery(NEVER_NS, TimeUnit.NANOSECONDS))
         {
             client.poll((buffer, offset, length, header) -> client.offer(buffer, offset, length, 2), 10);
         }
@@ -97,9 +97,9 @@ class WakeUpTest
             final long position = client.offer(message, 0, message.capacity(), topic);
             while (client.poll(ignore, 1) == 0)
             {
-                assertTrue(client.awaitDelivery(NEVER_NS));
+                assertTrue(client.awaitDelivery(NEVER_NS, TimeUnit.NANOSECONDS));
             }
-            assertTrue(client.awaitConfirmed(position, NEVER_NS));
+            assertTrue(client.awaitConfirmed(position, NEVER_NS, TimeUnit.NANOSECONDS));
         }
     }
 
@@ -157,7 +157,7 @@ class WakeUpTest
 
         engine.close();
         int count = 0;
-        while (client.awaitDelivery(NEVER_NS))
+        while (client.awaitDelivery(NEVER_NS, TimeUnit.NANOSECONDS))
         {
             count += client.poll(ignore, 1);
         }
@@ -177,7 +177,7 @@ class WakeUpTest
             assertTrue(writer.put("key", "" + i) > 0);
             while (reader.poll(handler, 10) == 0)
             {
-                assertTrue(reader.awaitChange(NEVER_NS));
+                assertTrue(reader.awaitChange(NEVER_NS, TimeUnit.NANOSECONDS));
             }
         }
         assertEquals("" + (ROUND_TRIPS - 1), reader.get("key"));
@@ -194,13 +194,13 @@ class WakeUpTest
             long result = client.offer(large, 0, large.capacity());
             while (result == GossipClient.BACK_PRESSURED)
             {
-                assertTrue(client.awaitSpace(NEVER_NS));
+                assertTrue(client.awaitSpace(NEVER_NS, TimeUnit.NANOSECONDS));
                 result = client.offer(large, 0, large.capacity());
             }
             assertTrue(result > 0);
         }
         client.close();
-        assertFalse(client.awaitSpace(NEVER_NS));
+        assertFalse(client.awaitSpace(NEVER_NS, TimeUnit.NANOSECONDS));
     }
 
     @ParameterizedTest
@@ -218,11 +218,11 @@ class WakeUpTest
             {
                 position = client.offer(large, 0, large.capacity());
             }
-            assertTrue(client.awaitConfirmed(position, NEVER_NS));
+            assertTrue(client.awaitConfirmed(position, NEVER_NS, TimeUnit.NANOSECONDS));
             Await.until(((EngineClient)client).attachment().current().link.engine()::isAsleep, "the engine to sleep");
             for (int count = 0; count < 80; count += handlerThrows ? pollAndThrow(client) : client.poll(ignore, 80))
             {
-                assertTrue(client.awaitDelivery(NEVER_NS));
+                assertTrue(client.awaitDelivery(NEVER_NS, TimeUnit.NANOSECONDS));
             }
         }
     }
@@ -260,17 +260,18 @@ class WakeUpTest
     {
         final GossipClient client = open(launch("a").newClient());
         client.poll(ignore, 10);
-        while (client.awaitDelivery(TimeUnit.MILLISECONDS.toNanos(20)))
+        while (client.awaitDelivery(20, TimeUnit.MILLISECONDS))
         {
             client.poll(ignore, 10); // The join event of the local member may still be in flight.
         }
 
         Thread.currentThread().interrupt();
-        assertFalse(client.awaitDelivery(NEVER_NS) && client.poll(ignore, 10) == 0 && client.awaitDelivery(NEVER_NS));
+        assertFalse(client.awaitDelivery(NEVER_NS, TimeUnit.NANOSECONDS) && client.poll(ignore, 10) == 0 &&
+            client.awaitDelivery(NEVER_NS, TimeUnit.NANOSECONDS));
         assertTrue(Thread.interrupted());
 
         final CompletableFuture<Void> closing = CompletableFuture.runAsync(client::close);
-        while (client.awaitDelivery(NEVER_NS))
+        while (client.awaitDelivery(NEVER_NS, TimeUnit.NANOSECONDS))
         {
             client.poll(ignore, 10);
         }

@@ -176,8 +176,8 @@ class EngineDiscoveryTest
     {
         final Path node = directory.resolve("node-" + launchCount++);
         final GossipEngine engine = GossipEngine.launch(discovery.apply(TestEngines.context(node))
-            .option(EngineOption.PEER_TIMEOUT.key(), TIMEOUT_NS)
-            .option(EngineOption.PROBE_INTERVAL.key(), TIMEOUT_NS / 5)
+            .option(EngineOption.PEER_TIMEOUT.key(), TIMEOUT_NS + "ns")
+            .option(EngineOption.PROBE_INTERVAL.key(), TIMEOUT_NS / 5 + "ns")
             .errorHandler(this::onError));
         engines.add(engine);
         return engine;

@@ -124,11 +124,11 @@ class DiscoveryResultsTest
     }
 
     @Test
-    void shouldAdvertiseNameOnceResolvedAndKeepMetadata()
+    void shouldAdvertiseNameOnceResolvedAndKeepTags()
     {
         advertised = source;
         start(errorHandler -> new String[]{A, B});
-        member.metadata("zone=1");
+        member.tags(Map.of("zone", "1"));
         assertEquals(SELF, entry.get(MemberEntry.ADDRESS));
 
         source.addresses = List.of("127.0.1.1:7400", A, B);
@@ -137,7 +137,7 @@ class DiscoveryResultsTest
         refresh.refreshNow();
         assertEquals(A, entry.get(MemberEntry.ADDRESS));
         assertEquals(A, entry.get(MemberEntry.NAME));
-        assertEquals("zone=1", entry.text());
+        assertEquals("zone=1", entry.get(MemberEntry.TAGS));
         assertEquals(List.of(), seedLists.get(seedLists.size() - 1));
     }
 
@@ -177,7 +177,7 @@ class DiscoveryResultsTest
             }
         };
         member = new LocalMember(
-            new MemberEntry(Map.of(), new byte[0]),
+            new MemberEntry(Map.of()),
             new Host.Endpoint(null, "0.0.0.0:7400", seeds -> routedAddress),
             updated -> entry = updated,
             seeds -> seedLists.add(List.of(seeds)));

@@ -124,7 +124,7 @@ class EngineContextTest
     void shouldSetOptionsByPropertyName()
     {
         final EngineInputs inputs = inputs(context(Map.of()).insecure(true)
-            .option("hearsay.minMembers", 5).option("hearsay.peerTimeout", "20ms").option("hearsay.cluster", "blue")
+            .option("hearsay.minMembers", "5").option("hearsay.peerTimeout", "20ms").option("hearsay.cluster", "blue")
             .conclude());
 
         assertEquals(5, inputs.settings.get(EngineOption.MIN_MEMBERS));
@@ -135,9 +135,8 @@ class EngineContextTest
         assertEquals("hearsay.name is not a known option. Did you mean hearsay.nodeName?", assertThrows(
             IllegalArgumentException.class, () -> context(Map.of()).option("hearsay.name", "a")).getMessage());
         assertEquals("minMembers is not a known option. Did you mean hearsay.minMembers?", assertThrows(
-            IllegalArgumentException.class, () -> context(Map.of()).option("minMembers", 5)).getMessage());
+            IllegalArgumentException.class, () -> context(Map.of()).option("minMembers", "5")).getMessage());
         assertThrows(IllegalArgumentException.class, () -> context(Map.of()).option("hearsay.minMembers", "many"));
-        assertThrows(IllegalArgumentException.class, () -> context(Map.of()).option("hearsay.cluster", 5));
     }
 
     @Test
@@ -220,7 +219,7 @@ class EngineContextTest
         final GossipEngine.Context context = context(Map.of(
             "hearsay.bind", "127.0.0.1:1", "hearsay.minMembers", "5", "hearsay.cluster", "blue",
             "hearsay.nodeName", "left", "hearsay.discovery", "127.0.0.1:2, 127.0.0.1:3,"))
-            .insecure(true).bind("127.0.0.1:9").option(EngineOption.MIN_MEMBERS.key(), 7).conclude();
+            .insecure(true).bind("127.0.0.1:9").option(EngineOption.MIN_MEMBERS.key(), "7").conclude();
 
         assertEquals("127.0.0.1:9", inputs(context).get(EngineProperty.BIND));
         assertEquals(7, inputs(context).settings.get(EngineOption.MIN_MEMBERS));

@@ -116,13 +116,14 @@ final class ClientConsole
         }
 
         while (!isStopped && client.isConnected() && client.unconfirmedPosition() == 0 &&
-            !client.awaitConfirmed(position, CHECK_INTERVAL_NS))
+            !client.awaitConfirmed(position, CHECK_INTERVAL_NS, TimeUnit.NANOSECONDS))
         {
             // Wait in short intervals so that a signal or disconnection is noticed.
         }
         if (!isStopped && client.closeReason() == CloseReason.ENGINE_CLOSED)
         {
-            client.awaitConfirmed(position, Long.MAX_VALUE); // The engine's closeTimeout limits this wait.
+            // The engine's closeTimeout limits this wait.
+            client.awaitConfirmed(position, Long.MAX_VALUE, TimeUnit.NANOSECONDS);
         }
         if (client.confirmedPosition() >= position && client.unconfirmedPosition() == 0)
         {
@@ -184,7 +185,7 @@ final class ClientConsole
             }
             if (polled == 0)
             {
-                client.awaitDelivery(CHECK_INTERVAL_NS);
+                client.awaitDelivery(CHECK_INTERVAL_NS, TimeUnit.NANOSECONDS);
             }
         }
 

@@ -40,7 +40,7 @@ final class HistoryParser
 
         try
         {
-            return History.inJournalSince(time(text, ZoneId.systemDefault()).toEpochMilli());
+            return History.inJournalSince(time(text, ZoneId.systemDefault()));
         }
         catch (final IllegalArgumentException ex)
         {

@@ -135,7 +135,7 @@ final class LinePublisher implements Runnable
             {
                 return false;
             }
-            client.awaitSpace(STOP_CHECK_INTERVAL_NS);
+            client.awaitSpace(STOP_CHECK_INTERVAL_NS, TimeUnit.NANOSECONDS);
             result = offer(length);
         }
 

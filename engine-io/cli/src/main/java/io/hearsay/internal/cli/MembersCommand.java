@@ -66,8 +66,7 @@ final class MembersCommand implements Callable<Integer>
             .text("cannot reach", member -> SafeText.line(String.join(" ", member.entry().unreachable())))
             .text("version", member -> attribute(member, MemberEntry.VERSION))
             .text("cluster", member -> attribute(member, MemberEntry.CLUSTER))
-            .text("tags", member -> attribute(member, MemberEntry.TAGS))
-            .freeText("metadata", member -> SafeText.line(member.entry().text()))
+            .freeText("tags", member -> attribute(member, MemberEntry.TAGS))
             .lines(sorted));
         return lines;
     }
@@ -103,7 +102,6 @@ final class MembersCommand implements Callable<Integer>
             "zone", member.entry().get(MemberEntry.ZONE),
             "version", member.entry().get(MemberEntry.VERSION),
             "cluster", member.entry().get(MemberEntry.CLUSTER),
-            "metadata", member.entry().text(),
             "tags", member.entry().tags(),
             "unreachable", member.entry().unreachable(),
             "startedMs", member.entry().startedMs(),

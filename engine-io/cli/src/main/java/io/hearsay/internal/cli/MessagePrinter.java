@@ -178,7 +178,7 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
         switch (cause)
         {
             case NOT_IN_JOURNAL, SLOW_CONSUMER -> printJson("gap", name, "count", last);
-            case UNDELIVERABLE -> printJson("node", Amounts.nodeId(origin), "gap", name, "count", last);
+            case MEMBER_UNREACHABLE -> printJson("node", Amounts.nodeId(origin), "gap", name, "count", last);
             default ->
             {
                 final boolean isPointToPoint = BatchFlyweight.isPointToPoint(first);
@@ -202,7 +202,8 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
             case NOT_IN_JOURNAL -> last == 0 ? "Part of the journal has been deleted or cannot be read." :
                 "The journal skipped " + count + " while it was blocked.";
             case SLOW_CONSUMER -> "Missed " + count + ": evicted from the log during slow output or catch-up.";
-            case UNDELIVERABLE -> "Could not deliver " + count + " to " + origin + ": the node left or is unreachable.";
+            case MEMBER_UNREACHABLE ->
+                "Could not deliver " + count + " to " + origin + ": the node left or is unreachable.";
             case INCOMPLETE -> "Dropped an incomplete fragmented message from " + origin + " (sequence numbers " +
                 first + " to " + last + ").";
         };

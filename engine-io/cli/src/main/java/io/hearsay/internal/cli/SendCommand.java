@@ -60,7 +60,7 @@ final class SendCommand implements Callable<Integer>
         final long[] lostCount = {0};
         final ClientContext context = ClientConsole.context().topics(NO_TOPIC).skipWhenSlow(true).gapHandler(
             (node, first, last, cause) ->
-                lostCount[0] += cause == GapCause.UNDELIVERABLE ? last : 0);
+                lostCount[0] += cause == GapCause.MEMBER_UNREACHABLE ? last : 0);
         try (GossipClient client = GossipClient.attach(target.running(), context))
         {
             final long node = MemberSnapshot.require(destination, client.members()).nodeId();

@@ -138,7 +138,7 @@ final class TableCommand implements Runnable
             final String value = table.get(key);
             if (value == null)
             {
-                reportIfIncomplete(table.awaitInitialSync(0));
+                reportIfIncomplete(table.awaitInitialSync(0, TimeUnit.NANOSECONDS));
                 return 1;
             }
 
@@ -165,7 +165,7 @@ final class TableCommand implements Runnable
         return withTable(name, (client, table) ->
         {
             final Map<String, String> values = new TreeMap<>();
-            reportIfIncomplete(table.awaitInitialSync(0));
+            reportIfIncomplete(table.awaitInitialSync(0, TimeUnit.NANOSECONDS));
             table.forEach((buffer, keyAt, keyLength, valueAt, valueLength) -> values.put(
                 buffer.getStringWithoutLengthUtf8(keyAt, keyLength),
                 buffer.getStringWithoutLengthUtf8(valueAt, valueLength)));
@@ -231,7 +231,7 @@ final class TableCommand implements Runnable
             }
             if (count == 0)
             {
-                table.awaitChange(STOP_CHECK_INTERVAL_NS);
+                table.awaitChange(STOP_CHECK_INTERVAL_NS, TimeUnit.NANOSECONDS);
             }
         }
 
@@ -275,7 +275,7 @@ final class TableCommand implements Runnable
             Terminal.report(spec.commandLine().getErr(), TableLimits.explain(key, value));
             return 1;
         }
-        if (result >= 0 && client.awaitConfirmed(result, RECEIPT_TIMEOUT_NS))
+        if (result >= 0 && client.awaitConfirmed(result, RECEIPT_TIMEOUT_NS, TimeUnit.NANOSECONDS))
         {
             return 0;
         }

@@ -119,7 +119,7 @@ class ClientConsoleTest
             GossipClient publisher = GossipClient.attach(b.directory());
             GossipClient client = NodeCommand.attach(a, (origin, first, last, cause) -> {}, (event, member) -> {}))
         {
-            assertTrue(b.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
+            assertTrue(b.awaitMembers(2, 30, TimeUnit.SECONDS));
             for (int i = 0; i < 6_000; i++) // The total size exceeds the delivery ring and the log.
             {
                 publish(publisher, "x".repeat(1_000));
@@ -237,7 +237,7 @@ class ClientConsoleTest
             both.start();
             try (GossipClient client = b.newClient(new ClientContext().publishOnly(true).engineInvoker(both)))
             {
-                assertTrue(client.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
+                assertTrue(client.awaitMembers(2, 30, TimeUnit.SECONDS));
                 final LinePublisher publisher = publisher(client, "last", false);
                 publisher.run();
                 b.requestClose();
@@ -256,7 +256,7 @@ class ClientConsoleTest
     void shouldNotConfirmWhenNoSeedResponds()
     {
         try (GossipEngine engine = GossipEngine.launch(context("a", "127.0.0.1:9")
-            .option(EngineOption.DELIVERY_TIMEOUT.key(), EngineOption.DELIVERY_TIMEOUT.min())
+            .option(EngineOption.DELIVERY_TIMEOUT.key(), EngineOption.DELIVERY_TIMEOUT.min() + "ns")
             .errorHandler(error -> {}));
             GossipClient client = GossipClient.attach(engine.directory(), new ClientContext().publishOnly(true)))
         {

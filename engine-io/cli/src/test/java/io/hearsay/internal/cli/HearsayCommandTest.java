@@ -282,7 +282,7 @@ class HearsayCommandTest
                 TestEngines.context(directory.resolve("b")).discovery(sender.localAddress()));
             GossipClient client = GossipClient.attach(a))
         {
-            assertTrue(sender.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
+            assertTrue(sender.awaitMembers(2, 30, TimeUnit.SECONDS));
             assertTrue(client.offerTo(receiver.nodeId(), new UnsafeBuffer(new byte[1]), 0, 1) > 0);
             Map.of("outbound", sender, "inbound", receiver).forEach((label, engine) ->
             {

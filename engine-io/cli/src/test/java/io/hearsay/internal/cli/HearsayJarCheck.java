@@ -95,7 +95,7 @@ class HearsayJarCheck
             try (GossipEngine other = GossipEngine.launch(new GossipEngine.Context().option("hearsay.transport", "tcp")
                 .bind("127.0.0.1:0").discovery("127.0.0.1:" + port).directory(directory.resolve("other")).keyFile(key)))
             {
-                assertTrue(other.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
+                assertTrue(other.awaitMembers(2, 30, TimeUnit.SECONDS));
                 final Socket displaced = idle.get(idle.size() / 2 + 20);
                 displaced.setSoTimeout(1);
                 assertEquals(-1, displaced.getInputStream().read(), "The node should have freed descriptors");
@@ -137,7 +137,7 @@ class HearsayJarCheck
             final BufferedReader err = processes.fork(command, (builder) -> {}).errorReader(UTF_8);
             final URI ready = URI.create(awaitMatch(err, "at (http:.*)/metrics") + "/ready");
 
-            assertTrue(other.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
+            assertTrue(other.awaitMembers(2, 30, TimeUnit.SECONDS));
             Await.until(() -> status(ready) == 200, "readiness");
         }
     }

@@ -439,7 +439,7 @@ class StatusReportsTest
         final String address = "[2001:db8:1:2:3:4:5:6]:23403";
         final List<MemberStatus> members = List.of(new MemberStatus(row(1, ""), MemberEntry.UNKNOWN
             .with(MemberEntry.NAME, name).with(MemberEntry.ADDRESS, address).with(MemberEntry.ZONE, "eu\u001b[2J")
-            .with(MemberEntry.UNREACHABLE, "london-1,london-2").with("m".repeat(100))));
+            .with(MemberEntry.UNREACHABLE, "london-1,london-2").with(MemberEntry.TAGS, "m".repeat(100))));
 
         assertEquals(
             List.of(name, "suspect", "eu\\u001b[2J", address, "never", "london-1 london-2", "mmmmmmm..mmmmmmm"),

@@ -121,7 +121,7 @@ class TableCommandTest
             GossipEngine engine = GossipEngine.launch(
                 TestEngines.context(parent.resolve("b")).discovery(small.localAddress())))
         {
-            assertTrue(engine.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
+            assertTrue(engine.awaitMembers(2, 30, TimeUnit.SECONDS));
 
             assertEquals(1, run("put", "limits", "key", "v".repeat(1_000), "--dir", engine.directory().toString()));
             assertEquals(0, run("remove", "limits", "key", "--dir", engine.directory().toString()));

@@ -1,6 +1,7 @@
 package io.hearsay.internal.cli;
 
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
@@ -45,8 +46,8 @@ class TerminalWidthTest
                 .nodeName("n".repeat(100)).discovery(engine.localAddress()));
             GossipClient client = GossipClient.attach(a))
         {
-            other.updateMetadata("zone=" + "m".repeat(1_000));
-            assertTrue(engine.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
+            other.updateTags(Map.of("zone", "m".repeat(500)));
+            assertTrue(engine.awaitMembers(2, 30, TimeUnit.SECONDS));
             assertTrue(client.offer(new UnsafeBuffer(new byte[]{'x'}), 0, 1) > 0);
             Await.until(() -> call(0, "members", "--dir", a.toString()).contains("zone=m"), "the long name");
 

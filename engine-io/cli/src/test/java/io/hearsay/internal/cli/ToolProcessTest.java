@@ -138,7 +138,7 @@ class ToolProcessTest
             GossipEngine other = GossipEngine.launch(TestEngines.context(directory.resolve("other"))
                 .discovery(engine.localAddress())))
         {
-            assertTrue(engine.awaitMembers(2, TimeUnit.SECONDS.toNanos(30)));
+            assertTrue(engine.awaitMembers(2, 30, TimeUnit.SECONDS));
             final Process publish = processes.start("publish", "--dir", node(), "--confirm");
             publish.getOutputStream().write("one\ntwo\n".getBytes(UTF_8));
             publish.getOutputStream().close();

@@ -148,8 +148,8 @@ public interface AeronBridge extends Agent, AutoCloseable
          * reattachment after an engine restart. To keep that behavior, configure both in the given context.
          * <p>
          * The bridge always overrides the topic filter and the {@code deliverLocal} option. If
-         * {@link ClientContext#manualKeepAlive} is enabled, the bridge sends the client's heartbeats from its duty
-         * cycle.
+         * {@link ClientContext#manualKeepAlive(boolean)} is enabled, the bridge sends the client's heartbeats from its
+         * duty cycle.
          *
          * @param context the options of the client that attaches to the engine.
          * @return this context.

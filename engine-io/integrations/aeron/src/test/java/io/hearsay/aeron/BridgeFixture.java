@@ -156,8 +156,8 @@ final class BridgeFixture implements AutoCloseable
     private GossipEngine launch(final int node, final long livenessTimeoutNs)
     {
         final GossipEngine.Context context = TestEngines.context(engineDirectory(node))
-            .option(EngineOption.LOG_LENGTH.key(), 1 << 20)
-            .option(EngineOption.CLIENT_LIVENESS_TIMEOUT.key(), livenessTimeoutNs)
+            .option(EngineOption.LOG_LENGTH.key(), "1m")
+            .option(EngineOption.CLIENT_LIVENESS_TIMEOUT.key(), livenessTimeoutNs + "ns")
             .discovery(() -> engines.stream().map(GossipEngine::localAddress).toList())
             .errorHandler(errors::add)
             .externalAgent(true);

@@ -79,7 +79,8 @@ class PendingFuturesTest
         TestCluster.test(1, cluster ->
         {
             final Topic<String> topic =
-                cluster.start("a", () -> Hearsay.builder().option("hearsay.minMembers", 2).build().start()).topic("p");
+                cluster.start("a", () ->
+                    Hearsay.builder().option("hearsay.minMembers", "2").build().start()).topic("p");
             cluster.join("b");
             cluster.run(ofSeconds(2));
             cluster.kill("b");

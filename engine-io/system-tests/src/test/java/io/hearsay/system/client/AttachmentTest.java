@@ -227,11 +227,11 @@ class AttachmentTest extends PollingFixture
         attach(peer, new ClientContext().requestHandler((buffer, offset, length, header) -> {}));
         final GossipEngine engine = launch(false);
         final GossipClient client = connectPolling(api);
-        client.request(peer.self().nodeId(), MESSAGE, 0, 1, TOPIC, NEVER.toNanos(),
+        client.request(peer.self().nodeId(), MESSAGE, 0, 1, TOPIC, NEVER.toNanos(), TimeUnit.NANOSECONDS,
             (outcome, buffer, offset, length) -> events.add(outcome.name()));
 
         inject(fault, "engine-1", engine);
-        while (client.awaitDelivery(0))
+        while (client.awaitDelivery(0, TimeUnit.NANOSECONDS))
         {
             client.poll((buffer, offset, length, header) -> {}, 1);
         }

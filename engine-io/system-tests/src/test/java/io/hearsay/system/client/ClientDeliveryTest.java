@@ -2,6 +2,7 @@ package io.hearsay.system.client;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import io.hearsay.GapCause;
@@ -110,7 +111,8 @@ class ClientDeliveryTest extends PollingFixture
         for (final int flags : new int[]{2, 3, 4, 8, -1})
         {
             assertThrows(IllegalArgumentException.class, () -> client.offer(message, 0, 64, TOPIC, flags));
-            assertThrows(IllegalArgumentException.class, () -> client.offer(message, 0, 64, TOPIC, flags, 1));
+            assertThrows(IllegalArgumentException.class, () ->
+                client.offer(message, 0, 64, TOPIC, flags, 1, TimeUnit.NANOSECONDS));
             assertThrows(IllegalArgumentException.class, () -> client.tryClaim(64, TOPIC, flags, client.newClaim()));
         }
     }

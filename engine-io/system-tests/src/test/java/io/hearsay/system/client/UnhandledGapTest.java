@@ -2,6 +2,7 @@ package io.hearsay.system.client;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
 import io.hearsay.Hearsay;
@@ -59,7 +60,7 @@ class UnhandledGapTest extends PollingFixture
     {
         poll();
         client.offerTo(nodeId, new UnsafeBuffer(new byte[1]), 0, 1);
-        assertTrue(client.awaitDelivery(ofSeconds(30).toNanos()));
+        assertTrue(client.awaitDelivery(ofSeconds(30).toNanos(), TimeUnit.NANOSECONDS));
         poll();
     }
 

@@ -228,7 +228,7 @@ class HandoverTest extends PollingFixture
 
         close(b);
 
-        await(() -> sender.gaps.equals(List.of(GapCause.UNDELIVERABLE)), "the sender's gap");
+        await(() -> sender.gaps.equals(List.of(GapCause.MEMBER_UNREACHABLE)), "the sender's gap");
     }
 
     @ParameterizedTest

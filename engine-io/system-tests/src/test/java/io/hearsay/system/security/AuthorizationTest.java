@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hearsay.Hearsay;
@@ -114,11 +115,12 @@ class AuthorizationTest extends SimulatedFixture
             final MessageClaim claim = client.newClaim();
             assertDenied("publish to topic \"8\"", () -> client.offer(payload, 0, 8, 8));
             assertDenied("publish to topic \"8\"", () -> client.offerTo(readerId, payload, 0, 8, 8));
-            assertDenied("serve endpoint \"8\"", () -> client.request(readerId, payload, 0, 8, 8, 1_000, null));
+            assertDenied("serve endpoint \"8\"", () ->
+                client.request(readerId, payload, 0, 8, 8, 1_000, TimeUnit.NANOSECONDS, null));
             assertTrue(client.tryClaim(8, 8, GossipClient.RELIABLE, claim) > 0);
             assertDenied("publish to topic \"8\"", claim::commit);
 
-            assertTrue(client.awaitConfirmed(client.offer(payload, 0, 8, 7), LONG.toNanos()));
+            assertTrue(client.awaitConfirmed(client.offer(payload, 0, 8, 7), LONG.toNanos(), TimeUnit.NANOSECONDS));
         }
     }
 

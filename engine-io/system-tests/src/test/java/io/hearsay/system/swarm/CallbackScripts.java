@@ -3,9 +3,9 @@ package io.hearsay.system.swarm;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
-import io.hearsay.engine.GossipEngine;
 import io.hearsay.system.check.History;
 import io.hearsay.system.check.Operation;
 import io.hearsay.system.check.Responder;
@@ -168,7 +168,7 @@ final class CallbackScripts
         other.put("key", 100);
         other.request(node, Responder.ECHO, 100);
         other.request(node, Responder.THROWING, 100);
-        GossipEngine.of(other.hearsay()).updateMetadata(Long.toString(cluster.nowNs()));
+        other.hearsay().updateTags(Map.of("time", Long.toString(cluster.nowNs())));
         node.publish(2, 100);
         node.request(other, Responder.ECHO, 100);
         cluster.run(ofSeconds(10));

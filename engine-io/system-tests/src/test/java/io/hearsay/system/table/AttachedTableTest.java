@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import io.hearsay.Hearsay;
@@ -333,10 +334,10 @@ class AttachedTableTest extends PollingFixture
         assertEquals("new", table.get("updated"));
         assertNull(table.get("removed"));
         assertEquals(3, table.size());
-        assertFalse(table.awaitInitialSync(0));
+        assertFalse(table.awaitInitialSync(0, TimeUnit.NANOSECONDS));
 
         simulation.network().heal();
-        assertTrue(table.awaitInitialSync(LONG.toNanos()));
+        assertTrue(table.awaitInitialSync(LONG.toNanos(), TimeUnit.NANOSECONDS));
         assertEquals("new", table.get("updated"));
         assertNull(table.get("removed"));
         assertTrue(table.put("large", "x".repeat(60_000)) > 0);

@@ -146,6 +146,16 @@ class HearsayTableTest extends SimulatedFixture
     }
 
     @Test
+    void shouldReturnAReceiptForManyEntries()
+    {
+        final Table<String> table = join("a").table("t");
+        join("b");
+
+        assertEquals(2, get(table.putAll(entries(10, 10))).memberCount());
+        assertEquals(0, get(table.putAll(Map.of())).memberCount());
+    }
+
+    @Test
     void shouldStoreEveryConfirmedPutOfALoadBeyondCapacity()
     {
         final Table<String> a = join("a", context -> context.option("hearsay.tableLength", "1m")).table("t");

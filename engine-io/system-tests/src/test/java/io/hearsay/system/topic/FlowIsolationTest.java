@@ -168,7 +168,8 @@ class FlowIsolationTest extends SimulatedFixture
     @Test
     void shouldNameTheLimitInExceptionsAndOnTheStatusPage()
     {
-        final Hearsay a = create("a", builder -> builder.maxBlockTime(Duration.ZERO).errorHandler(errors::add)).start();
+        final Hearsay a =
+            create("a", builder -> builder.option("hearsay.maxBlockTime", "0s").errorHandler(errors::add)).start();
         final Hearsay b = join("b", SimulatedFixture::smallQueue);
         b.topic("bulk").subscribe(message -> host("b").pause(Duration.ofMillis(100).toNanos()));
         final Topic<String> topic = a.topic("bulk");

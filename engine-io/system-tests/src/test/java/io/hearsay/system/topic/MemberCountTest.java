@@ -1,5 +1,7 @@
 package io.hearsay.system.topic;
 
+import java.util.concurrent.TimeUnit;
+
 import io.hearsay.Hearsay;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipClient;
@@ -62,12 +64,12 @@ class MemberCountTest extends SimulatedFixture
         try (GossipClient client = GossipEngine.of(a).newClient(new ClientContext().publishOnly(true)))
         {
             final long before = client.offer(TestEngines.bytes("x"), 0, 1);
-            assertTrue(client.awaitConfirmed(before, LONG.toNanos()));
+            assertTrue(client.awaitConfirmed(before, LONG.toNanos(), TimeUnit.NANOSECONDS));
 
             freeze();
             final long after = client.offer(TestEngines.bytes("x"), 0, 1);
             assertEquals(2, get(b.topic("x").publish("")).memberCount());
-            assertFalse(client.awaitConfirmed(after, LONG.toNanos()));
+            assertFalse(client.awaitConfirmed(after, LONG.toNanos(), TimeUnit.NANOSECONDS));
             assertEquals(2, client.memberCount(after));
             assertTrue(client.isConfirmed(before));
             assertEquals(3, client.memberCount(before));

@@ -128,9 +128,9 @@ public final class GapListeners implements MessageGapHandler
     @Override
     public void onGap(final long origin, final long first, final long last, final GapCause cause)
     {
-        // An UNDELIVERABLE gap concerns outgoing one-way messages. A closing destination notifies every client of
+        // A MEMBER_UNREACHABLE gap concerns outgoing one-way messages. A closing destination notifies every client of
         // this engine, including those that have sent it nothing.
-        if (cause == GapCause.UNDELIVERABLE)
+        if (cause == GapCause.MEMBER_UNREACHABLE)
         {
             final Member member = destinations.remove(origin);
             if (member != null)

@@ -67,7 +67,7 @@ public final class MemberListeners implements MemberHandler
 
         private void submit(final Member.Event event, final Member member)
         {
-            registration.submit(member.metadata().length(), () -> handler.onMember(event, member));
+            registration.submit(member.tags().toString().length(), () -> handler.onMember(event, member));
         }
     }
 

@@ -45,7 +45,7 @@ public record ReceivedMessage<T>(
         }
         return new ReceivedMessage<>(
             name.toString(), Encoding.copy(buffer, value, offset + length - value), headers, header.sender(),
-            header.isLocal(), header.publishedMs(), false, false);
+            header.isLocal(), header.publishedAtMs(), false, false);
     }
 
     public ReceivedMessage<T> shared()

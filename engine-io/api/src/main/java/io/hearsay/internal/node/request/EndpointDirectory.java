@@ -176,7 +176,7 @@ public final class EndpointDirectory
     public synchronized boolean isSynced()
     {
         table = table == null ? client.reservedTable(TableLimits.RESERVED_PREFIX) : table;
-        return table.awaitInitialSync(0);
+        return table.awaitInitialSync(0, TimeUnit.NANOSECONDS);
     }
 
     /** Returns false while a server may be missing because the engine is syncing or restarting. */

@@ -178,7 +178,7 @@ public final class Requester
         private void fail(final Outcome outcome, final String reason)
         {
             operations.futureLimit.release(permit);
-            isDeclined = outcome == Outcome.NO_RESPONDER || outcome == Outcome.UNDELIVERABLE && !reason.isEmpty();
+            isDeclined = outcome == Outcome.NO_RESPONDER || outcome == Outcome.MEMBER_UNREACHABLE && !reason.isEmpty();
             completions.submit(() -> future.completeExceptionally(failure(outcome, reason)));
         }
 
@@ -188,7 +188,7 @@ public final class Requester
             return switch (outcome)
             {
                 case TIMED_OUT -> new TimeoutException(prefix + explainTimeout());
-                case UNDELIVERABLE -> new MemberUnreachableException(
+                case MEMBER_UNREACHABLE -> new MemberUnreachableException(
                     (prefix + "the member has left or is unreachable. " + reason).strip());
                 case NO_RESPONDER -> new NoResponderException(
                     prefix + (reason.isEmpty() ? "the member has no responder for this endpoint" : reason) + ".");

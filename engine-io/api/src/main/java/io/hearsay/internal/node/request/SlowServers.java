@@ -127,7 +127,7 @@ public final class SlowServers implements Component
         {
             onSlow(member, nowNs);
         }
-        if (hasAvoidances && (outcome == Outcome.OK || outcome == Outcome.FAILED))
+        if (hasAvoidances && (outcome == Outcome.OK || outcome == Outcome.REMOTE_FAILURE))
         {
             onResponse(new Server(member.nodeId(), endpoint), startNs, nowNs);
         }

@@ -472,20 +472,33 @@ public final class Operations implements Component
         return startNs + Math.max(0, host.nanoTime() - startNs - QUEUEING_TIMEOUT_NS) + receiptTimeoutNs;
     }
 
-    /** Starts an operation for each item until one has failed. The result completes when all have succeeded. */
-    public <T> CompletableFuture<Void> all(final Iterator<T> items, final Function<T, CompletableFuture<?>> operation)
+    /**
+     * Starts an operation for each item until one has failed. The result completes when all have succeeded, with their
+     * lowest member count.
+     */
+    public <T> CompletableFuture<Receipt> all(
+        final Iterator<T> items, final Function<T, CompletableFuture<Receipt>> operation)
     {
-        final CompletableFuture<Void> result = host.newFuture();
+        final CompletableFuture<Receipt> result = host.newFuture();
         final AtomicInteger openCount = new AtomicInteger(1);
-        final BiConsumer<Object, Throwable> onDone = (ignore, failure) ->
+        final AtomicInteger memberCount = new AtomicInteger(items.hasNext() ? Integer.MAX_VALUE : 0);
+        final Runnable onSuccess = () ->
+        {
+            if (openCount.decrementAndGet() == 0)
+            {
+                result.complete(new Receipts.Confirmation(memberCount.get()));
+            }
+        };
+        final BiConsumer<Receipt, Throwable> onDone = (receipt, failure) ->
         {
             if (failure != null)
             {
                 result.completeExceptionally(failure);
             }
-            else if (openCount.decrementAndGet() == 0)
+            else
             {
-                result.complete(null);
+                memberCount.accumulateAndGet(receipt.memberCount(), Math::min);
+                onSuccess.run();
             }
         };
 
@@ -494,7 +507,7 @@ public final class Operations implements Component
             openCount.incrementAndGet();
             operation.apply(items.next()).whenComplete(onDone);
         }
-        onDone.accept(null, null);
+        onSuccess.run();
         return result;
     }
 

@@ -86,7 +86,7 @@ final class Receipts
         }
     }
 
-    private record Confirmation(int memberCount) implements Receipt
+    record Confirmation(int memberCount) implements Receipt
     {
         @Override
         public String toString()

@@ -110,7 +110,7 @@ public final class NodeTable<V> implements Table<V>
         // The time for which back pressure blocks the caller counts too.
         return write(key, encoding.encode(value), (table, keyBytes, bytes) -> table.put(
             keyBytes, 0, keyBytes.capacity(), bytes, 0, bytes.capacity(),
-            ttlNs <= 0 ? ttlNs : Math.max(1, ttlNs - (operations.nanoTime() - startNs))));
+            ttlNs <= 0 ? ttlNs : Math.max(1, ttlNs - (operations.nanoTime() - startNs)), TimeUnit.NANOSECONDS));
     }
 
     @Override
@@ -132,7 +132,7 @@ public final class NodeTable<V> implements Table<V>
     }
 
     @Override
-    public CompletableFuture<Void> putAll(final Map<String, ? extends V> entries)
+    public CompletableFuture<Receipt> putAll(final Map<String, ? extends V> entries)
     {
         final List<Map.Entry<String, byte[]>> encoded = encodeAll(entries);
         return operations.reporting(() -> writeAll(encoded, () ->

@@ -14,7 +14,6 @@ import java.util.function.Supplier;
 import io.hearsay.Change;
 import io.hearsay.CodecException;
 import io.hearsay.engine.ChangeHandler;
-import io.hearsay.engine.RemovalCause;
 import io.hearsay.internal.client.ClientTable;
 import io.hearsay.internal.node.callback.Registrations.Registration;
 import io.hearsay.internal.node.message.Encoding;
@@ -134,18 +133,13 @@ final class TableSubscription<V> implements ChangeHandler
     }
 
     @Override
-    public void onRemove(final DirectBuffer buffer, final int keyOffset, final int keyLength, final RemovalCause cause)
+    public void onRemove(final DirectBuffer buffer, final int keyOffset, final int keyLength, final Change.Cause cause)
     {
         final String key = buffer.getStringWithoutLengthUtf8(keyOffset, keyLength);
         final byte[] removed = Value.bytesOf(delivered.remove(key));
         if (removed != null)
         {
-            submitChange(key, removed, null, switch (cause)
-            {
-                case REMOVED -> Change.Cause.REMOVED;
-                case EXPIRED -> Change.Cause.EXPIRED;
-                case OWNER_ABSENT -> Change.Cause.OWNER_ABSENT;
-            }, 0);
+            submitChange(key, removed, null, cause, 0);
         }
     }
 

@@ -114,7 +114,7 @@ public final class DurableSubscriptions
             return;
         }
 
-        if (options.historyStart() != null || options.skipsWhenSlow())
+        if (options.historySince() != null || options.skipWhenSlow())
         {
             throw new IllegalArgumentException("Cannot create the " + key + " with historySince or skipWhenSlow, " +
                 "because it processes every message from its stored position. Remove that option or the name.");
@@ -176,7 +176,7 @@ public final class DurableSubscriptions
     private Runnable connect(final TopicSubscription subscription, final long livePosition)
     {
         final StoredPosition.Key key = subscription.key();
-        if (key == null && subscription.options.historyStart() == null)
+        if (key == null && subscription.options.historySince() == null)
         {
             return () -> {};
         }

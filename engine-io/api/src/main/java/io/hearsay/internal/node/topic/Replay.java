@@ -170,7 +170,7 @@ final class Replay implements Mailbox.BlockingCall, AutoCloseable
         readerEnd = end.position() != JournalMark.UNKNOWN || startsAtTime ? end.position() : source.mark();
         if (readerEnd > cursor.position())
         {
-            final History start = startsAtTime ? History.inJournalSince(epochMs(subscription.options.historyStart())) :
+            final History start = startsAtTime ? History.inJournalSince(subscription.options.historySince()) :
                 History.inJournalFrom(cursor.position());
             reader = source.open(
                 new ClientContext().history(start).topics(subscription.name.number()).gapHandler(this::onGap),

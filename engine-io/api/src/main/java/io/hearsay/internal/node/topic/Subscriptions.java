@@ -53,13 +53,13 @@ public final class Subscriptions implements MessageHandler
     Subscription subscribe(
         final TopicName name, final SubscriptionOptions options, final TopicSubscription.Handler handler)
     {
-        final String description = options.durableName() == null ? "a listener for topic \"" + name + "\"" :
-            "the " + new StoredPosition.Key(name.toString(), options.durableName());
+        final String description = options.durable() == null ? "a listener for topic \"" + name + "\"" :
+            "the " + new StoredPosition.Key(name.toString(), options.durable());
         final Registration registration = registrations.create(description, options.executor());
         final TopicSubscription subscriber = new TopicSubscription(name, registration, options, handler, context);
         journal.add(subscriber, () -> subscribers.merge(
             name.number(), List.of(subscriber), (old, added) -> Stream.concat(old.stream(), added.stream()).toList()));
-        if (options.durableName() != null)
+        if (options.durable() != null)
         {
             onDurablesChanged();
         }

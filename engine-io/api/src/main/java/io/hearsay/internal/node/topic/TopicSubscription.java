@@ -145,7 +145,7 @@ public final class TopicSubscription
     /** Returns true while the listener slows the publishers down, or loses messages against its will. Thread-safe. */
     private boolean isFullOrStalled()
     {
-        if (options.skipsWhenSlow())
+        if (options.skipWhenSlow())
         {
             return false;
         }
@@ -155,7 +155,7 @@ public final class TopicSubscription
     /** Returns the topic and the name, or null if the subscription is not durable. */
     StoredPosition.Key key()
     {
-        return options.durableName() == null ? null : new StoredPosition.Key(name.toString(), options.durableName());
+        return options.durable() == null ? null : new StoredPosition.Key(name.toString(), options.durable());
     }
 
     /** Connects the subscription to the journal, before it receives any message. */
@@ -294,7 +294,7 @@ public final class TopicSubscription
             registration.submit(length, () -> call(message));
         }
 
-        if (throttle == null && (load < Throttle.MEASURED_LOAD || options.skipsWhenSlow()))
+        if (throttle == null && (load < Throttle.MEASURED_LOAD || options.skipWhenSlow()))
         {
             return false;
         }
@@ -346,7 +346,7 @@ public final class TopicSubscription
         if (!isOneWay && isOverrun())
         {
             throttle.onOverrun();
-            if (!options.skipsWhenSlow())
+            if (!options.skipWhenSlow())
             {
                 context.gaps.onOverrun(name.toString());
             }
@@ -470,7 +470,7 @@ public final class TopicSubscription
 
     private boolean mayLimit()
     {
-        return !options.skipsWhenSlow() && !isBehind() && mailbox.processedLength() != processedWhenStalled;
+        return !options.skipWhenSlow() && !isBehind() && mailbox.processedLength() != processedWhenStalled;
     }
 
     private void skip()
@@ -492,7 +492,7 @@ public final class TopicSubscription
     private void onSkipped(final int count, final List<MessageGap> earlier)
     {
         final MessageGap gap = new MessageGap(0, count, GapCause.SLOW_CONSUMER, Set.of(name.toString()), false);
-        context.gaps.onGap(gap, !options.skipsWhenSlow());
+        context.gaps.onGap(gap, !options.skipWhenSlow());
         onGap(earlier.stream().reduce(gap, MessageGap::merge));
     }
 }

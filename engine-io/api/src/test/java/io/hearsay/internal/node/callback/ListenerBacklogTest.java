@@ -107,7 +107,7 @@ class ListenerBacklogTest
 
         gaps.onGap(7, 4, 6, GapCause.LOST);
         gaps.onGap(8, 1, 4, GapCause.LOST);
-        gaps.onGap(9, 1, 100, GapCause.UNDELIVERABLE);
+        gaps.onGap(9, 1, 100, GapCause.MEMBER_UNREACHABLE);
         runCallbacks();
         gaps.onTimer(1);
         runCallbacks();

@@ -85,7 +85,7 @@ final class DemoCluster implements AutoCloseable
 
         engines.forEach(GossipEngine::discover);
         final long endNs = System.nanoTime() + Math.min(JOIN_TIMEOUT_NS, timeoutNs);
-        engines.forEach(engine -> engine.awaitMembers(count, endNs - System.nanoTime()));
+        engines.forEach(engine -> engine.awaitMembers(count, endNs - System.nanoTime(), TimeUnit.NANOSECONDS));
         return engines;
     }
 

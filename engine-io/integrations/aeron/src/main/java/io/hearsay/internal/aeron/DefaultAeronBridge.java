@@ -36,7 +36,7 @@ public final class DefaultAeronBridge implements AeronBridge
     public DefaultAeronBridge(final BridgeOptions options)
     {
         errorHandler = errors(options);
-        isManualKeepAlive = options.client().isManualKeepAlive();
+        isManualKeepAlive = options.client().manualKeepAlive();
         limit = options.limit();
         intervalNs = options.retryIntervalNs();
         driver = new DriverLink(options.aeronContexts(), errors(options), counters, intervalNs);

@@ -133,13 +133,13 @@ class MetricsServerTest
             try (GossipEngine a = GossipEngine.launch(TestEngines.context(directory.resolve("a"))))
             {
                 assertEquals(200, get(server, "/live").statusCode());
-                assertTrue(a.awaitMembers(1, TimeUnit.SECONDS.toNanos(30)));
+                assertTrue(a.awaitMembers(1, 30, TimeUnit.SECONDS));
                 Await.until(() -> isReady(server), "the readiness of a node without peers");
             }
             try (GossipEngine a =
                 GossipEngine.launch(TestEngines.context(directory.resolve("a")).discovery("127.0.0.1:1")))
             {
-                assertTrue(a.awaitMembers(1, TimeUnit.SECONDS.toNanos(30)));
+                assertTrue(a.awaitMembers(1, 30, TimeUnit.SECONDS));
                 assertEquals(503, get(server, "/ready").statusCode(), "A node without the tables is not ready");
             }
             assertEquals(503, get(server, "/live").statusCode());

@@ -59,7 +59,8 @@ class StatusPageTest
                 SystemEpochClock.INSTANCE,
                 (error) -> {}))
         {
-            assertTrue(b.awaitMembers(2, TIMEOUT_NS) && a.awaitMembers(2, TIMEOUT_NS));
+            assertTrue(b.awaitMembers(2, TIMEOUT_NS, TimeUnit.NANOSECONDS) &&
+                a.awaitMembers(2, TIMEOUT_NS, TimeUnit.NANOSECONDS));
             Await.until(() -> a.counter("synced") == 1, "the initial sync");
 
             final String page = render(browser, "http://127.0.0.1:" + server.port() + "/");

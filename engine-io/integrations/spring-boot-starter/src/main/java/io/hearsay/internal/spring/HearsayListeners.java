@@ -112,7 +112,7 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
         final String name = attribute(listener, "value");
         final String executor = attribute(listener, "executor");
         final SubscriptionOptions durability = durability(declared, listener);
-        requireObservableResult(AopUtils.getTargetClass(bean), declared, durability.durableName() != null);
+        requireObservableResult(AopUtils.getTargetClass(bean), declared, durability.durable() != null);
         ReflectionUtils.makeAccessible(method);
         final Function<Message<?>, CompletionStage<?>> handler =
             message -> call(bean, method, isMessage ? message : message.value());
