@@ -107,6 +107,38 @@ class ProtocolExamplesTest
     }
 
     @Test
+    void shouldMatchHandoverAndLagExamples()
+    {
+        final int record = BODY_OFFSET + StatusFlyweight.DIGEST_COUNT_LENGTH;
+        packet.putByte(BODY_OFFSET, (byte)1);
+        RangeFlyweight.put(packet, record, RangeFlyweight.RELEASE, RangeFlyweight.HANDOVER, RangeFlyweight.HANDOVER);
+        assertDocumented(PULL_SYNC, record + RangeFlyweight.LENGTH);
+
+        RangeFlyweight.put(packet, record, B << 1 | 1, RangeFlyweight.LAG, RangeFlyweight.LAG);
+        final int status = StatusFlyweight.firstStatus(packet, BODY_OFFSET);
+        StatusFlyweight.put(packet, status, A, 21, 50, 40);
+        StatusFlyweight.putAges(packet, status, MINUTE_NS, 5 * MS_NS);
+        assertDocumented(PULL_SYNC, status + StatusFlyweight.LENGTH);
+    }
+
+    @Test
+    void shouldMatchRouteExample()
+    {
+        assertEquals(0x8888_8888L, RouteFlyweight.position(B));
+        RouteFlyweight.put(packet, BODY_OFFSET, 1L << 31, RouteFlyweight.MAX_POSITION, 4, 9);
+        RouteFlyweight.omitted(packet, BODY_OFFSET, 0, RouteFlyweight.tag(RouteFlyweight.position(B)));
+        final int batch = BODY_OFFSET + RouteFlyweight.LENGTH;
+        BatchFlyweight.putHeader(packet, batch, A, 5, 7, 1, 1);
+        BatchFlyweight.publishedMs(packet, batch, PUBLISHED_MS);
+        final int entry = batch + BatchFlyweight.HEADER_LENGTH;
+        BatchFlyweight.entryLength(packet, entry, 2);
+        packet.putBytes(entry + BatchFlyweight.ENTRY_HEADER_LENGTH, "hi".getBytes(US_ASCII));
+
+        final String body = hex(BODY_OFFSET, BatchFlyweight.skipEntries(packet, entry, 1));
+        assertTrue(examples.contains(body), body);
+    }
+
+    @Test
     void shouldMatchRequestAndResponseExamples()
     {
         packet.putLong(BODY_OFFSET, B, BIG_ENDIAN);
