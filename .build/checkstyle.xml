@@ -19,6 +19,12 @@
         <property name="format" value="\n\n\n"/>
         <property name="message" value="More than one empty line."/>
     </module>
+    <module name="RegexpMultiline">
+        <!-- The condition may contain three levels of parentheses. -->
+        <property name="format"
+            value="\n +([\w.\[\]]+) =\s(?:[^;{()?]++|\((?:[^()]++|\((?:[^()]++|\([^()]*+\))*+\))*+\))*+\?\s+(\1\s+:|[^;]*?:\s+\1;)"/>
+        <property name="message" value="Use if instead of a conditional that can assign a variable to itself."/>
+    </module>
     <!-- Tests do not require Javadoc. -->
     <module name="SuppressionSingleFilter">
         <property name="checks" value="MissingJavadoc|JavadocMethod"/>
@@ -98,6 +104,12 @@
 
         <!-- Only detects methods that inherit their Javadoc. -->
         <module name="MissingOverride"/>
+
+        <!-- Decisions are written as statements. A block within a conditional, such as a lambda's, starts anew. -->
+        <module name="MatchXpath">
+            <property name="query" value="//QUESTION[ancestor::*[self::QUESTION or self::SLIST][1][self::QUESTION]]"/>
+            <message key="matchxpath.match" value="Use if or switch instead of nested conditional operators."/>
+        </module>
 
         <module name="EmptyStatement"/>
         <module name="EqualsHashCode"/>

@@ -192,7 +192,10 @@ class ClientDeathTest
         {
             final ClientLedger ledger = ledger(firstTag + i);
             roundLedgers.add(ledger);
-            pollerLedger = modes[i] == Mode.POLL ? ledger : pollerLedger;
+            if (modes[i] == Mode.POLL)
+            {
+                pollerLedger = ledger;
+            }
             await(ledger::isReady, modes[i] + " to be ready");
         }
         for (int i = random.nextInt(1_000); i >= 0; i--)

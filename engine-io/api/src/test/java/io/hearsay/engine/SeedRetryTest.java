@@ -51,7 +51,10 @@ class SeedRetryTest
                 final SocketAddress source = service.receive(datagram.clear());
                 if (!source.equals(stale))
                 {
-                    client = source.equals(seed) ? client : source;
+                    if (!source.equals(seed))
+                    {
+                        client = source;
+                    }
                     service.send(datagram.flip(), source.equals(seed) ? client : seed);
                 }
             }

@@ -197,8 +197,19 @@ class ThreadingTest
         application.reach(Place.BEFORE_START);
 
         final boolean isShared = runner == Runner.COMPOSITE_AGENT || runner == Runner.INVOKER;
-        final Agent agent = runner == Runner.ENGINE_LAST ? new CompositeAgent(application, engine.agent()) :
-            isShared ? new CompositeAgent(engine.agent(), application) : application;
+        final Agent agent;
+        if (runner == Runner.ENGINE_LAST)
+        {
+            agent = new CompositeAgent(application, engine.agent());
+        }
+        else if (isShared)
+        {
+            agent = new CompositeAgent(engine.agent(), application);
+        }
+        else
+        {
+            agent = application;
+        }
         final AgentInvoker invoker = new AgentInvoker(errors::add, null, agent);
         if (runner == Runner.BLOCKING_RUNNER)
         {

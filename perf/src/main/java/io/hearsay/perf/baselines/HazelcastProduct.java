@@ -91,7 +91,10 @@ final class HazelcastProduct implements Product
     @Override
     public byte[] request(final byte[] request) throws InterruptedException, ExecutionException
     {
-        server = server == null ? List.copyOf(node.getCluster().getMembers()).get(1) : server;
+        if (server == null)
+        {
+            server = List.copyOf(node.getCluster().getMembers()).get(1);
+        }
         return executor.submitToMember(new Echo(request), server).get();
     }
 

@@ -112,7 +112,10 @@ final class TypedHearsayProduct implements Product
     @Override
     public byte[] request(final byte[] request)
     {
-        server = server == null ? node.member("node-1").orElseThrow() : server;
+        if (server == null)
+        {
+            server = node.member("node-1").orElseThrow();
+        }
         return echo.request(server, request, TIMEOUT).join();
     }
 

@@ -58,7 +58,10 @@ final class ProcessCluster implements AutoCloseable
                 arguments.addAll(ports);
                 final long startNs = System.nanoTime();
                 nodes.add(ChildJvm.start(launcher, flags, NodeProcess.class, arguments.toArray(String[]::new)));
-                firstStartNs = i == 0 ? System.nanoTime() - startNs : firstStartNs;
+                if (i == 0)
+                {
+                    firstStartNs = System.nanoTime() - startNs;
+                }
             }
             for (final ChildJvm node : nodes)
             {

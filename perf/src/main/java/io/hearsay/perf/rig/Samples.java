@@ -30,8 +30,11 @@ public final class Samples
     public double median()
     {
         final int middle = sorted.length / 2;
-        return sorted.length == 0 ? Double.NaN :
-            sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
+        if (sorted.length == 0)
+        {
+            return Double.NaN;
+        }
+        return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     }
 
     /** Returns the distance between the quartiles, or NaN if there are no samples. */

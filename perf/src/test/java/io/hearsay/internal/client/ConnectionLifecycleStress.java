@@ -127,7 +127,10 @@ public final class ConnectionLifecycleStress
         public void engine(final II_Result result)
         {
             report(result);
-            result.r1 = isLastUnknown && result.r1 == -1 ? 0 : result.r1;
+            if (isLastUnknown && result.r1 == -1)
+            {
+                result.r1 = 0;
+            }
         }
     }
 

@@ -111,8 +111,10 @@ final class LinkTable
 
     boolean isBlocked(final int from, final int to)
     {
-        return !blocked.isEmpty() && blocked.contains(pathKey(original(from), original(to))) ||
+        final boolean isPathBlocked = !blocked.isEmpty() && blocked.contains(pathKey(original(from), original(to)));
+        final boolean isGroupBlocked =
             !blockedGroups.isEmpty() && blockedGroups.contains(pathKey(groupOf(original(from)), groupOf(original(to))));
+        return isPathBlocked || isGroupBlocked;
     }
 
     private int group(final String name)

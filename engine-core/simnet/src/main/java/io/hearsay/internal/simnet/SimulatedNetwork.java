@@ -450,8 +450,19 @@ public final class SimulatedNetwork
     {
         final int to = datagram.to();
         final SimulatedTransport transport = to < transports.length ? transports[to] : null;
-        final NetworkEvent event = transport == null ? NetworkEvent.UNREACHABLE :
-            transport.enqueue(datagram) ? NetworkEvent.ARRIVED : NetworkEvent.OVERFLOWED;
+        final NetworkEvent event;
+        if (transport == null)
+        {
+            event = NetworkEvent.UNREACHABLE;
+        }
+        else if (transport.enqueue(datagram))
+        {
+            event = NetworkEvent.ARRIVED;
+        }
+        else
+        {
+            event = NetworkEvent.OVERFLOWED;
+        }
         record(event, datagram.from(), to, datagram.packet());
     }
 

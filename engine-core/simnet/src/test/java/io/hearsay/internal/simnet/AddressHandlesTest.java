@@ -37,7 +37,19 @@ class AddressHandlesTest
                 }
                 else
                 {
-                    final int expected = known != null ? known : free.isEmpty() ? limit++ : free.pollFirst();
+                    final int expected;
+                    if (known != null)
+                    {
+                        expected = known;
+                    }
+                    else if (free.isEmpty())
+                    {
+                        expected = limit++;
+                    }
+                    else
+                    {
+                        expected = free.pollFirst();
+                    }
                     model.put(address, expected);
                     assertEquals(expected, handles.handleOf(address));
                     if (random.nextBoolean())

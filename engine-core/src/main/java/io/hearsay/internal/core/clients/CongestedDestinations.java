@@ -37,7 +37,8 @@ final class CongestedDestinations
         for (int i = nodeIds.size() - 1; i >= 0; i--)
         {
             final boolean isCongested = publisher.isCongested(nodeIds.getLong(i));
-            isChanged |= isCongested != i < reportedCount;
+            final boolean isReported = i < reportedCount;
+            isChanged |= isCongested != isReported;
             if (!isCongested)
             {
                 nodeIds.removeAt(i);

@@ -99,7 +99,10 @@ final class Delivery
     void omitBroadcasts()
     {
         omitsBroadcasts = true;
-        passedCount = passedCount > 0 && isBatchForClient(log.offset(cursor.position())) ? passedCount : 0;
+        if (passedCount <= 0 || !isBatchForClient(log.offset(cursor.position())))
+        {
+            passedCount = 0;
+        }
         cursor.preventsEviction(false);
     }
 
@@ -220,7 +223,10 @@ final class Delivery
             final int passed = Math.max(1, written);
             passedCount += passed;
             deliveredCount += written;
-            entry = passedCount < count ? BatchFlyweight.skipEntries(buffer, entry, passed) : entry;
+            if (passedCount < count)
+            {
+                entry = BatchFlyweight.skipEntries(buffer, entry, passed);
+            }
         }
         passedCount = 0;
         budget.spend(WorkBudget.copyCost(RecordDescriptor.length(buffer, record)));

@@ -273,7 +273,10 @@ final class DeliveryRing
     {
         final long newHead = Unchecked.getLongVolatile(buffer, capacity + HEAD_POSITION_OFFSET);
         isCorrupt = newHead < head || newHead > tail || (newHead & ALIGNMENT - 1) != 0;
-        head = isCorrupt ? head : newHead;
+        if (!isCorrupt)
+        {
+            head = newHead;
+        }
         return !isCorrupt;
     }
 }

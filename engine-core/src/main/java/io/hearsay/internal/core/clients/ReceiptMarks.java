@@ -91,7 +91,10 @@ final class ReceiptMarks
         int merged = oldest + 2;
         for (int mark = merged + 1; mark != next; mark++)
         {
-            merged = span(mark, 2) < span(merged, 2) ? mark : merged;
+            if (span(mark, 2) < span(merged, 2))
+            {
+                merged = mark;
+            }
         }
         before[merged & MASK] = Math.min(before[merged & MASK], before[merged - 1 & MASK]);
         hasTableWrites[merged & MASK] |= hasTableWrites[merged - 1 & MASK];

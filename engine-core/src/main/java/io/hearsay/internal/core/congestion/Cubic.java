@@ -134,7 +134,11 @@ public final class Cubic
             slowStartThreshold = window;
             timeFromPlateau = Double.NaN;
         }
-        undoWindow = lostLength == 0 ? 0 : undoWindow; // A standing queue is never spurious.
+        // A standing queue is never spurious.
+        if (lostLength == 0)
+        {
+            undoWindow = 0;
+        }
         undoLength += lostLength;
         survivingLength -= hasQueue ? lostLength : 0;
         if (Math.max(survivingLength, pipeLength) < window)

@@ -67,7 +67,10 @@ public final class RttEstimator
         }
 
         final long limitNs = MAX_SAMPLE_TIMEOUTS * timeoutNs() + ackDelayNs;
-        outlierNs = sampleNs > limitNs ? nowNs : outlierNs;
+        if (sampleNs > limitNs)
+        {
+            outlierNs = nowNs;
+        }
         latestNs = Math.max(1, Math.min(sampleNs, limitNs));
         if (!hasSample())
         {

@@ -138,7 +138,10 @@ public final class AddressBook
     private int onCycle()
     {
         final String[] update = discovered.getAndSet(null);
-        discoveryResult = update == null ? discoveryResult : update;
+        if (update != null)
+        {
+            discoveryResult = update;
+        }
         final boolean isRotationDue = clock.nowNs() >= rotationNs;
         if (isRotationDue)
         {
@@ -153,7 +156,10 @@ public final class AddressBook
             return 0;
         }
         isFormerChanged = false;
-        formerAddresses = members.registry().currentCount() > 1 ? List.of() : formerAddresses;
+        if (members.registry().currentCount() > 1)
+        {
+            formerAddresses = List.of();
+        }
         batchEndNs = clock.nowNs() +
             Math.max(0, members.registry().currentCount() - Topology.MAX_DIRECT_MEMBERS) * BATCH_NS_PER_MEMBER;
         final String[] seeds = discoveryResult == null ? new String[0] : discoveryResult;

@@ -131,7 +131,9 @@ public final class SilentSeeds
     {
         final Peer owner = peers.ownerOf(address);
         final boolean isOverdue = nowMs() - sinceMs[address] >= SILENCE_MS;
-        if (peers.wasLocal(address) || advertised.get(address) || owner != null && peers.isLive(owner))
+        final boolean isLocal = peers.wasLocal(address) || advertised.get(address);
+        final boolean hasLiveOwner = owner != null && peers.isLive(owner);
+        if (isLocal || hasLiveOwner)
         {
             transition(address, State.OCCUPIED);
         }
@@ -139,8 +141,11 @@ public final class SilentSeeds
         {
             transition(address, vacated.get(address) ? State.VACATED : State.UNREACHED);
         }
-        else if (state(address) == State.OCCUPIED && isOverdue ||
-            state(address) == State.UNREACHED && owner != null && owner.hasDeparted())
+        else if (state(address) == State.OCCUPIED && isOverdue)
+        {
+            transition(address, State.VACATED);
+        }
+        else if (state(address) == State.UNREACHED && owner != null && owner.hasDeparted())
         {
             transition(address, State.VACATED);
         }

@@ -81,7 +81,10 @@ public final class CycleClock
         final long busyNs = nowNs != 0 && (hasUnreadDatagrams || lateNs > MIN_PAUSE_NS) ? Math.max(0, lateNs) : 0;
         overloadNs = Math.max(0, Math.min(2 * OVERLOAD_NS, overloadNs + 4 * busyNs - elapsedNs));
         sleepEndNs = 0;
-        firstCycleNs = nowNs == 0 ? monotonicNs : firstCycleNs;
+        if (nowNs == 0)
+        {
+            firstCycleNs = monotonicNs;
+        }
         nowNs = monotonicNs;
         nowUs = epochUs;
         nowMs = epochUs / 1_000;
@@ -139,7 +142,10 @@ public final class CycleClock
      */
     public void onPolled(final boolean isDrained, final boolean isAtLimit)
     {
-        receiveDelayNs = isDrained ? 0 : receiveDelayNs;
+        if (isDrained)
+        {
+            receiveDelayNs = 0;
+        }
         hasUnreadDatagrams = isAtLimit && !isDrained;
     }
 

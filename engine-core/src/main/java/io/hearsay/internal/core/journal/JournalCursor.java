@@ -98,13 +98,19 @@ public final class JournalCursor
         // Suspend journaling only if the log is still full because of messages that are waiting to be journaled. Check
         // this separately, because the stall detector can still report a stall after the journal has started to catch
         // up. If its disk is unavailable, the journal delays no publisher.
-        if (stall.isStalled() && isBlocking || journal.isDiskUnavailable() && lag() > log.capacity() / 4)
+        final boolean isStalling = stall.isStalled() && isBlocking;
+        if (isStalling || isBehindHungDisk())
         {
             isSuspended = true;
             return work + skip();
         }
 
         return work;
+    }
+
+    private boolean isBehindHungDisk()
+    {
+        return journal.isDiskUnavailable() && lag() > log.capacity() / 4;
     }
 
     private void pollLog()

@@ -103,7 +103,10 @@ public final class Departure
 
     public void begin()
     {
-        phase = hasStarted() ? phase : Phase.BEGINNING;
+        if (!hasStarted())
+        {
+            phase = Phase.BEGINNING;
+        }
         timer.wake();
     }
 
@@ -154,9 +157,8 @@ public final class Departure
      */
     private int awaitWithdrawal()
     {
-        if (handover.serve(false) != null && expiryNs - clock.nowNs() > closeTimeoutNs / 5 ||
-            members.hasEndpoints() && expiryNs - clock.nowNs() > closeTimeoutNs / 2 ||
-            clients.hasQueued() && !isExpired() && !isIsolated())
+        final boolean awaitsHandover = handover.serve(false) != null && expiryNs - clock.nowNs() > closeTimeoutNs / 5;
+        if (awaitsHandover || awaitsEndpoints() || awaitsClients())
         {
             return 0;
         }
@@ -165,6 +167,16 @@ public final class Departure
         clients.leave();
         phase = Phase.DRAINING;
         return 1;
+    }
+
+    private boolean awaitsEndpoints()
+    {
+        return members.hasEndpoints() && expiryNs - clock.nowNs() > closeTimeoutNs / 2;
+    }
+
+    private boolean awaitsClients()
+    {
+        return clients.hasQueued() && !isExpired() && !isIsolated();
     }
 
     private int drain()
@@ -181,13 +193,14 @@ public final class Departure
         final Peer dependent = handover.serve(true);
         // Even a lost internal message would be a gap, because its destination cannot know what it contained.
         final boolean isDrained = isPublished && dependent == null && !streams.broadcast().awaitsJournal() &&
-            (!streams.hasUnsettled() && !streams.awaitsDestination() || hasNoRecipient);
+            (areStreamsSettled() || hasNoRecipient);
         if (isDrained)
         {
             deliveryDeadlineNs = Math.min(deliveryDeadlineNs, clock.nowNs() + DELIVERY_GRACE_NS);
         }
         hasUndelivered = clients.hasUndeliveredPointToPoint();
-        if (!isExpired() && (!isDrained || hasUndelivered && clock.nowNs() < deliveryDeadlineNs))
+        final boolean awaitsDelivery = hasUndelivered && clock.nowNs() < deliveryDeadlineNs;
+        if (!isExpired() && (!isDrained || awaitsDelivery))
         {
             return 0;
         }
@@ -206,6 +219,11 @@ public final class Departure
         roundCount = 0;
         nextAddress = peers.addressLimit();
         return 1;
+    }
+
+    private boolean areStreamsSettled()
+    {
+        return !streams.hasUnsettled() && !streams.awaitsDestination();
     }
 
     /**
@@ -240,14 +258,19 @@ public final class Departure
         if (nextAddress < peers.addressLimit())
         {
             final int sent = probeNext();
-            phase = sent == 0 && isOverdue ? Phase.LEFT : phase;
+            if (sent == 0 && isOverdue)
+            {
+                phase = Phase.LEFT;
+            }
             return sent;
         }
 
         final boolean isRoundOver = clock.nowNs() - roundNs >= roundTimeoutNs();
         final boolean areAllNotified =
             roundCount > 0 && peers.livePeerCount() == 0 && (isRoundOver || ackSender.isEmpty());
-        if (areAllNotified || roundCount > 0 && isOverdue || roundCount == MAX_NOTIFICATIONS && isRoundOver)
+        final boolean isOutOfTime = roundCount > 0 && isOverdue;
+        final boolean isLastRoundOver = roundCount == MAX_NOTIFICATIONS && isRoundOver;
+        if (areAllNotified || isOutOfTime || isLastRoundOver)
         {
             phase = Phase.LEFT;
         }
@@ -268,7 +291,10 @@ public final class Departure
         for (int i = 0; i < peers.candidateCount(); i++)
         {
             final Peer peer = peers.candidatePeer(i);
-            timeoutNs = peer == null ? timeoutNs : Math.max(timeoutNs, peer.path().rtt().timeoutNs());
+            if (peer != null)
+            {
+                timeoutNs = Math.max(timeoutNs, peer.path().rtt().timeoutNs());
+            }
         }
         return Math.min(ACK_TIMEOUT_NS, timeoutNs);
     }

@@ -105,7 +105,10 @@ public final class Handover
             }
             if (isDependent(peer, isFinal))
             {
-                awaited = isSilent(peer) && !tables.isLastCopy() ? awaited : peer;
+                if (!isSilent(peer) || tables.isLastCopy())
+                {
+                    awaited = peer;
+                }
                 if (clock.nowNs() - state.queryNs() >= intervalNs && sender.isReady(clock.nowNs()))
                 {
                     query(peer);
@@ -248,8 +251,13 @@ public final class Handover
      */
     private boolean needsMembers(final Peer closing)
     {
-        return (!members.isLatestDigestEqual() || members.mayHaveUnreachedMember()) &&
-            (clock.nowNs() - closing.handover().closingNs() < INTRODUCTION_NS ||
-            sender.isNew() && !tables.hasStayingSource());
+        final boolean mayMissMembers = !members.isLatestDigestEqual() || members.mayHaveUnreachedMember();
+        return mayMissMembers &&
+            (clock.nowNs() - closing.handover().closingNs() < INTRODUCTION_NS || hasNoOtherSource());
+    }
+
+    private boolean hasNoOtherSource()
+    {
+        return sender.isNew() && !tables.hasStayingSource();
     }
 }

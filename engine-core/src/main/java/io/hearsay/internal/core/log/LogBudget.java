@@ -115,7 +115,10 @@ public final class LogBudget
         assert change <= 0 || unpinned() > 0 : "Local messages have used the log space that is reserved for receiving";
         pointToPoint += stream.isPointToPoint() ? change : 0;
         broadcast += stream.isPointToPoint() ? 0 : change;
-        catchUpLimit = change < 0 && !stream.isPointToPoint() ? Math.max(0, catchUpLimit + change / 2) : catchUpLimit;
+        if (change < 0 && !stream.isPointToPoint())
+        {
+            catchUpLimit = Math.max(0, catchUpLimit + change / 2);
+        }
     }
 
     void onRetainedAgain(final Origin stream, final int footprint)

@@ -123,9 +123,17 @@ public final class MessageStore implements EvictionHandler
      */
     public boolean ensureOriginCapacity()
     {
-        return !origins.isFull() ||
-            origins.pointToPointCount() > origins.capacity() / 4 && freeOriginSlot(Spared.RECENT) ||
-            evictIdleOrigin(Spared.LIVE) && !origins.isFull() || freeOriginSlot(Spared.NONE);
+        return !origins.isFull() || tryFreePointToPointSlot() || tryEvictIdleOrigin() || freeOriginSlot(Spared.NONE);
+    }
+
+    private boolean tryFreePointToPointSlot()
+    {
+        return origins.pointToPointCount() > origins.capacity() / 4 && freeOriginSlot(Spared.RECENT);
+    }
+
+    private boolean tryEvictIdleOrigin()
+    {
+        return evictIdleOrigin(Spared.LIVE) && !origins.isFull();
     }
 
     /** Sets the function that returns true for the ID of a live peer. */
@@ -178,9 +186,9 @@ public final class MessageStore implements EvictionHandler
 
     private boolean isSpared(final Origin origin, final Spared spared)
     {
+        final boolean isRecent = spared == Spared.RECENT && clock.nowNs() - origin.latestNs() < RECENT_BROADCAST_NS;
         return spared != Spared.NONE && !origin.isPointToPoint() && origin.window.highest() > 0 &&
-            (isLive.test(origin.publisher()) ||
-                spared == Spared.RECENT && clock.nowNs() - origin.latestNs() < RECENT_BROADCAST_NS);
+            (isLive.test(origin.publisher()) || isRecent);
     }
 
     /** The broadcast streams that an attempt to free a slot does not evict. Recent streams include live ones. */
@@ -285,8 +293,14 @@ public final class MessageStore implements EvictionHandler
         {
             final long middle = low + (high - low + 1) / 2;
             final long next = index.next(origin.index(), middle, high);
-            low = next <= high ? next : low;
-            high = next <= high ? high : middle - 1;
+            if (next <= high)
+            {
+                low = next;
+            }
+            else
+            {
+                high = middle - 1;
+            }
         }
         return low;
     }

@@ -161,7 +161,10 @@ public final class Origin
     public void onStatus(final long highest, final long statusCreatedNs, final long statusLatestNs)
     {
         createdNs = Math.min(createdNs, statusCreatedNs);
-        latestNs = highest >= window.highest() ? Math.min(latestNs, statusLatestNs) : latestNs;
+        if (highest >= window.highest())
+        {
+            latestNs = Math.min(latestNs, statusLatestNs);
+        }
         if (highest > window.highest())
         {
             advertisedNs = highest == advertised ? Math.min(advertisedNs, statusLatestNs) : statusLatestNs;
@@ -196,7 +199,10 @@ public final class Origin
     /** Records that messages exist up to the given sequence number. */
     public void extendTo(final long sequence, final long nowNs)
     {
-        latestNs = sequence > window.highest() ? publishedByNs(sequence, nowNs) : latestNs;
+        if (sequence > window.highest())
+        {
+            latestNs = publishedByNs(sequence, nowNs);
+        }
         window.extendTo(sequence);
     }
 
@@ -233,7 +239,18 @@ public final class Origin
         publisher = from;
         wireId = to;
         assert isToOther || !hasRestarted;
-        kind = hasRestarted ? Kind.OUTBOUND_RESTARTED : isToOther ? Kind.OUTBOUND : Kind.INBOUND;
+        if (hasRestarted)
+        {
+            kind = Kind.OUTBOUND_RESTARTED;
+        }
+        else if (isToOther)
+        {
+            kind = Kind.OUTBOUND;
+        }
+        else
+        {
+            kind = Kind.INBOUND;
+        }
     }
 
     /**
@@ -364,7 +381,10 @@ public final class Origin
         lowestRetained = retainedCount == 0 ? first : Math.min(first, lowestRetained);
         retainedCount += count;
         lastSeenNs = nowNs;
-        firstAcceptedMs = firstAcceptedMs == 0 ? (int)(nowNs / 1_000_000) - 1 | 1 : firstAcceptedMs;
+        if (firstAcceptedMs == 0)
+        {
+            firstAcceptedMs = (int)(nowNs / 1_000_000) - 1 | 1;
+        }
         extendTo(first + count - 1, nowNs);
         window.accept(first, first + count - 1);
         sync.markChanged();

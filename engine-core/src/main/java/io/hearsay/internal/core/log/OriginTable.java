@@ -138,7 +138,10 @@ public final class OriginTable
     {
         final long tombstoneSequence = tombstone(id);
         final Origin origin = free.isEmpty() ? new Origin(usedCount++, retainedIndex, isJournaled) : free.pop();
-        origins = usedCount > origins.length ? Arrays.copyOf(origins, usedCount) : origins;
+        if (usedCount > origins.length)
+        {
+            origins = Arrays.copyOf(origins, usedCount);
+        }
         origins[origin.index()] = origin;
         origin.init(id, nowNs);
         originById.put(SecretHash.mix(id), origin);

@@ -45,7 +45,9 @@ public final class StallDetector
         {
             return false;
         }
-        if (isCaughtUp || readLength - startLength >= minProgressLength || !isStalled && nowNs - lastNs > TIMEOUT_NS)
+        final boolean hasProgressed = readLength - startLength >= minProgressLength;
+        final boolean isNewPeriod = !isStalled && nowNs - lastNs > TIMEOUT_NS;
+        if (isCaughtUp || hasProgressed || isNewPeriod)
         {
             sinceNs = NOT_BLOCKING;
             isStalled = false;

@@ -55,7 +55,10 @@ public final class SyncState
      */
     public void onGapReported(final long contiguous, final long last, final long logPosition)
     {
-        reportEnd = reportedUpTo > contiguous ? reportEnd : logPosition;
+        if (reportedUpTo <= contiguous)
+        {
+            reportEnd = logPosition;
+        }
         reportedUpTo = Math.max(reportedUpTo, last);
     }
 
@@ -69,7 +72,10 @@ public final class SyncState
     /** Discards a report that includes unpublished messages, so that a false status cannot hide a later loss. */
     void onPublisherStatus(final long highest)
     {
-        reportedUpTo = highest < reportedUpTo ? 0 : reportedUpTo;
+        if (highest < reportedUpTo)
+        {
+            reportedUpTo = 0;
+        }
     }
 
     /** Discards the report, because a client cannot relate it to a loss that follows a newly delivered message. */

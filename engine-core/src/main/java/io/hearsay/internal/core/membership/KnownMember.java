@@ -315,7 +315,10 @@ final class KnownMember
     boolean disproveDeparture(final long marginNs)
     {
         final boolean isDisproved = isMarkedLeft() && aliveNs - markedLeftNs > marginNs;
-        markedLeftNs = isDisproved ? CycleClock.NEVER : markedLeftNs;
+        if (isDisproved)
+        {
+            markedLeftNs = CycleClock.NEVER;
+        }
         return isDisproved;
     }
 

@@ -342,7 +342,11 @@ public final class MemberList implements MemberSource
     MemberEntry entryOf(final long id)
     {
         final KnownMember member = registry.find(id);
-        return member != null ? member.entry() : id == localNode.id() ? announcer.entry() : MemberEntry.UNKNOWN;
+        if (member != null)
+        {
+            return member.entry();
+        }
+        return id == localNode.id() ? announcer.entry() : MemberEntry.UNKNOWN;
     }
 
     boolean hasEntry(final KnownMember member)
@@ -360,8 +364,11 @@ public final class MemberList implements MemberSource
             // The record may have been recovered long after a crash, so requesters must prefer other servers.
             return entry.with(MemberEntry.READY, "false");
         }
-        return entry != MemberEntry.UNKNOWN ? entry :
-            member.isListed() ? member.lastEvent().entry() : placeholderOf(member.id());
+        if (entry != MemberEntry.UNKNOWN)
+        {
+            return entry;
+        }
+        return member.isListed() ? member.lastEvent().entry() : placeholderOf(member.id());
     }
 
     /** Returns an entry for a node whose record has not arrived: the one from before a restart, or its identity. */
@@ -381,7 +388,10 @@ public final class MemberList implements MemberSource
     private MemberEntry recordOf(final long id)
     {
         MemberEntry entry = entryOf(id);
-        entry = entry != MemberEntry.UNKNOWN ? entry : publisherEntry(store.origins().find(id));
+        if (entry == MemberEntry.UNKNOWN)
+        {
+            entry = publisherEntry(store.origins().find(id));
+        }
         return entry != MemberEntry.UNKNOWN ?
             entry : publisherEntry(store.origins().findPointToPoint(id, localNode.id()));
     }
@@ -394,8 +404,19 @@ public final class MemberList implements MemberSource
     private long lastSeenMs(final KnownMember member)
     {
         final Peer peer = peers.find(member.id());
-        final long lastSeenNs =
-            member.id() == localNode.id() ? clock.nowNs() : peer != null ? peer.lastSeenNs() : member.lastSeenNs();
+        final long lastSeenNs;
+        if (member.id() == localNode.id())
+        {
+            lastSeenNs = clock.nowNs();
+        }
+        else if (peer != null)
+        {
+            lastSeenNs = peer.lastSeenNs();
+        }
+        else
+        {
+            lastSeenNs = member.lastSeenNs();
+        }
         return lastSeenNs == 0 ? 0 : clock.nowMs() - (clock.nowNs() - lastSeenNs) / CycleClock.MS_NS;
     }
 }

@@ -88,8 +88,8 @@ final class MemberRows
         // A node without peers keeps reporting the members that it has lost.
         final boolean isLostByLoneNode =
             peers.livePeerCount() == 0 && member.wasLive() && member.state() == State.FAILED;
-        if (!member.isRegistered() || member.absenceNs(clock.nowNs()) >= Members.LISTED_NS && !isLostByLoneNode ||
-            !member.isCurrent() && successors.isReplaced(member))
+        final boolean isExpired = member.absenceNs(clock.nowNs()) >= Members.LISTED_NS && !isLostByLoneNode;
+        if (!member.isRegistered() || isExpired || isSuperseded(member))
         {
             free(member);
             return;
@@ -113,6 +113,11 @@ final class MemberRows
         rows.set(row, CounterDescriptor.MEMBER_LAST_SEEN, lastSeenMs(member));
         rows.set(row, CounterDescriptor.MEMBER_UNREACHABLE_MEMBERS, member.unreachableCount());
         rows.end(row);
+    }
+
+    private boolean isSuperseded(final KnownMember member)
+    {
+        return !member.isCurrent() && successors.isReplaced(member);
     }
 
     /** For a member that has failed before this node had contact with it, the time is that of the other members. */

@@ -198,7 +198,10 @@ public final class MemberSync
             sender.isReady(clock.nowNs()))
         {
             putRange(0, nodeId, MEMBER_LOOKUP);
-            lookedUpNs = sendRequest(peer, 1) ? clock.nowNs() : lookedUpNs;
+            if (sendRequest(peer, 1))
+            {
+                lookedUpNs = clock.nowNs();
+            }
         }
     }
 
@@ -229,7 +232,10 @@ public final class MemberSync
             final int bucket = (int)(first - FIRST_MEMBER_BUCKET);
             buckets |= first < MEMBER_HISTORY && value != registry.digest(bucket) ? 1 << bucket : 0;
             includesHistory |= first == MEMBER_HISTORY;
-            lookedUp = first == MEMBER_LOOKUP ? registry.find(value) : lookedUp;
+            if (first == MEMBER_LOOKUP)
+            {
+                lookedUp = registry.find(value);
+            }
         }
 
         final Transfer queued =

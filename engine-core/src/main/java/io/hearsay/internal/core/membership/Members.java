@@ -190,7 +190,11 @@ public final class Members
         final Peer peer = peers.find(nodeId);
         final String name = entryOf(nodeId).name();
         final String address = peer == null ? Long.toHexString(nodeId) : transport.describe(peer.address());
-        return name.isEmpty() ? address : peer == null || name.equals(address) ? name : name + " at " + address;
+        if (name.isEmpty())
+        {
+            return address;
+        }
+        return peer == null || name.equals(address) ? name : name + " at " + address;
     }
 
     private void pollDescription()

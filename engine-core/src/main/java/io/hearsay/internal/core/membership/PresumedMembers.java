@@ -175,9 +175,10 @@ public final class PresumedMembers
     {
         final long id = member.id();
         final boolean wasAliveSinceStart = member.isRegistered() && member.aliveNs() >= CycleClock.START_NS;
-        final boolean mayRespond = id == localNode.id() || peers.isCandidate(peers.addressOf(id)) ||
-            peers.expected().contains(id) && !isRecordDiscarded(member);
-        return list.hasLeft(id) || isHistorical(id) && !wasAliveSinceStart || !mayRespond;
+        final boolean isExpected = peers.expected().contains(id) && !isRecordDiscarded(member);
+        final boolean mayRespond = id == localNode.id() || peers.isCandidate(peers.addressOf(id)) || isExpected;
+        final boolean endedBeforeStart = isHistorical(id) && !wasAliveSinceStart;
+        return list.hasLeft(id) || endedBeforeStart || !mayRespond;
     }
 
     /**

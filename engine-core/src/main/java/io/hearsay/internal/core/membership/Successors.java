@@ -87,8 +87,9 @@ final class Successors
         }
         final long successorId = liveByAddress.get(member.address()).id();
         final Peer successor = peers.find(successorId);
-        return successorId == localNode.id() ||
+        final boolean isLaterNode =
             successor != null && successor.lastSeenNs() > member.learnedNs() && !precedes(successor, member);
+        return successorId == localNode.id() || isLaterNode;
     }
 
     /** Returns true if a member has published since a peer became live. That peer's packets may merely be delayed. */

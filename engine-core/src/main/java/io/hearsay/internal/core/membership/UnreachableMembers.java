@@ -87,9 +87,13 @@ final class UnreachableMembers
         final int count = peers.peerCount();
         final long periodNs = count * PERIOD_PER_PEER_NS;
 
-        return isChanged && (count <= MemberRing.NEIGHBOR_COUNT ||
-            Math.floorMod(clock.nowNs() + (localNode.id() >>> 2), periodNs) < TURN_NS &&
-            clock.nowNs() - updatedNs > TURN_NS);
+        return isChanged && (count <= MemberRing.NEIGHBOR_COUNT || hasTurn(periodNs));
+    }
+
+    private boolean hasTurn(final long periodNs)
+    {
+        return Math.floorMod(clock.nowNs() + (localNode.id() >>> 2), periodNs) < TURN_NS &&
+            clock.nowNs() - updatedNs > TURN_NS;
     }
 
     void updateIfDue()

@@ -85,7 +85,10 @@ public final class Isolation
     {
         if (table.isComplete() ? reason == ExclusionCause.CLOCK_SKEW : peers.discovery().isConfigured(address))
         {
-            firstRejectionNs = clock.nowNs() - lastRejectionNs < silenceNs ? firstRejectionNs : clock.nowNs();
+            if (clock.nowNs() - lastRejectionNs >= silenceNs)
+            {
+                firstRejectionNs = clock.nowNs();
+            }
             lastRejectionNs = clock.nowNs();
             rejection = reason;
         }
@@ -113,8 +116,19 @@ public final class Isolation
             }
         }
 
-        final ExclusionCause current =
-            table.isComplete() ? localFault() : isAlone && isRejecting() ? rejection : ExclusionCause.NONE;
+        final ExclusionCause current;
+        if (table.isComplete())
+        {
+            current = localFault();
+        }
+        else if (isAlone && isRejecting())
+        {
+            current = rejection;
+        }
+        else
+        {
+            current = ExclusionCause.NONE;
+        }
         if (current != cause && current != ExclusionCause.NONE)
         {
             errorHandler.onError(
@@ -132,8 +146,8 @@ public final class Isolation
         {
             keyFileAcceptedNs = clock.nowNs();
         }
-        if (lastMember == null || lastMember.hasDeparted() ||
-            peers.livePeerCount() > 0 && clock.nowNs() - lastContactNs < silenceNs)
+        final boolean hasRecentContact = peers.livePeerCount() > 0 && clock.nowNs() - lastContactNs < silenceNs;
+        if (lastMember == null || lastMember.hasDeparted() || hasRecentContact)
         {
             return ExclusionCause.NONE;
         }

@@ -147,7 +147,11 @@ public enum EngineOption
     /** Returns the lowest value other than a 0 that has a special meaning. */
     long minEnabled()
     {
-        return this == MAX_DATAGRAM_LENGTH ? PacketFlyweight.BASE_PACKET_LENGTH : this == MAX_LAG ? 50_000_000L : min;
+        if (this == MAX_DATAGRAM_LENGTH)
+        {
+            return PacketFlyweight.BASE_PACKET_LENGTH;
+        }
+        return this == MAX_LAG ? 50_000_000L : min;
     }
 
     /** Returns true if this option is stable across releases. All other options are diagnostic and may change. */

@@ -108,8 +108,11 @@ public final class AckState
     /** Returns the time at which the pending ACK is due, or <code>Long.MAX_VALUE</code> if none is pending. */
     public long dueNs(final long intervalNs)
     {
-        return !isPending() ? Long.MAX_VALUE : pending == PendingAck.URGENT || quickAcks > 0 && unackedCount > 0 ?
-            Long.MIN_VALUE : sentNs + intervalNs;
+        if (!isPending())
+        {
+            return Long.MAX_VALUE;
+        }
+        return pending == PendingAck.URGENT || quickAcks > 0 && unackedCount > 0 ? Long.MIN_VALUE : sentNs + intervalNs;
     }
 
     public boolean isPending()

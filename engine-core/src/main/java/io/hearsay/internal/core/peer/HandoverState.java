@@ -65,7 +65,10 @@ public final class HandoverState
     /** Records a reply. A release is final, so the order in which replies arrive does not matter. */
     public void onReply(final boolean isRelease, final long nowNs)
     {
-        role = isRelease && role == Role.DEPENDENT ? Role.RELEASED : role;
+        if (isRelease && role == Role.DEPENDENT)
+        {
+            role = Role.RELEASED;
+        }
         replyNs = nowNs;
     }
 

@@ -34,7 +34,10 @@ public final class Lag
         }
         else if (position >= target)
         {
-            previousRoundNs = target == CAUGHT_UP ? previousRoundNs : nowNs - startNs;
+            if (target != CAUGHT_UP)
+            {
+                previousRoundNs = nowNs - startNs;
+            }
             target = reference;
             startNs = nowNs;
         }

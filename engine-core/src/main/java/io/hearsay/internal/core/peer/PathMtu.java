@@ -175,7 +175,10 @@ public final class PathMtu
     public void onProbed(final int probeLength, final long packetNumber, final long nowNs)
     {
         probed = probeLength;
-        firstNumber = firstNumber == NOT_SENT ? packetNumber : firstNumber;
+        if (firstNumber == NOT_SENT)
+        {
+            firstNumber = packetNumber;
+        }
         probeNumber = packetNumber;
         controlNumber = NOT_SENT;
         probedNs = nowNs;
@@ -223,7 +226,10 @@ public final class PathMtu
         {
             isBaseProbed = true;
             isBelowMinimum = !isDelivered;
-            length = isDelivered ? probed : length;
+            if (isDelivered)
+            {
+                length = probed;
+            }
         }
         else if (isDelivered)
         {
@@ -234,7 +240,10 @@ public final class PathMtu
         else
         {
             shortestLost = probed;
-            length = shortestLost > length ? length : longestAcked;
+            if (shortestLost <= length)
+            {
+                length = longestAcked;
+            }
         }
     }
 

@@ -97,7 +97,10 @@ final class ProbeSchedule
         {
             // Start probing at the address that was added first. If discovery returns many addresses, each node adds
             // them in a different order, so the nodes do not all probe the same address at the same time.
-            cursor = fresh.isEmpty() ? address : cursor;
+            if (fresh.isEmpty())
+            {
+                cursor = address;
+            }
             fresh.set(address);
         }
         else if (!fresh.get(address))
@@ -175,8 +178,19 @@ final class ProbeSchedule
     /** Returns the earliest time at which {@link #next} may return an address. */
     long deadlineNs(final long nowNs)
     {
-        final long unseenNs = !fresh.isEmpty() || !round.isEmpty() ? nowNs :
-            unseen.isEmpty() ? Long.MAX_VALUE : roundStartNs + probeIntervalNs;
+        final long unseenNs;
+        if (!fresh.isEmpty() || !round.isEmpty())
+        {
+            unseenNs = nowNs;
+        }
+        else if (unseen.isEmpty())
+        {
+            unseenNs = Long.MAX_VALUE;
+        }
+        else
+        {
+            unseenNs = roundStartNs + probeIntervalNs;
+        }
         return Math.min(
             localAddresses.deadlineNs(), Math.max(throttledUntilNs, Math.min(unseenNs, detector.probeDeadlineNs())));
     }
@@ -191,7 +205,10 @@ final class ProbeSchedule
             // has had time to respond.
             final boolean isOnlyAddress = unseen.isEmpty();
             addresses.unackedProbes(address, isOnlyAddress ? 1 : 0);
-            roundStartNs = isOnlyAddress ? nowNs : roundStartNs;
+            if (isOnlyAddress)
+            {
+                roundStartNs = nowNs;
+            }
             unseen.set(address);
             return address;
         }

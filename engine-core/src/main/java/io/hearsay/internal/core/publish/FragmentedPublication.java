@@ -59,9 +59,10 @@ public final class FragmentedPublication
      */
     public boolean isNext(final int offset, final int bytesLength, final int messageLength)
     {
+        final boolean continuesMessage =
+            offset == publishedLength && messageLength == length && (isPointToPoint || sourceId == localNode.id());
         return FragmentFlyweight.isWithin(offset, bytesLength, messageLength) && bytesLength > 0 &&
-            (offset == 0 || offset == publishedLength && messageLength == length &&
-                (isPointToPoint || sourceId == localNode.id()));
+            (offset == 0 || continuesMessage);
     }
 
     /**
@@ -78,8 +79,9 @@ public final class FragmentedPublication
         for (int i = 0; i < all.size(); i++)
         {
             final FragmentedPublication other = all.get(i);
-            if (other != this && other.isPointToPoint == isPointToPoint && other.destination == destination &&
-                other.sourceId == sourceId && !other.isDrained.getAsBoolean() &&
+            final boolean isSameFlow = other.isPointToPoint == isPointToPoint && other.destination == destination &&
+                other.sourceId == sourceId;
+            if (other != this && isSameFlow && !other.isDrained.getAsBoolean() &&
                 (other.isOpen() || other.waitingSinceNs < waitingSinceNs))
             {
                 waitingSinceNs = Math.min(waitingSinceNs, clock.nowNs());

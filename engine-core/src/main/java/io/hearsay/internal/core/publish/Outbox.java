@@ -161,8 +161,12 @@ public final class Outbox
 
     private boolean shouldYield(final Origin stream)
     {
-        return isPointToPoint && (publisher.isSuspended(stream) ||
-            clock.nowNs() - appendedNs < MAX_YIELD_NS && publisher.isQueueHalfFull(stream));
+        return isPointToPoint && (publisher.isSuspended(stream) || isYielding(stream));
+    }
+
+    private boolean isYielding(final Origin stream)
+    {
+        return clock.nowNs() - appendedNs < MAX_YIELD_NS && publisher.isQueueHalfFull(stream);
     }
 
     private boolean appendNext(final Origin stream, final Admission admission)

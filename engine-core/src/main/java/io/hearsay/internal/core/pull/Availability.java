@@ -43,7 +43,7 @@ final class Availability
     {
         onAdvertised(peer.id(), highest);
         final boolean isUseful = first <= highest && highest >= next;
-        if (peer == advertiser || isUseful && (!hasAdvertiser(next) || first <= Math.max(next, advertiserFirst)))
+        if (peer == advertiser || isUseful && isBetterSource(next, first))
         {
             if (peer != advertiser)
             {
@@ -53,18 +53,29 @@ final class Availability
             advertiserFirst = first;
             advertiserHighest = highest;
         }
-        previous = peer == previous ? null : previous;
-        if (previous != null && previousHighest >= next &&
-            (advertiser == null || advertiserFirst > Math.max(next, previousFirst)))
+        if (peer == previous)
+        {
+            previous = null;
+        }
+        final boolean hasWorseAdvertiser = advertiser == null || advertiserFirst > Math.max(next, previousFirst);
+        if (previous != null && previousHighest >= next && hasWorseAdvertiser)
         {
             swapAdvertisers();
         }
     }
 
+    private boolean isBetterSource(final long next, final long first)
+    {
+        return !hasAdvertiser(next) || first <= Math.max(next, advertiserFirst);
+    }
+
     /** Records a node's claim that a sequence number exists. */
     void onAdvertised(final long peerId, final long highest)
     {
-        highestAdvertiserId = highest > advertisedUpTo ? peerId : highestAdvertiserId;
+        if (highest > advertisedUpTo)
+        {
+            highestAdvertiserId = peerId;
+        }
         advertisedUpTo = Math.max(advertisedUpTo, highest);
     }
 

@@ -298,7 +298,10 @@ final class JournalResponder implements MessageJournal.ReadHandler
         long from = Math.max(read.first, batchFirst) + read.passedCount;
         while (from <= to)
         {
-            read.sliceEndNs = read.foundCount == 0 ? clock.nowNs() + TIME_SLICE_NS : read.sliceEndNs;
+            if (read.foundCount == 0)
+            {
+                read.sliceEndNs = clock.nowNs() + TIME_SLICE_NS;
+            }
             if (inPacket != read && !begin(read))
             {
                 if (clock.nowNs() < read.sliceEndNs)

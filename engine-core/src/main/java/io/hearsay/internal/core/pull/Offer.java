@@ -94,7 +94,8 @@ final class Offer
         {
             return;
         }
-        if (next <= dueUpTo && (stored == null || stored.peerId() != peerId || stored.upTo() != upTo))
+        final boolean isNewOffer = stored == null || stored.peerId() != peerId || stored.upTo() != upTo;
+        if (next <= dueUpTo && isNewOffer)
         {
             stored = new StoredOffer(originId, upTo, peerId, peers.describe(address));
             journal.storeOffer(stored);

@@ -181,7 +181,10 @@ final class PendingResponse
     long pollMissing(final long id)
     {
         final long from = missingId == id ? missingFrom : 0;
-        missingFrom = from != 0 ? 0 : missingFrom;
+        if (from != 0)
+        {
+            missingFrom = 0;
+        }
         return from;
     }
 

@@ -110,7 +110,10 @@ final class ResponseWriter
 
     private int addSegment(final DirectBuffer buffer, final int batch, final int skipped)
     {
-        segments = segments == null ? new Segments() : segments;
+        if (segments == null)
+        {
+            segments = new Segments();
+        }
         segments.divide(buffer, batch);
         final int segment = segments.segmentOf(skipped);
         if (length > 0 && segments.length(segment) > capacity - length)

@@ -196,7 +196,11 @@ public final class Pusher
         }
 
         final int majority = Math.min(voterCount, Quorum.majorityOf(members.size()));
-        return full != null && idleCount < majority ? full : readyCount < majority ? trailing : null;
+        if (full != null && idleCount < majority)
+        {
+            return full;
+        }
+        return readyCount < majority ? trailing : null;
     }
 
     private void waitFor(final Peer member)

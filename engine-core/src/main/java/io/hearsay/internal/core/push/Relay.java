@@ -255,7 +255,10 @@ public final class Relay
         final NetworkPath path = relay.path();
         final boolean requestsAck = path.needsAck(bodyLength);
         final long number = sender.sealRouted(bodyLength, requestsAck, clock.nowUs());
-        firstNumber = relayCount++ == 0 ? number : firstNumber;
+        if (relayCount++ == 0)
+        {
+            firstNumber = number;
+        }
         timeoutNs = Math.max(timeoutNs, path.rtt().timeoutNs() + ACK_DELAY_NS);
         copyCount += sender.sendTo(relay.address(), clock.nowNs()) ? 1 : 0;
         path.onRouted(number, bodyLength, requestsAck, clock.nowNs());

@@ -131,8 +131,9 @@ final class Packet
 
     boolean isProbe()
     {
-        return type == PacketFlyweight.PUSH_MESSAGE && bodyLength == 0 ||
-            type == PacketFlyweight.PULL_SYNC && isLeaving && requestsAck();
+        final boolean isEmptyPush = type == PacketFlyweight.PUSH_MESSAGE && bodyLength == 0;
+        final boolean isDepartureProbe = type == PacketFlyweight.PULL_SYNC && isLeaving && requestsAck();
+        return isEmptyPush || isDepartureProbe;
     }
 
     /** Returns the exclusive end offset of the batch with the given index. */

@@ -52,8 +52,9 @@ public final class SyncReplier
     {
         // The table digest lets a joining peer start its download without waiting for a periodic sync.
         final boolean includesTableDigest = peer.isNew() && table.isComplete();
-        if (replyOrigins.isEmpty() && !includesTableDigest ||
-            clock.nowNs() - peer.lastSyncSentNs() < rtt.syncIntervalNs() || !sender.isReady(clock.nowNs()))
+        final boolean isEmpty = replyOrigins.isEmpty() && !includesTableDigest;
+        final boolean isTooSoon = clock.nowNs() - peer.lastSyncSentNs() < rtt.syncIntervalNs();
+        if (isEmpty || isTooSoon || !sender.isReady(clock.nowNs()))
         {
             return;
         }

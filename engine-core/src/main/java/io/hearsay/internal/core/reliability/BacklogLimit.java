@@ -110,7 +110,11 @@ final class BacklogLimit
         {
             return Pace.STARVED;
         }
-        return isPaused(member, nowNs) ? Pace.UNLIMITED : member.path().isCongested() ? Pace.CONGESTED : Pace.TRAILING;
+        if (isPaused(member, nowNs))
+        {
+            return Pace.UNLIMITED;
+        }
+        return member.path().isCongested() ? Pace.CONGESTED : Pace.TRAILING;
     }
 
     private static boolean isPaused(final Peer member, final long nowNs)

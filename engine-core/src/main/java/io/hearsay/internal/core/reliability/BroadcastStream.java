@@ -191,12 +191,18 @@ public final class BroadcastStream extends OutboundStream
 
     void onUpdated()
     {
-        releasedWithoutNewcomer = expectsMember() ? releasedWithoutNewcomer : origin().sendWindow().released();
+        if (!expectsMember())
+        {
+            releasedWithoutNewcomer = origin().sendWindow().released();
+        }
     }
 
     void onAck(final long contiguous)
     {
-        isolatedCount = contiguous >= lastIsolated ? 0 : isolatedCount;
+        if (contiguous >= lastIsolated)
+        {
+            isolatedCount = 0;
+        }
     }
 
     /** Starts the stream of a new node ID. Unsettled broadcasts of the previous ID become unconfirmed. */
@@ -267,8 +273,9 @@ public final class BroadcastStream extends OutboundStream
         {
             return Vacancy.ALONE;
         }
-        return !hasStoppedWaiting && peers.peerCount() == 0 || peers.peerCount() > 0 && peers.candidateCount() > 0 ?
-            Vacancy.WAITING : Vacancy.ABANDONED;
+        final boolean awaitsFirstPeer = !hasStoppedWaiting && peers.peerCount() == 0;
+        final boolean awaitsCandidate = peers.peerCount() > 0 && peers.candidateCount() > 0;
+        return awaitsFirstPeer || awaitsCandidate ? Vacancy.WAITING : Vacancy.ABANDONED;
     }
 
     @Override
@@ -285,7 +292,10 @@ public final class BroadcastStream extends OutboundStream
             final PeerProgress progress = members().get(i).broadcastProgress();
             isAcked |= progress.acked() >= last;
             memberCount += progress.hasReceived(settled() + 1, last) ? 1 : 0;
-            refusing = counts(progress) && progress.highestRefused() > settled() ? members().get(i) : refusing;
+            if (counts(progress) && progress.highestRefused() > settled())
+            {
+                refusing = members().get(i);
+            }
         }
         memberCounts.add(numberOf(last), memberCount);
         if (isConfirmed && memberCount >= minMembers && refusing != null && mayBeTableWrite(settled() + 1))

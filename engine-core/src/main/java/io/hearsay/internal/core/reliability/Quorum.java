@@ -21,7 +21,10 @@ public final class Quorum
 
     public void add(final long value)
     {
-        values = size < values.length ? values : Arrays.copyOf(values, 2 * size);
+        if (size >= values.length)
+        {
+            values = Arrays.copyOf(values, 2 * size);
+        }
         values[size++] = value;
     }
 
@@ -46,8 +49,14 @@ public final class Quorum
         while (low < high)
         {
             final int split = partition(low, high);
-            high = count <= split ? split : high;
-            low = count <= split ? low : split + 1;
+            if (count <= split)
+            {
+                high = split;
+            }
+            else
+            {
+                low = split + 1;
+            }
         }
         return values[count];
     }

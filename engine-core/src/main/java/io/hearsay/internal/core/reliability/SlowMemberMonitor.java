@@ -123,8 +123,14 @@ public final class SlowMemberMonitor
 
     public void onPublished(final int batchTopic, final int length)
     {
-        leadLength = waitedNs == 0 ? 0 : leadLength;
-        topic = leadLength == 0 ? batchTopic : topic;
+        if (waitedNs == 0)
+        {
+            leadLength = 0;
+        }
+        if (leadLength == 0)
+        {
+            topic = batchTopic;
+        }
         leadLength = Math.max(0, Math.min(MAX_LEAD_LENGTH, leadLength + (batchTopic == topic ? length : -length)));
     }
 
@@ -189,21 +195,33 @@ public final class SlowMemberMonitor
         if (limiting != null)
         {
             limiting.onLimiting(elapsedNs);
-            suspect = leadNs == 0 ? limiting : suspect;
+            if (leadNs == 0)
+            {
+                suspect = limiting;
+            }
             if (limiting == suspect && limiting.path().isResponsive() && !limiting.path().isOpen())
             {
                 closed = limiting; // The window of a slow reader keeps opening a little.
                 closedNs = clock.nowNs();
             }
             leadNs = Math.max(0, Math.min(MAX_LEAD_NS, leadNs + (limiting == suspect ? elapsedNs : -elapsedNs)));
-            sharedNs = waitedNs < REPORT_AFTER_NS / 2 ? 0 :
-                Math.max(0, Math.min(2 * MAX_LEAD_NS, sharedNs + (isWaitShared() ? elapsedNs : -elapsedNs)));
+            if (waitedNs < REPORT_AFTER_NS / 2)
+            {
+                sharedNs = 0;
+            }
+            else
+            {
+                sharedNs = Math.max(0, Math.min(2 * MAX_LEAD_NS, sharedNs + (isWaitShared() ? elapsedNs : -elapsedNs)));
+            }
         }
 
         // The margin above the threshold keeps a short break from ending a limit.
         waitedNs = limiting == null ? Math.max(0, waitedNs - clock.elapsedNs()) :
             Math.min(REPORT_AFTER_NS + MAX_LEAD_NS, waitedNs + elapsedNs);
-        leadNs = waitedNs == 0 ? 0 : leadNs;
+        if (waitedNs == 0)
+        {
+            leadNs = 0;
+        }
         update();
         limiting = null;
         isBackPressure = false;
@@ -257,7 +275,9 @@ public final class SlowMemberMonitor
             minNs = Math.min(minNs, queueingNs(member));
             maxNs = Math.max(maxNs, queueingNs(member));
         }
-        return clock.isOverloaded() || members.size() > 1 && minNs > RttEstimator.GRANULARITY_NS && maxNs <= 2 * minNs;
+        final boolean areAllEquallySlow =
+            members.size() > 1 && minNs > RttEstimator.GRANULARITY_NS && maxNs <= 2 * minNs;
+        return clock.isOverloaded() || areAllEquallySlow;
     }
 
     private long backlog(final Peer member)

@@ -17,7 +17,10 @@ final class UnknownPublishers
 
     void add(final long id, final long nowNs)
     {
-        dueNs = ids.isEmpty() ? nowNs + ACK_DELAY_NS : dueNs;
+        if (ids.isEmpty())
+        {
+            dueNs = nowNs + ACK_DELAY_NS;
+        }
         ids.add(id);
     }
 

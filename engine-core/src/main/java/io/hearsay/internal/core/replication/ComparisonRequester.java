@@ -67,7 +67,10 @@ final class ComparisonRequester
         {
             final boolean isAdded = TableSyncFlyweight.type(buffer, offset) == TableSyncFlyweight.SUMMARY &&
                 comparison.remote().addPart(buffer, offset, length);
-            state = isAdded ? state : State.FAILED;
+            if (!isAdded)
+            {
+                state = State.FAILED;
+            }
         }
     }
 

@@ -77,7 +77,10 @@ final class SyncChannel implements DifferenceScan.Output
             TableSyncFlyweight.putPartHeader(queue, message, summary.length(), summaryOffset);
             queue.putBytes(message + TableSyncFlyweight.PART_OFFSET, summary.buffer(), summaryOffset, length);
             summaryOffset += length;
-            summary = summaryOffset < summary.length() ? summary : null;
+            if (summaryOffset >= summary.length())
+            {
+                summary = null;
+            }
         }
         return outbox.flush();
     }

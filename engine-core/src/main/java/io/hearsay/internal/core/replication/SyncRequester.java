@@ -99,7 +99,10 @@ final class SyncRequester
     void reset()
     {
         health.onReconciled(reconciliation, channel.peerId());
-        slowCount = state == State.FINISHED ? 0 : slowCount;
+        if (state == State.FINISHED)
+        {
+            slowCount = 0;
+        }
         state = State.IDLE;
     }
 
@@ -177,7 +180,10 @@ final class SyncRequester
         {
             // The sweep is a separate step, so that the sessions that this node serves cannot starve it.
             budget.beginStep();
-            state = reconciliation.sweep() ? State.FINISHED : state;
+            if (reconciliation.sweep())
+            {
+                state = State.FINISHED;
+            }
             return 1;
         }
         if (state != State.RECEIVING)
@@ -206,8 +212,11 @@ final class SyncRequester
         }
 
         final int work = channel.flush();
-        activeNs = work > 0 ? clock.nowNs() : activeNs;
-        progressNs = work > 0 ? clock.nowNs() : progressNs;
+        if (work > 0)
+        {
+            activeNs = clock.nowNs();
+            progressNs = clock.nowNs();
+        }
         return work;
     }
 }

@@ -185,7 +185,10 @@ final class SyncResponder
         {
             total += sessions.get(i) == session ? 0 : sessions.get(i).reservedLength;
         }
-        session.reservedLength = total <= MAX_SUMMARIES_LENGTH ? (int)length : session.reservedLength;
+        if (total <= MAX_SUMMARIES_LENGTH)
+        {
+            session.reservedLength = (int)length;
+        }
         return total <= MAX_SUMMARIES_LENGTH;
     }
 
@@ -208,7 +211,10 @@ final class SyncResponder
         final Session session = sessions.get(index);
         if (index == activeCount || number - session.channel.session() > 0)
         {
-            session.progressNs = index == activeCount ? clock.nowNs() : session.progressNs;
+            if (index == activeCount)
+            {
+                session.progressNs = clock.nowNs();
+            }
             activeCount = Math.max(activeCount, index + 1);
             session.channel.open(peerId, number);
             session.scan.remote().clear();
@@ -239,11 +245,15 @@ final class SyncResponder
         // A request can arrive before its sender has replaced the previous node at its address in the peer table.
         final boolean isAbsent = topology.isAbsent(outbox.peerId()) || hasReleased.test(outbox.peerId());
         final int work = isAbsent || outbox.isBroken() ? 0 : serve(session);
-        session.activeNs = work > 0 ? clock.nowNs() : session.activeNs;
-        session.progressNs = work > 0 ? clock.nowNs() : session.progressNs;
-        if (session.state == State.FLUSHING && session.channel.isEmpty() || outbox.isBroken() ||
-            isAbsent && session.state != State.RECEIVING ||
-            clock.nowNs() - session.activeNs >= SyncRequester.TIMEOUT_NS)
+        if (work > 0)
+        {
+            session.activeNs = clock.nowNs();
+            session.progressNs = clock.nowNs();
+        }
+        final boolean isFlushed = session.state == State.FLUSHING && session.channel.isEmpty();
+        final boolean isAbandoned = isAbsent && session.state != State.RECEIVING;
+        final boolean hasTimedOut = clock.nowNs() - session.activeNs >= SyncRequester.TIMEOUT_NS;
+        if (isFlushed || outbox.isBroken() || isAbandoned || hasTimedOut)
         {
             close(next);
         }

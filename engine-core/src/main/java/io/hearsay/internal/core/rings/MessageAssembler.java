@@ -137,7 +137,10 @@ public final class MessageAssembler implements AutoCloseable
             remove(message);
             message = null;
         }
-        message = message == null && offset == 0 ? open(origin, first, messageLength) : message;
+        if (message == null && offset == 0)
+        {
+            message = open(origin, first, messageLength);
+        }
         if (message == null)
         {
             return false;

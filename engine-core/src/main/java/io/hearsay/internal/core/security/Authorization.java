@@ -143,14 +143,25 @@ public final class Authorization
         }
 
         final boolean isFragment = BatchFlyweight.isFragment(buffer, entry);
-        final int headerLength = isFragment ? FragmentFlyweight.HEADER_LENGTH :
-            BatchFlyweight.hasTopic(buffer, entry) ? BatchFlyweight.TOPIC_LENGTH : 0;
+        final int headerLength;
+        if (isFragment)
+        {
+            headerLength = FragmentFlyweight.HEADER_LENGTH;
+        }
+        else if (BatchFlyweight.hasTopic(buffer, entry))
+        {
+            headerLength = BatchFlyweight.TOPIC_LENGTH;
+        }
+        else
+        {
+            headerLength = 0;
+        }
         final int offset = entry + BatchFlyweight.ENTRY_HEADER_LENGTH + headerLength;
         final int length = BatchFlyweight.entryLength(buffer, entry) - headerLength;
         final boolean mayHideName =
             isFragment && topic >= TopicPrefix.FIRST_NUMBER && length < TopicPrefix.MAX_LENGTH;
-        if (stream.isPointToPoint() && BatchFlyweight.isRequestOrResponse(topic) ||
-            !mayHideName && permissions.mayPublish(topic, buffer, offset, length))
+        final boolean isCall = stream.isPointToPoint() && BatchFlyweight.isRequestOrResponse(topic);
+        if (isCall || !mayHideName && permissions.mayPublish(topic, buffer, offset, length))
         {
             stream.fragmentTopic(isFragment ? topic : stream.fragmentTopic());
             return;

@@ -47,10 +47,10 @@ final class RateEntries
             return false;
         }
 
+        final boolean isRate = EntryFlyweight.isEphemeral(buffer, entry) &&
+            length == EntryFlyweight.valueOffset(buffer, entry) + Long.BYTES;
         return EntryFlyweight.isRemoved(buffer, entry) ||
-            EntryFlyweight.isEphemeral(buffer, entry) &&
-            length == EntryFlyweight.valueOffset(buffer, entry) + Long.BYTES &&
-            (reserve(publisher, identity) || table.hasValue(buffer, entry));
+            isRate && (reserve(publisher, identity) || table.hasValue(buffer, entry));
     }
 
     /** Returns the identity of the node whose ID starts the key, or null. */

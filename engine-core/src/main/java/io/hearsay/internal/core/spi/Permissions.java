@@ -46,9 +46,12 @@ public final class Permissions
 
         final int name = offset + TopicPrefix.nameOffset(buffer, offset, length);
         final int nameLength = nameLength(topic, buffer, offset, length);
-        return nameLength == 0 ? topics.contains(topic) : isCache(buffer, name, nameLength) ?
-            caches.contains(buffer, name + CACHE_PREFIX.length, name + nameLength) :
-            topics.contains(buffer, name, name + nameLength);
+        if (nameLength == 0)
+        {
+            return topics.contains(topic);
+        }
+        return isCache(buffer, name, nameLength) ? caches.contains(buffer, name + CACHE_PREFIX.length,
+            name + nameLength) : topics.contains(buffer, name, name + nameLength);
     }
 
     /** Returns true if the identity may serve a request with the given topic and body. */

@@ -107,7 +107,10 @@ public final class LagReporter
         final long publisherId = outrunningPublisher.getAsLong();
         counters.set(CounterDescriptor.LAGGING, publisherId == 0 ? 0 : 1);
         final boolean isBehind = publisherId != 0 || counters.get(EngineField.CATCHING_UP) != 0;
-        selfLaggedNs = isBehind ? clock.nowNs() : selfLaggedNs;
+        if (isBehind)
+        {
+            selfLaggedNs = clock.nowNs();
+        }
         if (publisherId != 0 && selfReportedNs == NOT_REPORTED)
         {
             selfReportedNs = clock.nowNs();

@@ -153,12 +153,24 @@ public final class StatusTables
         }
         if (!originRows.isAllocated(index))
         {
-            originRows.allocate(index, origin == localNode.origin() ? LOCAL_LABEL :
-                origin.isOutbound() ? OUTBOUND_LABEL : origin.isPointToPoint() ? INBOUND_LABEL : "");
+            originRows.allocate(index, labelOf(origin));
         }
 
         originRows.begin(index, origin.isOutbound() ? origin.wireId() : origin.publisher());
         origin.writeStatus(originRows, index);
         originRows.end(index);
+    }
+
+    private String labelOf(final Origin origin)
+    {
+        if (origin == localNode.origin())
+        {
+            return LOCAL_LABEL;
+        }
+        if (origin.isOutbound())
+        {
+            return OUTBOUND_LABEL;
+        }
+        return origin.isPointToPoint() ? INBOUND_LABEL : "";
     }
 }

@@ -98,8 +98,19 @@ final class TopicSampler
     private void readName(final int slot, final int topic, final int entry)
     {
         final DirectBuffer buffer = log.buffer();
-        final int headerLength = BatchFlyweight.isFragment(buffer, entry) ? FragmentFlyweight.HEADER_LENGTH :
-            BatchFlyweight.hasTopic(buffer, entry) ? BatchFlyweight.TOPIC_LENGTH : 0;
+        final int headerLength;
+        if (BatchFlyweight.isFragment(buffer, entry))
+        {
+            headerLength = FragmentFlyweight.HEADER_LENGTH;
+        }
+        else if (BatchFlyweight.hasTopic(buffer, entry))
+        {
+            headerLength = BatchFlyweight.TOPIC_LENGTH;
+        }
+        else
+        {
+            headerLength = 0;
+        }
         final int payload = entry + BatchFlyweight.ENTRY_HEADER_LENGTH + headerLength;
         final int length =
             TopicPrefix.nameLength(topic, buffer, payload, BatchFlyweight.entryLength(buffer, entry) - headerLength);

@@ -25,7 +25,10 @@ final class BucketDigests
     /** Adds (+1) or removes (-1) the digest of a value. */
     void update(final long digest, final int change)
     {
-        sums = sums == null ? new long[1 << MAX_BITS] : sums;
+        if (sums == null)
+        {
+            sums = new long[1 << MAX_BITS];
+        }
         sums[bucket(digest, MAX_BITS)] += change * digest;
         total += change * digest;
         valueCount += change;

@@ -81,7 +81,11 @@ public final class CheckpointWriter
         {
             begin();
         }
-        return isCopying ? Math.max(copy(), replica.budget().hasRemaining() ? 0 : 1) : 0;
+        if (isCopying)
+        {
+            return Math.max(copy(), replica.budget().hasRemaining() ? 0 : 1);
+        }
+        return 0;
     }
 
     private boolean isDue()
@@ -90,10 +94,15 @@ public final class CheckpointWriter
         final long elapsedUs = Math.abs(clock.nowUs() - begunUs);
         final boolean isOutdated = unjournaledCount != replica.unjournaledCount() || elapsedUs >= MAX_INTERVAL_US ||
             Math.abs(clock.wallOffsetUs() - header.getLong(WALL_OFFSET)) > CLOCK_TOLERANCE_US;
-        return replica.isComplete() && !wasComplete ||
-            (isOutdated && wasComplete || archive.hasFailed()) &&
-            elapsedUs >= MIN_PAUSE_US + replica.usedLength() / BYTES_PER_US ||
-            !archive.hasFailed() && archive.isDue(replica.usedLength());
+        final boolean hasCompleted = replica.isComplete() && !wasComplete;
+        final boolean needsRewrite = isOutdated && wasComplete || archive.hasFailed();
+        final boolean isPauseOver = elapsedUs >= MIN_PAUSE_US + replica.usedLength() / BYTES_PER_US;
+        return hasCompleted || needsRewrite && isPauseOver || isArchiveDue();
+    }
+
+    private boolean isArchiveDue()
+    {
+        return !archive.hasFailed() && archive.isDue(replica.usedLength());
     }
 
     private void begin()

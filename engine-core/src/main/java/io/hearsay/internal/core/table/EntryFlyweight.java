@@ -102,8 +102,11 @@ public final class EntryFlyweight
         }
 
         final int valueLength = length - valueOffset(buffer, offset);
-        return isRemoved(buffer, offset) ? valueLength == 0 && !hasLifetime(buffer, offset) :
-            valueLength >= 0 && valueLength <= MAX_VALUE_LENGTH &&
+        if (isRemoved(buffer, offset))
+        {
+            return valueLength == 0 && !hasLifetime(buffer, offset);
+        }
+        return valueLength >= 0 && valueLength <= MAX_VALUE_LENGTH &&
             (!hasExpiry(buffer, offset) || isDuration(expiry(buffer, offset)));
     }
 

@@ -110,7 +110,10 @@ final class EntryLifetimes
     boolean beginReview()
     {
         final boolean isDue = earliestDueUs <= clock.nowUs();
-        earliestDueUs = isDue ? Long.MAX_VALUE : earliestDueUs;
+        if (isDue)
+        {
+            earliestDueUs = Long.MAX_VALUE;
+        }
         return isDue;
     }
 
@@ -118,7 +121,10 @@ final class EntryLifetimes
     boolean takeIfDue(final int segment)
     {
         final boolean isDue = dueUs[segment] <= clock.nowUs();
-        dueUs[segment] = isDue ? Long.MAX_VALUE : dueUs[segment];
+        if (isDue)
+        {
+            dueUs[segment] = Long.MAX_VALUE;
+        }
         earliestDueUs = Math.min(earliestDueUs, dueUs[segment]);
         return isDue;
     }

@@ -37,7 +37,10 @@ public final class ReplicaComparison
     public void begin()
     {
         bits = Math.max(MIN_BITS, replica.preferredBits());
-        differences = differences.length < 1 << bits ? new long[1 << bits] : differences;
+        if (differences.length < 1 << bits)
+        {
+            differences = new long[1 << bits];
+        }
         isFirstRound = true;
         firstRemote.clear();
     }
@@ -79,6 +82,10 @@ public final class ReplicaComparison
         }
         isFirstRound = false;
         laterRemote.clear();
-        return isAgreed ? Verdict.AGREED : isDiverged ? Verdict.DIVERGED : Verdict.UNDECIDED;
+        if (isAgreed)
+        {
+            return Verdict.AGREED;
+        }
+        return isDiverged ? Verdict.DIVERGED : Verdict.UNDECIDED;
     }
 }

@@ -184,24 +184,27 @@ public final class TableMaintenance
         final boolean isEphemeral = EntryFlyweight.isEphemeral(memory, entry);
         final boolean isEvicted = isEphemeral && EntryFlyweight.counter(memory, entry) <= writer.evictedCounter();
         final boolean isOrphan = replica.owners().isOrphan(record);
-        final boolean isVacant =
-            isOrphan || isEphemeral && !writer.isPresent() || EntryFlyweight.isWithdrawn(memory, entry);
+        final boolean isOwnerAbsent = isEphemeral && !writer.isPresent();
+        final boolean isVacant = isOrphan || isOwnerAbsent || EntryFlyweight.isWithdrawn(memory, entry);
         replica.displaced().remove(null, memory, entry);
         if (isVacant && restoreDisplaced(record, isEvicted || isOrphan))
         {
             return;
         }
 
+        final boolean isOwn = writer != null && writer.id() == currentId;
+        final boolean isCertainlyExpired = isExpired && (!clock.isProvisional() || isOwn);
+        final boolean isOfFormerId = isEphemeral && formerIds.contains(writer.id());
         boolean isDone = true;
         if (isOrphan)
         {
             isDone = replica.withdraw(record, currentId, rewrites);
         }
-        else if (isExpired && (!clock.isProvisional() || writer.id() == currentId) || isEvicted && !writer.isPresent())
+        else if (isCertainlyExpired || isEvicted && !writer.isPresent())
         {
             isDone = replica.discard(record, isExpired);
         }
-        else if (isEvicted && writer.id() == currentId || isEphemeral && formerIds.contains(writer.id()))
+        else if (isEvicted && isOwn || isOfFormerId)
         {
             final int length = TableRecord.entryLength(memory, record);
             isDone = replica.rewrite(record, memory, entry, length, currentId, replica.owners().get(record), rewrites);

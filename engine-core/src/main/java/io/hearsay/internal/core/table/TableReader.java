@@ -209,8 +209,19 @@ public final class TableReader
         {
             final long epoch = epoch();
             final int record = find(key, offset);
-            final int result = record == TableRecord.NONE ? NO_VALUE :
-                record == INCONSISTENT ? INCONSISTENT : read(record, isForEntryLength);
+            final int result;
+            if (record == TableRecord.NONE)
+            {
+                result = NO_VALUE;
+            }
+            else if (record == INCONSISTENT)
+            {
+                result = INCONSISTENT;
+            }
+            else
+            {
+                result = read(record, isForEntryLength);
+            }
             if (isUnchanged(epoch))
             {
                 if (result == INCONSISTENT)

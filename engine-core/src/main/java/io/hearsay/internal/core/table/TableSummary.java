@@ -77,8 +77,10 @@ public final class TableSummary
     boolean addPart(
         final int totalLength, final int partOffset, final DirectBuffer source, final int offset, final int partLength)
     {
-        if (totalLength < BUCKETS_OFFSET || totalLength > MAX_LENGTH || length != 0 && length != totalLength ||
-            partOffset < 0 || partLength > totalLength - Math.max(partOffset, receivedLength))
+        final boolean isTotalInvalid = totalLength < BUCKETS_OFFSET || totalLength > MAX_LENGTH;
+        final boolean hasTotalChanged = length != 0 && length != totalLength;
+        if (isTotalInvalid || hasTotalChanged || partOffset < 0 ||
+            partLength > totalLength - Math.max(partOffset, receivedLength))
         {
             return false;
         }
@@ -108,10 +110,11 @@ public final class TableSummary
             (horizonAgeUs() == NO_HORIZON || EntryFlyweight.isDuration(horizonAgeUs()));
         for (int i = 0; isValid && i < rangeCount(); i++)
         {
+            final boolean isEvictionValid =
+                evictedCounter(i) == 0 || EntryFlyweight.isPlausible(evictedCounter(i), wallUs);
+            final boolean isInOrder = i == 0 || compare(i - 1, writer(i), first(i)) < 0;
             isValid = first(i) > 0 && first(i) <= last(i) && EntryFlyweight.isPlausible(last(i), wallUs) &&
-                EntryFlyweight.isDuration(ageUs(i)) &&
-                (evictedCounter(i) == 0 || EntryFlyweight.isPlausible(evictedCounter(i), wallUs)) &&
-                (i == 0 || compare(i - 1, writer(i), first(i)) < 0);
+                EntryFlyweight.isDuration(ageUs(i)) && isEvictionValid && isInOrder;
         }
         return isValid;
     }

@@ -73,8 +73,14 @@ public final class TableWatcher
         memory = newReader.memory();
         layout = newReader.layout();
         snapshot = new TableIterator(newReader, prefix);
-        position = isSameEngine && !isInSnapshot ? position : NO_POSITION;
-        syncedPosition = isSameEngine ? syncedPosition : NO_POSITION;
+        if (!isSameEngine || isInSnapshot)
+        {
+            position = NO_POSITION;
+        }
+        if (!isSameEngine)
+        {
+            syncedPosition = NO_POSITION;
+        }
         isInSnapshot = false;
     }
 
@@ -137,7 +143,12 @@ public final class TableWatcher
     /** Returns true if {@link #poll} may have something to report. */
     public boolean hasChanges()
     {
-        return isInSnapshot || position != head() || !isSyncReported && reader.isComplete();
+        return isInSnapshot || position != head() || isSyncUnreported();
+    }
+
+    private boolean isSyncUnreported()
+    {
+        return !isSyncReported && reader.isComplete();
     }
 
     private int readChanges(final Handler handler, final int limit)

@@ -118,7 +118,11 @@ public final class AckFlyweight
     {
         Unchecked.putLongBigEndian(buffer, offset + OUT_OF_ORDER_OFFSET, outOfOrder);
         Unchecked.putLongBigEndian(buffer, offset + REFUSED_OFFSET, refused);
-        return refused != 0 ? MAX_LENGTH : outOfOrder != 0 ? EXTENDED_LENGTH : LENGTH;
+        if (refused != 0)
+        {
+            return MAX_LENGTH;
+        }
+        return outOfOrder != 0 ? EXTENDED_LENGTH : LENGTH;
     }
 
     public static long outOfOrder(final DirectBuffer buffer, final int offset, final int length)

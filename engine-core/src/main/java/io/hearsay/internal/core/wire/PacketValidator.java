@@ -130,11 +130,19 @@ public final class PacketValidator
             }
             final int length = BatchFlyweight.entryLength(buffer, at);
             final int payload = at + BatchFlyweight.ENTRY_HEADER_LENGTH;
-            if (payload + length > end || length > maxPayloadLength ||
-                BatchFlyweight.isDenied(buffer, at) && !isStored ||
-                BatchFlyweight.isFragment(buffer, at) &&
-                !FragmentFlyweight.isValid(buffer, payload, length, first + i) ||
-                BatchFlyweight.hasTopic(buffer, at) && !isTopicValid(buffer, offset, at, length))
+            if (payload + length > end || length > maxPayloadLength)
+            {
+                return MALFORMED;
+            }
+            if (BatchFlyweight.isDenied(buffer, at) && !isStored)
+            {
+                return MALFORMED;
+            }
+            if (BatchFlyweight.isFragment(buffer, at) && !FragmentFlyweight.isValid(buffer, payload, length, first + i))
+            {
+                return MALFORMED;
+            }
+            if (BatchFlyweight.hasTopic(buffer, at) && !isTopicValid(buffer, offset, at, length))
             {
                 return MALFORMED;
             }

@@ -172,14 +172,30 @@ class ClientRingsFuzzer
     private void overwritePosition(final GuardedRing ring, final int offset)
     {
         final int choice = bytes.nextByte();
-        ring.buffer().putLong(CAPACITY + offset, choice < 128 ? ring.ring().consumerPosition() + 8 * (choice - 64) :
-            choice < 160 ? ring.ring().producerPosition() + 512 * (choice - 144) : bytes.nextLong());
+        final long position;
+        if (choice < 128)
+        {
+            position = ring.ring().consumerPosition() + 8 * (choice - 64);
+        }
+        else if (choice < 160)
+        {
+            position = ring.ring().producerPosition() + 512 * (choice - 144);
+        }
+        else
+        {
+            position = bytes.nextLong();
+        }
+        ring.buffer().putLong(CAPACITY + offset, position);
     }
 
     private int nextHeaderValue()
     {
         final int choice = bytes.nextByte();
-        return choice < 128 ? choice - 64 : choice < 160 ? CAPACITY - 8 * (choice & 31) : bytes.nextInt();
+        if (choice < 128)
+        {
+            return choice - 64;
+        }
+        return choice < 160 ? CAPACITY - 8 * (choice & 31) : bytes.nextInt();
     }
 
     private void advanceTime(final int choice)

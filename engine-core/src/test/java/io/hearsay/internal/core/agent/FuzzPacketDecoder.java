@@ -144,7 +144,11 @@ final class FuzzPacketDecoder
     private static long origin(final FuzzBytes bytes)
     {
         final int choice = bytes.below(16);
-        return choice < 13 ? 1 + choice : choice < 15 ? FuzzedWorld.VICTIM : bytes.nextLong();
+        if (choice < 13)
+        {
+            return 1 + choice;
+        }
+        return choice < 15 ? FuzzedWorld.VICTIM : bytes.nextLong();
     }
 
     private static long sequence(final FuzzBytes bytes)

@@ -172,14 +172,21 @@ class RingFuzzer implements ControlledMessageHandler
     private int number()
     {
         final int choice = bytes.nextByte();
-        return choice < 128 ? choice - 64 : choice < 160 ? CAPACITY - (choice & 31) : bytes.nextInt();
+        if (choice < 128)
+        {
+            return choice - 64;
+        }
+        return choice < 160 ? CAPACITY - (choice & 31) : bytes.nextInt();
     }
 
     private long position()
     {
         final int choice = bytes.nextByte();
-        return choice < 128 ? ring.consumerPosition() + choice - 64 :
-            choice < 160 ? ring.producerPosition() + 64 * (choice - 144) : bytes.nextLong();
+        if (choice < 128)
+        {
+            return ring.consumerPosition() + choice - 64;
+        }
+        return choice < 160 ? ring.producerPosition() + 64 * (choice - 144) : bytes.nextLong();
     }
 
     @Override
@@ -199,7 +206,11 @@ class RingFuzzer implements ControlledMessageHandler
             assertArrayEquals(expected.poll(), message);
         }
 
-        return choice == 0xFE ? Action.BREAK : choice == 0xFD ? Action.COMMIT : Action.CONTINUE;
+        if (choice == 0xFE)
+        {
+            return Action.BREAK;
+        }
+        return choice == 0xFD ? Action.COMMIT : Action.CONTINUE;
     }
 
     static List<byte[]> seeds()

@@ -129,8 +129,19 @@ class TableModelTest
         final String old = replica.get(key);
         final String value = writes.size() + "v".repeat(random.nextInt(400));
         final int kind = random.nextInt(10);
-        final UnsafeBuffer write =
-            kind < 4 ? replica.remove(key) : kind == 4 ? replica.put(key, value, SECOND_US) : replica.put(key, value);
+        final UnsafeBuffer write;
+        if (kind < 4)
+        {
+            write = replica.remove(key);
+        }
+        else if (kind == 4)
+        {
+            write = replica.put(key, value, SECOND_US);
+        }
+        else
+        {
+            write = replica.put(key, value);
+        }
         assertTrue(write != null || kind >= 4, "A removal was rejected");
         if (write != null)
         {

@@ -56,7 +56,11 @@ public final class PassThroughProtection implements PacketProtection
     public int open(final MutableDirectBuffer packet, final int offset, final int length, final boolean discovered)
     {
         final int bodyLength = length - PacketFlyweight.BODY_OFFSET - TAG_LENGTH;
-        return openResult < 0 ? openResult : bodyLength < 0 ? MALFORMED : bodyLength;
+        if (openResult < 0)
+        {
+            return openResult;
+        }
+        return bodyLength < 0 ? MALFORMED : bodyLength;
     }
 
     @Override

@@ -60,7 +60,14 @@ class MemberEntryTest
             random.nextBytes(value);
             for (int j = 0; j < value.length; j++)
             {
-                value[j] = random.nextInt(4) == 0 ? (byte)'\n' : random.nextInt(4) == 0 ? (byte)'=' : value[j];
+                if (random.nextInt(4) == 0)
+                {
+                    value[j] = (byte)'\n';
+                }
+                else if (random.nextInt(4) == 0)
+                {
+                    value[j] = (byte)'=';
+                }
             }
             final MemberEntry entry = read(value);
             assertEquals(entry, read(entry.value()));

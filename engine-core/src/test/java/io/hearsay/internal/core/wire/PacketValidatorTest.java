@@ -81,7 +81,8 @@ class PacketValidatorTest
             buffer.putByte(BatchFlyweight.FLAGS_OFFSET, flags);
             assertEquals(bit < 4, PacketValidator.areFlagsKnown(flags));
             assertEquals(bit < 4 || bit == 5, PacketValidator.arePacketFlagsKnown(flags));
-            assertEquals(bit < 4 ? end : bit == 4 ? -1 : PacketValidator.UNKNOWN_FLAG,
+            final int rejection = bit == 4 ? -1 : PacketValidator.UNKNOWN_FLAG;
+            assertEquals(bit < 4 ? end : rejection,
                 PacketValidator.endOfBatch(buffer, 0, end), "bit 4 requires an authenticator");
             assertEquals(bit < 4, PacketValidator.isBodyValid(PUSH_MESSAGE, buffer, 0, end));
         }

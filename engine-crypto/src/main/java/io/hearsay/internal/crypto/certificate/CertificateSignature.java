@@ -63,7 +63,9 @@ public final class CertificateSignature
     {
         final boolean[] usage = certificate.getKeyUsage();
         final List<String> purposes = certificate.getExtendedKeyUsage();
-        if (usage != null && !usage[DIGITAL_SIGNATURE] || purposes != null && Collections.disjoint(purposes, PURPOSES))
+        final boolean forbidsSignatures = usage != null && !usage[DIGITAL_SIGNATURE];
+        final boolean hasOtherPurpose = purposes != null && Collections.disjoint(purposes, PURPOSES);
+        if (forbidsSignatures || hasOtherPurpose)
         {
             throw new CertificateException("the certificate may not be used for authentication. " +
                 "Issue it with the key usage digitalSignature, and with serverAuth or clientAuth.");

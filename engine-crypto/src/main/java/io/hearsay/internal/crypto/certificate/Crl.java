@@ -92,8 +92,8 @@ public record Crl(
             bundle.validate(chain, latestStartMs);
         final X509Certificate issuer = chain.get(0);
         final String name = X509.printable(crl.getIssuerX500Principal());
-        final boolean maySign = issuerChain.serials().isEmpty() ||
-            issuer.getBasicConstraints() >= 0 && (issuer.getKeyUsage() == null || issuer.getKeyUsage()[CRL_SIGN]);
+        final boolean allowsCrls = issuer.getKeyUsage() == null || issuer.getKeyUsage()[CRL_SIGN];
+        final boolean maySign = issuerChain.serials().isEmpty() || issuer.getBasicConstraints() >= 0 && allowsCrls;
         if (!maySign || !isSignedBy(crl, issuer))
         {
             throw new CertificateException("the CRL of " + name + " is not signed by a CA with the key usage cRLSign.");

@@ -59,9 +59,13 @@ public final class IdentityPattern
         }
         final String authority = uri.group(2);
         final String path = uri.group(3);
-        final String rest = "**".equals(authority) && path.isEmpty() ? "//.*" :
-            (authority == null ? "(?!//)" : "//" + hostRegex(authority)) + toRegex(path, "[^/]*", ".*");
-        return new IdentityPattern(glob, Pattern.quote(uri.group(1)) + rest);
+        final String scheme = Pattern.quote(uri.group(1));
+        if ("**".equals(authority) && path.isEmpty())
+        {
+            return new IdentityPattern(glob, scheme + "//.*");
+        }
+        final String host = authority == null ? "(?!//)" : "//" + hostRegex(authority);
+        return new IdentityPattern(glob, scheme + host + toRegex(path, "[^/]*", ".*"));
     }
 
     /**
@@ -105,7 +109,14 @@ public final class IdentityPattern
     private static String toRegex(final String glob, final String oneStar, final String twoStars)
     {
         return TOKEN.matcher(glob).results().map(MatchResult::group)
-            .map(token -> token.startsWith("**") ? twoStars : token.equals("*") ? oneStar : Pattern.quote(token))
+            .map(token ->
+            {
+                if (token.startsWith("**"))
+                {
+                    return twoStars;
+                }
+                return token.equals("*") ? oneStar : Pattern.quote(token);
+            })
             .collect(Collectors.joining());
     }
 

@@ -27,7 +27,11 @@ public record TrustPolicy(CaBundle bundle, Revocations revocations)
             return "the certificate's CA has been removed from ca.crt. The node needs a new certificate.";
         }
 
-        return nowMs <= expiryMs ? null : (expiryMs < chain.expiryMs() ? "the CA in ca.crt" : "the certificate") +
-            " expired at " + Instant.ofEpochMilli(expiryMs) + ". Renew it.";
+        if (nowMs <= expiryMs)
+        {
+            return null;
+        }
+        return (expiryMs < chain.expiryMs() ? "the CA in ca.crt" : "the certificate") + " expired at " +
+            Instant.ofEpochMilli(expiryMs) + ". Renew it.";
     }
 }

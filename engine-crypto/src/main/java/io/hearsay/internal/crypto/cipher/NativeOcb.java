@@ -94,7 +94,10 @@ final class NativeOcb
     private boolean setKey(final byte[] key) throws Throwable
     {
         final long cipher = context == 0 ? (long)Libcrypto.AES_256_OCB.invokeExact() : 0;
-        context = context == 0 ? (long)Libcrypto.NEW_CONTEXT.invokeExact() : context;
+        if (context == 0)
+        {
+            context = (long)Libcrypto.NEW_CONTEXT.invokeExact();
+        }
         scratch.putBytes(KEY_OFFSET, key, 0, KEY_LENGTH);
         final boolean isSet = context != 0 && 1 ==
             (int)Libcrypto.SELECT.invokeExact(context, cipher, 0L, address(KEY_OFFSET), 0L, opens ? 0 : 1);

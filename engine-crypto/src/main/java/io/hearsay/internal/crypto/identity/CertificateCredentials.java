@@ -184,7 +184,11 @@ public final class CertificateCredentials implements Credentials
     public String identity(final long nodeId)
     {
         final Credential credential = store.get(nodeId);
-        return credential != null ? credential.identity() : signsBroadcasts() ? null : local.credential().identity();
+        if (credential != null)
+        {
+            return credential.identity();
+        }
+        return signsBroadcasts() ? null : local.credential().identity();
     }
 
     @Override

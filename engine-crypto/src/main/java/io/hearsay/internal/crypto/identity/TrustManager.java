@@ -200,7 +200,10 @@ public final class TrustManager
     {
         final long nowMs = context.clock().time();
         final Revocations revocations = policy.revocations().retain(policy.bundle(), nowMs);
-        policy = revocations == policy.revocations() ? policy : new TrustPolicy(policy.bundle(), revocations);
+        if (revocations != policy.revocations())
+        {
+            policy = new TrustPolicy(policy.bundle(), revocations);
+        }
 
         final Set<String> current = new LinkedHashSet<>();
         final ValidatedChain chain = local.credential().chain();
@@ -239,7 +242,10 @@ public final class TrustManager
     private void adopt(final Crl crl) throws CertificateException
     {
         final Revocations revocations = policy.revocations().with(crl);
-        policy = revocations == policy.revocations() ? policy : new TrustPolicy(policy.bundle(), revocations);
+        if (revocations != policy.revocations())
+        {
+            policy = new TrustPolicy(policy.bundle(), revocations);
+        }
     }
 
     /** An older file is normal after a restart, unless it revokes a certificate that the current CRL does not. */

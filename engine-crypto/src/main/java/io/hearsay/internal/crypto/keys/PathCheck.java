@@ -186,7 +186,10 @@ public final class PathCheck
             {
                 rest.push(target.getName(i));
             }
-            reached = target.isAbsolute() ? target.getRoot() : reached;
+            if (target.isAbsolute())
+            {
+                reached = target.getRoot();
+            }
         }
 
         return reached;
@@ -220,25 +223,43 @@ public final class PathCheck
         if (owner != userId && owner != ROOT)
         {
             final String name = Files.getOwner(path, NOFOLLOW_LINKS).getName();
-            throw failure(path, "The path belongs to " + name + ", who could modify it", isPod ?
-                "Set runAsUser: " + Integer.toUnsignedString(owner) + " in the container's securityContext" :
-                "Choose another location" + (userId == ROOT ? ", or run the command as " + name :
-                forbidden == PARENT_DIRECTORY ? "" : ", or run 'chown -h " + userName() + " " + path + "' as root"));
+            throw failure(
+                path, "The path belongs to " + name + ", who could modify it",
+                    ownerRemedy(path, owner, name, forbidden));
         }
 
         if (violations(owner, mode, forbidden) != 0)
         {
             final String permissions = " (mode " + Integer.toOctalString(mode & 07777) + ")";
-            throw forbidden == ANY_BY_OTHERS ?
-                failure(path, "The file is accessible to other users" + permissions,
-                    isPod ? "Set defaultMode: 0440 for the Secret's volume" : "Run 'chmod 600 " + path + "'") :
-                failure(path, "The path is writable by other users" + permissions, (mode & TYPE) == DIRECTORY ?
-                    "Choose another location, or run 'chmod " +
-                    (forbidden == PARENT_DIRECTORY ? "+t " : "go-w ") + path + "'" :
-                    "Remove the file, or run 'chmod go-w " + path + "' if you trust its contents");
+            if (forbidden == ANY_BY_OTHERS)
+            {
+                throw failure(path, "The file is accessible to other users" + permissions, isPod ?
+                    "Set defaultMode: 0440 for the Secret's volume" : "Run 'chmod 600 " + path + "'");
+            }
+            final String change = forbidden == PARENT_DIRECTORY ? "+t " : "go-w ";
+            throw failure(path, "The path is writable by other users" + permissions, (mode & TYPE) == DIRECTORY ?
+                "Choose another location, or run 'chmod " + change + path + "'" :
+                "Remove the file, or run 'chmod go-w " + path + "' if you trust its contents");
         }
 
         return mode;
+    }
+
+    private String ownerRemedy(final Path path, final int owner, final String ownerName, final int forbidden)
+    {
+        if (isPod)
+        {
+            return "Set runAsUser: " + Integer.toUnsignedString(owner) + " in the container's securityContext";
+        }
+        if (userId == ROOT)
+        {
+            return "Choose another location, or run the command as " + ownerName;
+        }
+        if (forbidden == PARENT_DIRECTORY)
+        {
+            return "Choose another location";
+        }
+        return "Choose another location, or run 'chown -h " + userName() + " " + path + "' as root";
     }
 
     /**
@@ -257,7 +278,19 @@ public final class PathCheck
         // Decide which group permission bits to tolerate on the file. In a Kubernetes pod, tolerate all of them,
         // because the kubelet sets them. Outside a pod, tolerate only group read, and only if root owns the file and
         // this process runs as another user.
-        final int shared = isPod ? 0070 : owner == ROOT && userId != ROOT ? 0040 : 0;
+        final int shared;
+        if (isPod)
+        {
+            shared = 0070;
+        }
+        else if (owner == ROOT && userId != ROOT)
+        {
+            shared = 0040;
+        }
+        else
+        {
+            shared = 0;
+        }
         return mode & forbidden & ~shared;
     }
 

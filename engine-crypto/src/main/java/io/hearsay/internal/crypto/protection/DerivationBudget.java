@@ -70,7 +70,8 @@ final class DerivationBudget
     boolean tryAcquire(final boolean discovered)
     {
         final boolean isExhausted = used == LIMIT || tokens == 0;
-        if (isExhausted || !discovered && (usedByUnlisted == UNLISTED_LIMIT || tokens <= CAPACITY / 2))
+        final boolean isUnlistedShareUsed = usedByUnlisted == UNLISTED_LIMIT || tokens <= CAPACITY / 2;
+        if (isExhausted || !discovered && isUnlistedShareUsed)
         {
             return false;
         }

@@ -50,7 +50,10 @@ final class PeerSessions implements AutoCloseable
             remove(sessions.stream().filter(each -> !isInUse(each)).findFirst().orElseThrow());
         }
         sessions.add(session);
-        sending = isConfirmed ? session : sending;
+        if (isConfirmed)
+        {
+            sending = session;
+        }
     }
 
     Session find(final int keyId)
@@ -111,7 +114,13 @@ final class PeerSessions implements AutoCloseable
     {
         sessions.remove(session);
         session.close();
-        sending = sending == session ? null : sending;
-        lastReceived = lastReceived == session ? null : lastReceived;
+        if (sending == session)
+        {
+            sending = null;
+        }
+        if (lastReceived == session)
+        {
+            lastReceived = null;
+        }
     }
 }

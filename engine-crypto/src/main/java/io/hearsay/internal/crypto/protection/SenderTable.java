@@ -197,7 +197,10 @@ final class SenderTable implements AutoCloseable
             // An incremental scan of the sender list is wiping ciphers whose keys were removed. Unlinking this sender
             // could hide it from the scan, so wipe its obsolete ciphers now.
             sender.wipeClosedSuites();
-            sweep = sweep == sender ? sender.next() : sweep;
+            if (sweep == sender)
+            {
+                sweep = sender.next();
+            }
         }
         if (sender.previous() == null)
         {

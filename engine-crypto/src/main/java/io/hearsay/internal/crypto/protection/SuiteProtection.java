@@ -300,7 +300,11 @@ final class SuiteProtection implements Keyring
 
     private int checkUnknown(final MutableDirectBuffer packet, final int offset, final boolean discovered)
     {
-        return !isFresh(packet, offset) ? STALE : senders.isFull(discovered) ? SENDERS_FULL : 0;
+        if (!isFresh(packet, offset))
+        {
+            return STALE;
+        }
+        return senders.isFull(discovered) ? SENDERS_FULL : 0;
     }
 
     /**

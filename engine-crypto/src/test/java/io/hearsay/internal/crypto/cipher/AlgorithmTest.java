@@ -58,7 +58,15 @@ class AlgorithmTest
             {
                 final int sealedLength = algorithm.sealedLength(length);
                 final boolean isCbc = algorithm == Algorithm.AES_256_CBC;
-                final int expected = !algorithm.isKeyed() ? length : (isCbc ? (length / 16 + 1) * 16 : length) + 16;
+                final int expected;
+                if (!algorithm.isKeyed())
+                {
+                    expected = length;
+                }
+                else
+                {
+                    expected = (isCbc ? (length / 16 + 1) * 16 : length) + 16;
+                }
                 assertEquals(expected, sealedLength);
                 possible.add(sealedLength);
                 most = Math.max(most, sealedLength - length);

@@ -45,7 +45,19 @@ class PacketCipherTest
                 sealer.init(key);
                 opener.init(key);
             }
-            final int length = i <= 300 ? i : i == 301 ? longest : random.nextInt(longest + 1);
+            final int length;
+            if (i <= 300)
+            {
+                length = i;
+            }
+            else if (i == 301)
+            {
+                length = longest;
+            }
+            else
+            {
+                length = random.nextInt(longest + 1);
+            }
             final byte[] aad = bytes(i % 2 == 0 ? AAD_LENGTH : random.nextInt(AAD_LENGTH + 1));
             check(algorithm, sealer, opener, key, random.nextLong(), aad, bytes(length), "input " + i);
         }

@@ -290,7 +290,7 @@ class CertificateValidationTest
         {
             nowMs.set(TestNode.NOW_MS + second * 1_000L);
             a.credentials.checkExpiry();
-            assertEquals(second <= 500 ? 0 : second <= 600 ? 1 : 2, a.errors.size(), "second " + second);
+            assertEquals((second > 500 ? 1 : 0) + (second > 600 ? 1 : 0), a.errors.size(), "second " + second);
         }
 
         assertTrue(a.errors.get(0).contains("tls.crt expires at " + NOW.plusSeconds(600)), a.errors::toString);

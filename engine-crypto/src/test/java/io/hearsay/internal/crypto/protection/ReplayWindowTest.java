@@ -133,7 +133,19 @@ class ReplayWindowTest
                 default -> 40;
             };
             final long number = highest + random.nextInt(spread) - random.nextInt(spread);
-            final int expected = number <= highest - width ? TOO_OLD : accepted.contains(number) ? REPLAYED : 0;
+            final int expected;
+            if (number <= highest - width)
+            {
+                expected = TOO_OLD;
+            }
+            else if (accepted.contains(number))
+            {
+                expected = REPLAYED;
+            }
+            else
+            {
+                expected = 0;
+            }
             assertEquals(expected, window.check(number), "seed " + seed + ", step " + i);
             if (expected == 0)
             {

@@ -40,14 +40,39 @@ final class AttachOptions
 
     static void validate(final ClientContext context)
     {
-        final String ignored =
-            context.deliverLocal() ? "deliverLocal" :
-            context.history() != null ? "history" :
-            context.skipWhenSlow() ? "skipWhenSlow" :
-            context.gapHandler() != null ? "gapHandler" :
-            context.memberHandler() != null ? "memberHandler" :
-            context.deliveryRingLength() != 0 ? "deliveryRingLength" :
-            context.requestHandler() != null ? "requestHandler" : null;
+        final String ignored;
+        if (context.deliverLocal())
+        {
+            ignored = "deliverLocal";
+        }
+        else if (context.history() != null)
+        {
+            ignored = "history";
+        }
+        else if (context.skipWhenSlow())
+        {
+            ignored = "skipWhenSlow";
+        }
+        else if (context.gapHandler() != null)
+        {
+            ignored = "gapHandler";
+        }
+        else if (context.memberHandler() != null)
+        {
+            ignored = "memberHandler";
+        }
+        else if (context.deliveryRingLength() != 0)
+        {
+            ignored = "deliveryRingLength";
+        }
+        else if (context.requestHandler() != null)
+        {
+            ignored = "requestHandler";
+        }
+        else
+        {
+            ignored = null;
+        }
         if (context.publishOnly() && ignored != null)
         {
             throw new IllegalArgumentException(

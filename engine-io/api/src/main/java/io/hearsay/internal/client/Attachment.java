@@ -338,7 +338,10 @@ public final class Attachment implements AutoCloseable
 
     private synchronized boolean startPolling(final ClientConnection next)
     {
-        polled = next == current ? next : polled;
+        if (next == current)
+        {
+            polled = next;
+        }
         return polled == next;
     }
 
@@ -412,7 +415,10 @@ public final class Attachment implements AutoCloseable
             final ClientConnection next = reconnector.step(connection, nowNs);
             if (next != null)
             {
-                supersededNs = polled == connection ? nowNs : supersededNs;
+                if (polled == connection)
+                {
+                    supersededNs = nowNs;
+                }
                 hasDiscarded |= polled != connection && !connection.isDrained();
                 replace(connection, next);
                 transition(State.CONNECTED);
@@ -426,9 +432,15 @@ public final class Attachment implements AutoCloseable
 
     private static State stateOf(final ClientConnection connection)
     {
-        return connection.closeReason() != CloseReason.NONE || connection.isRejected() ? State.FAILED :
-            connection.isLost() ? State.DISCONNECTED :
-            connection.state() == ClientFileDescriptor.STATE_NEW ? State.CONNECTING : State.CONNECTED;
+        if (connection.closeReason() != CloseReason.NONE || connection.isRejected())
+        {
+            return State.FAILED;
+        }
+        if (connection.isLost())
+        {
+            return State.DISCONNECTED;
+        }
+        return connection.state() == ClientFileDescriptor.STATE_NEW ? State.CONNECTING : State.CONNECTED;
     }
 
     /** Enters a state, wakes the waiting threads, and reports a lost connection. Returns false if nothing changes. */
@@ -437,7 +449,8 @@ public final class Attachment implements AutoCloseable
         final Warning loss;
         synchronized (this)
         {
-            if (next == state || state == State.CLOSED || state == State.FAILED && next != State.CLOSED)
+            final boolean isFinal = state == State.CLOSED || state == State.FAILED && next != State.CLOSED;
+            if (next == state || isFinal)
             {
                 return false;
             }
@@ -462,21 +475,43 @@ public final class Attachment implements AutoCloseable
         {
             return new Warning(Warning.Code.ATTACH_FAILED, connector.rejectionMessage(connection));
         }
-        if (connection.closeReason() == CloseReason.CLAIM_TIMEOUT ||
-            connection.isEngineClosed() && (reconnector != null ||
-            connection.handle.local() != null && connection.closeReason() != CloseReason.TOO_SLOW))
+        final boolean isCloseHarmless = reconnector != null ||
+            connection.handle.local() != null && connection.closeReason() != CloseReason.TOO_SLOW;
+        if (connection.closeReason() == CloseReason.CLAIM_TIMEOUT || connection.isEngineClosed() && isCloseHarmless)
         {
             return null;
         }
 
-        final String cause = connection.reader.isCorrupt() ? "its delivery ring is corrupt" :
-            connection.state() == ClientFileDescriptor.STATE_CLOSED ?
-            ClientConnection.toCloseReason(connection.reason()).explanation() :
-            connection.hasEngineEnded() ? CloseReason.ENGINE_FAILED.explanation() :
-            "the engine has not run for hearsay.clientLivenessTimeout";
-        final String remedy = reconnector != null ? "The client reattaches when an engine runs there." :
-            connection.closeReason() == CloseReason.NONE ? "The client continues if that engine resumes." :
-            "Connect a new client, or set reattach(true).";
+        final String cause;
+        if (connection.reader.isCorrupt())
+        {
+            cause = "its delivery ring is corrupt";
+        }
+        else if (connection.state() == ClientFileDescriptor.STATE_CLOSED)
+        {
+            cause = ClientConnection.toCloseReason(connection.reason()).explanation();
+        }
+        else if (connection.hasEngineEnded())
+        {
+            cause = CloseReason.ENGINE_FAILED.explanation();
+        }
+        else
+        {
+            cause = "the engine has not run for hearsay.clientLivenessTimeout";
+        }
+        final String remedy;
+        if (reconnector != null)
+        {
+            remedy = "The client reattaches when an engine runs there.";
+        }
+        else if (connection.closeReason() == CloseReason.NONE)
+        {
+            remedy = "The client continues if that engine resumes.";
+        }
+        else
+        {
+            remedy = "Connect a new client, or set reattach(true).";
+        }
         return new Warning(Warning.Code.CLIENT_DISCONNECTED,
             "Lost the connection to the engine in " + connector.directory + ": " + cause + ". " + remedy);
     }
@@ -500,7 +535,10 @@ public final class Attachment implements AutoCloseable
                 tables.onReplacing(old, next);
                 lastStaleRequestId = connector.requests.lastId();
                 current = next;
-                polled = isPublishOnly ? next : polled;
+                if (isPublishOnly)
+                {
+                    polled = next;
+                }
                 unused = polled == old ? null : old;
             }
         }

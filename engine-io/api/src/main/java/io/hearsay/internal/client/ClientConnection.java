@@ -375,9 +375,18 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
             }
             nodeId = engine.nodeId();
             final long activityMs = engine.activityMs();
-            engineState = activityMs == EngineFileDescriptor.ACTIVITY_CLOSED ? EngineState.CLOSED :
-                file.isPrivate() || engineHeartbeat.isAlive(activityMs, nowNs) ? EngineState.RUNNING :
-                EngineState.STALLED;
+            if (activityMs == EngineFileDescriptor.ACTIVITY_CLOSED)
+            {
+                engineState = EngineState.CLOSED;
+            }
+            else if (file.isPrivate() || engineHeartbeat.isAlive(activityMs, nowNs))
+            {
+                engineState = EngineState.RUNNING;
+            }
+            else
+            {
+                engineState = EngineState.STALLED;
+            }
 
             final Thread overdue = claims.check(nowNs);
             if (overdue != null && detachment == Detachment.NONE)
@@ -440,8 +449,11 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
         }
 
         final boolean isClosedByEngine = uses.isClosed() || state() == ClientFileDescriptor.STATE_CLOSED;
-        return detachment == Detachment.CLAIM_TIMEOUT ?
-            CloseReason.CLAIM_TIMEOUT : toCloseReason(isClosedByEngine && !reattaches ? reason() : 0);
+        if (detachment == Detachment.CLAIM_TIMEOUT)
+        {
+            return CloseReason.CLAIM_TIMEOUT;
+        }
+        return toCloseReason(isClosedByEngine && !reattaches ? reason() : 0);
     }
 
     private boolean isUsable()
@@ -487,8 +499,17 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
     /** Returns true if the engine will deliver nothing more. Without a doorbell, a silent engine counts as dead. */
     boolean isOver()
     {
-        return hasEngineEnded() || !isEngineAlive() && !link.doorbell().isAvailable() ||
-            state() == ClientFileDescriptor.STATE_CLOSED && !isDraining();
+        return hasEngineEnded() || isEngineUnreachable() || isClosedAndDrained();
+    }
+
+    private boolean isEngineUnreachable()
+    {
+        return !isEngineAlive() && !link.doorbell().isAvailable();
+    }
+
+    private boolean isClosedAndDrained()
+    {
+        return state() == ClientFileDescriptor.STATE_CLOSED && !isDraining();
     }
 
     /** Returns true if a running engine disconnected this client. */

@@ -21,8 +21,19 @@ record ClientEventSource(Attachment attachment, Signal signal, int events) imple
         final ClientConnection connection = attachment.current();
         // The engine does not know about a client that has lost its connection, which is woken when it reattaches.
         final boolean mustPoll = !connection.link.doorbell().listen() && connection.isConnected();
-        final long limitNs = mustPoll ? Signal.POLL_INTERVAL_NS :
-            attachment.isManualKeepAlive ? connection.heartbeatIntervalNs : HeartbeatTiming.MAX_SLEEP_NS;
+        final long limitNs;
+        if (mustPoll)
+        {
+            limitNs = Signal.POLL_INTERVAL_NS;
+        }
+        else if (attachment.isManualKeepAlive)
+        {
+            limitNs = connection.heartbeatIntervalNs;
+        }
+        else
+        {
+            limitNs = HeartbeatTiming.MAX_SLEEP_NS;
+        }
         signal.await(token, Math.min(timeoutNs, limitNs));
     }
 }

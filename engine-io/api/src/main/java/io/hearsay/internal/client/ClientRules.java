@@ -57,7 +57,11 @@ final class ClientRules
     Permissions permissionsOf(final String identity)
     {
         final Version version = version();
-        return version == null ? null : identity == null ? version.permissions : version.rules.permissionsOf(identity);
+        if (version == null)
+        {
+            return null;
+        }
+        return identity == null ? version.permissions : version.rules.permissionsOf(identity);
     }
 
     /** Returns the exception for an endpoint that an identity, or the engine for null, may not serve. */

@@ -473,7 +473,11 @@ public final class ClientTable implements SharedTable
                 case COPY -> source.isCopied();
                 case SYNC -> !attachment.tables.isRecovering() && reader.isComplete();
             };
-            return isReady ? 1 : attachment.isTerminated() ? Wait.CLOSED : 0;
+            if (isReady)
+            {
+                return 1;
+            }
+            return attachment.isTerminated() ? Wait.CLOSED : 0;
         }
         finally
         {
@@ -528,7 +532,14 @@ public final class ClientTable implements SharedTable
             // Without a last replica, only the newest connection is known to have synced.
             if (replica == null ? attachment.current() == connection : replica.uses.enter())
             {
-                source = replica == null ? reader : replica == last ? source : replica.newReader();
+                if (replica == null)
+                {
+                    source = reader;
+                }
+                else if (replica != last)
+                {
+                    source = replica.newReader();
+                }
                 last = replica;
                 return true;
             }

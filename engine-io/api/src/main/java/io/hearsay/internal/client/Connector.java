@@ -338,8 +338,11 @@ final class Connector
             throw new IllegalStateException(timeoutMessage());
         }
 
-        if (connection.state() == ClientFileDescriptor.STATE_NEW && connection.hasEngineEnded() ||
-            connection.isRejected() && connection.reason() == ClientFileDescriptor.REJECTED_CLOSING)
+        final boolean hasEndedUnanswered =
+            connection.state() == ClientFileDescriptor.STATE_NEW && connection.hasEngineEnded();
+        final boolean isEngineClosing =
+            connection.isRejected() && connection.reason() == ClientFileDescriptor.REJECTED_CLOSING;
+        if (hasEndedUnanswered || isEngineClosing)
         {
             throw closing(null);
         }

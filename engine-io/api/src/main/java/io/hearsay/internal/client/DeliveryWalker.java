@@ -97,8 +97,9 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
             final int index = (int)(head + read) & ring.capacity() - 1;
             final int length = ring.buffer().getIntVolatile(RecordDescriptor.lengthOffset(index));
             final int typeId = ring.buffer().getInt(RecordDescriptor.typeOffset(index));
-            if (length <= 0 || typeId != DeliveryDescriptor.MEMBER_TYPE_ID &&
-                typeId != DeliveryDescriptor.MARK_TYPE_ID && typeId != RingBuffer.PADDING_MSG_TYPE_ID)
+            final boolean isVisible = typeId != DeliveryDescriptor.MEMBER_TYPE_ID &&
+                typeId != DeliveryDescriptor.MARK_TYPE_ID && typeId != RingBuffer.PADDING_MSG_TYPE_ID;
+            if (length <= 0 || isVisible)
             {
                 return false;
             }
@@ -263,9 +264,9 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
 
                 final boolean isFragment = BatchFlyweight.isFragment(buffer, entryOffset);
                 header.topic = topicLength == 0 ? batchTopic : BatchFlyweight.ownTopic(buffer, entryOffset);
-                final boolean isComplete = !BatchFlyweight.isDenied(buffer, entryOffset) &&
-                    (topics == null || Arrays.binarySearch(topics, header.topic) >= 0) &&
-                    (!isFragment ||
+                final boolean isWanted = !BatchFlyweight.isDenied(buffer, entryOffset) &&
+                    (topics == null || Arrays.binarySearch(topics, header.topic) >= 0);
+                final boolean isComplete = isWanted && (!isFragment ||
                     assembler.add(header.origin, firstSequence + i, buffer, payloadOffset, payloadLength));
                 entryOffset = payloadOffset + payloadLength;
                 i++;

@@ -118,8 +118,7 @@ public final class EngineClient implements GossipClient
         final long startNs = spaceWait.host().nanoTime();
         long token = Wait.FIRST;
         long result = offer(buffer, offset, length, topic, flags);
-        while ((result == BACK_PRESSURED || result == NOT_CONNECTED && !attachment().isTerminated()) &&
-            token != Wait.EXPIRED)
+        while (mayRetry(result) && token != Wait.EXPIRED)
         {
             token = spaceWait.pause(token, startNs, timeoutNs);
             attachment().keepAlive();
@@ -127,6 +126,11 @@ public final class EngineClient implements GossipClient
         }
 
         return result;
+    }
+
+    private boolean mayRetry(final long result)
+    {
+        return result == BACK_PRESSURED || result == NOT_CONNECTED && !attachment().isTerminated();
     }
 
     @Override

@@ -62,7 +62,10 @@ final class EngineView
     /** Returns the reader that checks all record stamps. It never copies a value, so its buffer stays small. */
     synchronized TableReader stampReader()
     {
-        stampReader = stampReader == null ? newTableReader() : stampReader;
+        if (stampReader == null)
+        {
+            stampReader = newTableReader();
+        }
         return stampReader;
     }
 
@@ -134,7 +137,10 @@ final class EngineView
 
         try
         {
-            status = status == null ? EngineStatus.of(engine.file()) : status;
+            if (status == null)
+            {
+                status = EngineStatus.of(engine.file());
+            }
             return query.apply(status, argument);
         }
         finally

@@ -110,12 +110,21 @@ final class GapReporter implements GapHandler
             (loss.hasUnknownCount ? "an unknown number of" : "up to " + loss.count) +
             (loss.count == 1 && !loss.hasUnknownCount ? " message " : " messages ") +
             (cause == GapCause.MEMBER_UNREACHABLE ? "to " : "from ") +
-            (nodeId == 0 ? "any member" : loss.member == null ? "node %016x".formatted(nodeId) : loss.member)));
+            describe(nodeId, loss)));
         return new Warning(
             Warning.Code.CLIENT_GAP,
             losses.size() == 1 ? losses.keySet().iterator().nextLong() : 0,
             "Delivery gap: this client lost " + amounts + " (" + cause + ": " + cause.explanation() + "). " +
             remedy(cause) + " Set a gapHandler to recover from lost messages. Each fragment counts as a message.");
+    }
+
+    private static String describe(final long nodeId, final Loss loss)
+    {
+        if (nodeId == 0)
+        {
+            return "any member";
+        }
+        return loss.member == null ? "node %016x".formatted(nodeId) : loss.member.toString();
     }
 
     private static String remedy(final GapCause cause)

@@ -177,8 +177,11 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
     private long position()
     {
         final int i = firstUnconsumed();
-        return i == writtenCount ? reader.position() :
-            Math.max(pollPosition, positions[i] + (i < MAX_WRITTEN - 1 ? walker.consumedCount() : 0));
+        if (i == writtenCount)
+        {
+            return reader.position();
+        }
+        return Math.max(pollPosition, positions[i] + (i < MAX_WRITTEN - 1 ? walker.consumedCount() : 0));
     }
 
     /** Returns {@link #position()} as a {@link ResumePosition}. */
@@ -186,8 +189,11 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
     {
         final int i = firstUnconsumed();
         final long position = position();
-        return ResumePosition.of(position, i == writtenCount ? reader.checksumBefore(position) :
-            position == positions[i] ? checksumsBefore[i] : checksumsWithin[i]);
+        if (i == writtenCount)
+        {
+            return ResumePosition.of(position, reader.checksumBefore(position));
+        }
+        return ResumePosition.of(position, position == positions[i] ? checksumsBefore[i] : checksumsWithin[i]);
     }
 
     private int firstUnconsumed()
@@ -219,7 +225,10 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
         {
             writtenCount = 0;
             readPosition = reader.position();
-            exhaustedEnd = read() == 0 ? journalEnd : exhaustedEnd;
+            if (read() == 0)
+            {
+                exhaustedEnd = journalEnd;
+            }
         }
 
         return walker.poll(handler, limit);
@@ -234,8 +243,13 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
     /** Searching for the next segment is slow and allocates, so it requires evidence that the journal continues. */
     private boolean hasRecords(final long journalEnd)
     {
-        return reader.position() < endPosition && (reader.hasNext() || checkedCount != reattachCount ||
-            journalEnd != exhaustedEnd && reader.position() < Math.max(journalEnd, historyEnd));
+        return reader.position() < endPosition &&
+            (reader.hasNext() || checkedCount != reattachCount || hasUnreadJournal(journalEnd));
+    }
+
+    private boolean hasUnreadJournal(final long journalEnd)
+    {
+        return journalEnd != exhaustedEnd && reader.position() < Math.max(journalEnd, historyEnd);
     }
 
     private int read()

@@ -255,7 +255,19 @@ public final class MemberMap
     {
         final Entry before = entries.get(member.nodeId());
         final boolean wasPresent = before != null && before.isPresent();
-        final long joinRecord = !member.isPresent() ? 0 : wasPresent ? before.joinRecord : recordCount;
+        final long joinRecord;
+        if (!member.isPresent())
+        {
+            joinRecord = 0;
+        }
+        else if (wasPresent)
+        {
+            joinRecord = before.joinRecord;
+        }
+        else
+        {
+            joinRecord = recordCount;
+        }
         entries.put(member.nodeId(), new Entry(member, joinRecord, recordCount));
         present = null;
 

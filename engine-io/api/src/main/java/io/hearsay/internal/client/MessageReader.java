@@ -72,7 +72,10 @@ final class MessageReader implements AutoCloseable
     /** Returns the end of the records that preceded the deadline of a rejoin, which a slow reader must read first. */
     private long rejoinPosition()
     {
-        rejoinPosition = rejoinPosition == 0 ? file.delivery().producerPosition() : rejoinPosition;
+        if (rejoinPosition == 0)
+        {
+            rejoinPosition = file.delivery().producerPosition();
+        }
         return rejoinPosition;
     }
 

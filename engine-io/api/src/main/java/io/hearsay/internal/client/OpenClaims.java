@@ -155,7 +155,10 @@ final class OpenClaims
             if (position != IDLE)
             {
                 add(slot);
-                overdue = slot.age.isAlive(position, nowNs) ? overdue : slot.thread;
+                if (!slot.age.isAlive(position, nowNs))
+                {
+                    overdue = slot.thread;
+                }
             }
         }
         return overdue;

@@ -86,7 +86,19 @@ final class OwnedEntries
     {
         probe.buffer.wrap(source);
         final Entry known = byKey.get(probe);
-        final Entry entry = known != null ? known : spares.isEmpty() ? new Entry() : spares.pop();
+        final Entry entry;
+        if (known != null)
+        {
+            entry = known;
+        }
+        else if (spares.isEmpty())
+        {
+            entry = new Entry();
+        }
+        else
+        {
+            entry = spares.pop();
+        }
         usedLength += length - entry.length;
         entry.length = length;
         final int growth = Math.max(MIN_CAPACITY, BitUtil.findNextPositivePowerOfTwo(length)) - entry.buffer.capacity();

@@ -150,7 +150,11 @@ final class PendingWrites
                 final int valueLength = Math.max(0, length - valueOffset);
                 final boolean isRemoved = isRemoval(buffer, entry);
                 value.putBytes(0, buffer, entry + valueOffset, valueLength);
-                return !isIntact(position) ? NOT_PENDING : isRemoved ? TableReader.NO_VALUE : valueLength;
+                if (!isIntact(position))
+                {
+                    return NOT_PENDING;
+                }
+                return isRemoved ? TableReader.NO_VALUE : valueLength;
             }
             position = previous;
         }

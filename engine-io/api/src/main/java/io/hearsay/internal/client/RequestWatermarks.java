@@ -53,6 +53,10 @@ final class RequestWatermarks
     long of(final long nodeId, final long nowNs)
     {
         final Watermark watermark = byNode.get(SecretHash.mix(nodeId));
-        return nowNs < overflowDeadlineNs ? Long.MAX_VALUE : watermark == null ? Long.MIN_VALUE : watermark.id;
+        if (nowNs < overflowDeadlineNs)
+        {
+            return Long.MAX_VALUE;
+        }
+        return watermark == null ? Long.MIN_VALUE : watermark.id;
     }
 }

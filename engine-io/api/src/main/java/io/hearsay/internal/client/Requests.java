@@ -403,9 +403,19 @@ final class Requests
         }
         else if (target != null)
         {
-            final ResponseHandler.Outcome outcome = status == STATUS_OK ? ResponseHandler.Outcome.OK :
-                status == STATUS_DECLINED ?
-                ResponseHandler.Outcome.NO_RESPONDER : ResponseHandler.Outcome.REMOTE_FAILURE;
+            final ResponseHandler.Outcome outcome;
+            if (status == STATUS_OK)
+            {
+                outcome = ResponseHandler.Outcome.OK;
+            }
+            else if (status == STATUS_DECLINED)
+            {
+                outcome = ResponseHandler.Outcome.NO_RESPONDER;
+            }
+            else
+            {
+                outcome = ResponseHandler.Outcome.REMOTE_FAILURE;
+            }
             target.onResponse(outcome, payload, offset, length);
         }
     }

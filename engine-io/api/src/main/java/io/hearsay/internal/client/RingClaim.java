@@ -24,7 +24,10 @@ final class RingClaim implements MessageClaim
     long open(final ClientConnection connection, final int index, final int length)
     {
         final long position = connection.main.positionAfter(index, length);
-        slot = slot != null && slot.belongsTo(connection.claims) ? slot : connection.claims.newSlot();
+        if (slot == null || !slot.belongsTo(connection.claims))
+        {
+            slot = connection.claims.newSlot();
+        }
         slot.open(index, position);
         connection.main.wrapPayload(buffer, index, length);
         return position;

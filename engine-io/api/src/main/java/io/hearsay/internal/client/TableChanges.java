@@ -47,9 +47,19 @@ final class TableChanges implements TableWatcher.Handler
     {
         if (isHidden || EntryFlyweight.isRemoved(buffer, offset))
         {
-            final Change.Cause cause = EntryFlyweight.keepsOwners(buffer, offset) ? Change.Cause.OWNER_ABSENT :
-                isHidden || EntryFlyweight.hasFlag(buffer, offset, EntryFlyweight.EXPIRED) ?
-                Change.Cause.EXPIRED : Change.Cause.REMOVED;
+            final Change.Cause cause;
+            if (EntryFlyweight.keepsOwners(buffer, offset))
+            {
+                cause = Change.Cause.OWNER_ABSENT;
+            }
+            else if (isHidden || EntryFlyweight.hasFlag(buffer, offset, EntryFlyweight.EXPIRED))
+            {
+                cause = Change.Cause.EXPIRED;
+            }
+            else
+            {
+                cause = Change.Cause.REMOVED;
+            }
             handler.onRemove(buffer, keyOffset(buffer, offset), EntryFlyweight.keyLength(buffer, offset), cause);
         }
         else

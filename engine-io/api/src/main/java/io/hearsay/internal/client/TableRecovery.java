@@ -187,7 +187,10 @@ final class TableRecovery
         final long applied = connection.main.consumerPosition();
         for (int i = Math.min(limit, owned.size()); i > 0; i--)
         {
-            cursor = cursor == 0 || cursor > owned.size() ? owned.size() : cursor;
+            if (cursor == 0 || cursor > owned.size())
+            {
+                cursor = owned.size();
+            }
             final Entry entry = owned.get(--cursor);
             // The engine detaches a client before it withdraws the entries, so the order of the checks matters.
             if (entry.position <= applied && !verify(entry, reader, true) && connection.isAttached())

@@ -54,12 +54,18 @@ final class TableScan
     {
         if (isActive)
         {
-            nested = nested == null ? new TableScan(name) : nested;
+            if (nested == null)
+            {
+                nested = new TableScan(name);
+            }
             return nested.forEach(source, pendingWrites, keyPrefix, prefixOffset, prefixLength, handler);
         }
 
         prefix.set(keyPrefix, prefixOffset, prefixLength);
-        iterator = source == reader ? iterator : new TableIterator(source, prefix);
+        if (source != reader)
+        {
+            iterator = new TableIterator(source, prefix);
+        }
         reader = source;
         iterator.reset();
         lastByHash.clear();

@@ -99,7 +99,10 @@ final class DiscoveryRefresh implements AutoCloseable
             }
             catch (final RuntimeException | Error ex)
             {
-                failure = failure == null ? ex : failure;
+                if (failure == null)
+                {
+                    failure = ex;
+                }
             }
         }
         publish(true);

@@ -145,7 +145,10 @@ public final class EngineInputs
     /** Offers a framework's database, which is requested at the launch if the discovery option lists "jdbc". */
     public void defaultDatabase(final Supplier<DataSource> source)
     {
-        database = database == null ? source : database;
+        if (database == null)
+        {
+            database = source;
+        }
     }
 
     public void passphrase(final char[] passphrase)
@@ -267,7 +270,10 @@ public final class EngineInputs
             throw new IllegalArgumentException("Option " + (idleStrategy != null ? "idleStrategy" : "threadFactory") +
                 " has no effect with externalAgent, which starts no engine thread. Remove one of the two options.");
         }
-        threadFactory = threadFactory == null ? Thread::new : threadFactory;
+        if (threadFactory == null)
+        {
+            threadFactory = Thread::new;
+        }
         if (idleStrategy == null)
         {
             idleStrategy = idleStrategy(get(EngineProperty.IDLE_STRATEGY));
@@ -425,7 +431,11 @@ public final class EngineInputs
         final String rulesFile = get(EngineProperty.AUTHORIZATION_FILE);
         try
         {
-            return !secret.hasCertificates ? null : new NodeCredentials(
+            if (!secret.hasCertificates)
+            {
+                return null;
+            }
+            return new NodeCredentials(
                 Path.of(get(EngineProperty.CERTIFICATES)),
                 list(get(EngineProperty.ALLOWED_IDENTITIES)),
                 rulesFile.isEmpty() ? null : Path.of(rulesFile),
@@ -529,7 +539,10 @@ public final class EngineInputs
             null : EngineProperty.JOURNAL_SYNC.key();
         for (final EngineOption option : List.of(EngineOption.JOURNAL_LENGTH, EngineOption.JOURNAL_AGE))
         {
-            ignored = settings.get(option) == option.defaultValue() ? ignored : option.key();
+            if (settings.get(option) != option.defaultValue())
+            {
+                ignored = option.key();
+            }
         }
         if (ignored != null)
         {

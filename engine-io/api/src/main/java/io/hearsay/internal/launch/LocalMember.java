@@ -110,8 +110,11 @@ final class LocalMember
         final String current = entry.get(MemberEntry.ADDRESS);
         // Keep the current advertised address if the lookup still returns it. DNS servers rotate their records, so
         // always taking the first record would keep changing the address.
-        return external.contains(current) ?
-            current : AddressLiteral.format(parse((external.isEmpty() ? advertised : external).get(0)));
+        if (external.contains(current))
+        {
+            return current;
+        }
+        return AddressLiteral.format(parse((external.isEmpty() ? advertised : external).get(0)));
     }
 
     private static boolean isLoopback(final String address)

@@ -182,7 +182,11 @@ final class Conductor implements ConductorLoop.Work
         try
         {
             final Phase phase = lifecycle.phase();
-            return isTerminated ? Host.TERMINATED : phase.isClosing() ? continueClosing(phase) : cycle();
+            if (isTerminated)
+            {
+                return Host.TERMINATED;
+            }
+            return phase.isClosing() ? continueClosing(phase) : cycle();
         }
         catch (final OutOfMemoryError ex)
         {

@@ -108,7 +108,10 @@ final class HealthMonitor implements Component
         }
         timerState = publishState();
         states.update(timerState);
-        lastFailure = hasFailedSinceTimer ? lastFailure : null;
+        if (!hasFailedSinceTimer)
+        {
+            lastFailure = null;
+        }
         hasFailedSinceTimer = false;
         return !reported.isEmpty() || !reportedNotices.isEmpty() || !isReceiving;
     }
@@ -141,8 +144,7 @@ final class HealthMonitor implements Component
             case CREATED -> Hearsay.State.CREATED;
             // The engine may not have attached the client yet, which is not a problem.
             case STARTING -> client.isStarted() ? Hearsay.State.SYNCING : Hearsay.State.CREATED;
-            case SYNCING, RUNNING -> !problems().isEmpty() ? Hearsay.State.DEGRADED :
-                isSynced.getAsBoolean() ? Hearsay.State.RUNNING : Hearsay.State.SYNCING;
+            case SYNCING, RUNNING -> stateWhileStarted();
             default -> lifecycle.failure() == null ? Hearsay.State.CLOSED : Hearsay.State.FAILED;
         };
         if (state != Hearsay.State.CREATED)
@@ -150,6 +152,15 @@ final class HealthMonitor implements Component
             engine.field(EngineField.NODE_STATE, NodeState.valueOf(state.name()).ordinal());
         }
         return state;
+    }
+
+    private Hearsay.State stateWhileStarted()
+    {
+        if (!problems().isEmpty())
+        {
+            return Hearsay.State.DEGRADED;
+        }
+        return isSynced.getAsBoolean() ? Hearsay.State.RUNNING : Hearsay.State.SYNCING;
     }
 
     private void reportCallbackNotices()
@@ -190,8 +201,19 @@ final class HealthMonitor implements Component
         {
             if (!reported.contains(problem))
             {
-                final Warning.Code code = callbackProblems.contains(problem) ? Warning.Code.CALLBACK_STALLED :
-                    problem.equals(ENGINE_STUCK) ? Warning.Code.ENGINE_STUCK : Warning.Code.DELIVERY_IMPAIRED;
+                final Warning.Code code;
+                if (callbackProblems.contains(problem))
+                {
+                    code = Warning.Code.CALLBACK_STALLED;
+                }
+                else if (problem.equals(ENGINE_STUCK))
+                {
+                    code = Warning.Code.ENGINE_STUCK;
+                }
+                else
+                {
+                    code = Warning.Code.DELIVERY_IMPAIRED;
+                }
                 errors.onError(new Warning(code, "Delivery is impaired: " + problem + "."));
             }
         }
@@ -209,8 +231,11 @@ final class HealthMonitor implements Component
         engine.checkStopped();
         if (lifecycle.phase().isClosing())
         {
-            return HealthReport.of(lifecycle.failure() == null ? "the node is closed" :
-                client.isStarted() ? "the engine has stopped" : "the node has failed to start");
+            if (lifecycle.failure() == null)
+            {
+                return HealthReport.of("the node is closed");
+            }
+            return HealthReport.of(client.isStarted() ? "the engine has stopped" : "the node has failed to start");
         }
         return client.isStarted() ?
             new HealthReport(problems(), notices()) : HealthReport.of("the node has not been started");

@@ -82,7 +82,10 @@ class JournalAllocationTest implements MessageJournal.ReadHandler
             }
             journal.poll(this, 16);
             final long from = journal.storedFrom(origin(sequence));
-            lowestStored = from == Long.MAX_VALUE ? lowestStored : from;
+            if (from != Long.MAX_VALUE)
+            {
+                lowestStored = from;
+            }
         }
     }
 

@@ -152,7 +152,11 @@ class DeliveryFuzzer
     private int number()
     {
         final int choice = bytes.nextByte();
-        return choice < 128 ? choice - 64 : choice < 160 ? CAPACITY - (choice & 31) : bytes.nextInt();
+        if (choice < 128)
+        {
+            return choice - 64;
+        }
+        return choice < 160 ? CAPACITY - (choice & 31) : bytes.nextInt();
     }
 
     private long position()

@@ -118,8 +118,11 @@ class PendingWritesTest
         final ExpandableArrayBuffer value = new ExpandableArrayBuffer();
         putKey(request, key, 0);
         final int length = writes.get(request, value);
-        return length == PendingWrites.NOT_PENDING ? "not pending" :
-            length == TableReader.NO_VALUE ? "removed" : new String(value.byteArray(), 0, length, US_ASCII);
+        if (length == PendingWrites.NOT_PENDING)
+        {
+            return "not pending";
+        }
+        return length == TableReader.NO_VALUE ? "removed" : new String(value.byteArray(), 0, length, US_ASCII);
     }
 
     private static int putKey(final MutableDirectBuffer buffer, final String key, final int flags)

@@ -140,10 +140,12 @@ final class ClientConsole
             return fail("Delivery was not confirmed: " + shortfall);
         }
 
-        return fail(client.unconfirmedPosition() > 0 ?
-            "Delivery was not confirmed: no other node is reachable, or a node did not acknowledge all lines within " +
-            "hearsay.deliveryTimeout." :
-            "Delivery was not confirmed. " +
+        if (client.unconfirmedPosition() > 0)
+        {
+            return fail("Delivery was not confirmed: no other node is reachable, or a node did not acknowledge all " +
+                "lines within hearsay.deliveryTimeout.");
+        }
+        return fail("Delivery was not confirmed. " +
             (client.isConnected() ? "The command was interrupted." : disconnectReason(client)));
     }
 
@@ -178,8 +180,8 @@ final class ClientConsole
             {
                 return true;
             }
-            if (polled == 0 && !isStopped &&
-                (isClosed || !waitsForEngine && !client.isClosed() && !client.isConnected()))
+            final boolean hasLostEngine = !waitsForEngine && !client.isClosed() && !client.isConnected();
+            if (polled == 0 && !isStopped && (isClosed || hasLostEngine))
             {
                 return false;
             }

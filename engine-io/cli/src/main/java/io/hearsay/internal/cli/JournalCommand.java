@@ -104,7 +104,9 @@ final class JournalCommand implements Runnable
         @Option(names = "--json", description = "Print one JSON object per line.") final boolean isJson)
         throws IOException
     {
-        if (position != null && time != null || position != null && position < 0 || count != null && count < 1)
+        final boolean isPositionInvalid = position != null && time != null || position != null && position < 0;
+        final boolean isCountInvalid = count != null && count < 1;
+        if (isPositionInvalid || isCountInvalid)
         {
             throw new ParameterException(
                 spec.subcommands().get("print"),

@@ -99,11 +99,12 @@ final class JournalPrinter implements JournalHandler, MessageAssembler.GapConsum
         final int valueOffset = name == null ? 0 : name.valueOffset(payload, 0, payload.capacity());
         final String text = payload.getStringWithoutLengthUtf8(valueOffset, payload.capacity() - valueOffset);
         final String node = Amounts.nodeId(origin);
+        final String mark = isLocal ? " local" : "";
         out.println(isJson ?
             JsonLines.object(
                 "position", position, "timeMs", recordTimeMs, "local", isLocal, "origin", node, "sequence", sequence,
                 "topic", topic, "text", text) :
-            position + " " + time(recordTimeMs) + " " + node + "/" + sequence + (isLocal ? " local" : "") +
+            position + " " + time(recordTimeMs) + " " + node + "/" + sequence + mark +
             " topic " + SafeText.line(topic.toString()) + ": " + SafeText.printable(text));
         messageCount++;
     }

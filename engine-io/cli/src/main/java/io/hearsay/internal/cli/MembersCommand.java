@@ -56,8 +56,7 @@ final class MembersCommand implements Callable<Integer>
         if (members.stream().anyMatch(member -> member.entry().expiresMs() != 0))
         {
             table.text("serial", member -> attribute(member, MemberEntry.SERIAL))
-                .number("expires", member -> member.entry().expiresMs() == 0 ? "" :
-                member.entry().expiresMs() < nowMs ? "expired" : Amounts.duration(member.entry().expiresMs() - nowMs))
+                .number("expires", member -> expiry(member.entry().expiresMs(), nowMs))
                 .text("crl", member -> attribute(member, MemberEntry.CRL));
         }
 
@@ -69,6 +68,15 @@ final class MembersCommand implements Callable<Integer>
             .freeText("tags", member -> attribute(member, MemberEntry.TAGS))
             .lines(sorted));
         return lines;
+    }
+
+    private static String expiry(final long expiresMs, final long nowMs)
+    {
+        if (expiresMs == 0)
+        {
+            return "";
+        }
+        return expiresMs < nowMs ? "expired" : Amounts.duration(expiresMs - nowMs);
     }
 
     private static String name(final MemberStatus member)

@@ -39,8 +39,9 @@ final class SafeText
 
     private static boolean needsEscape(final char character)
     {
+        final boolean isSeparatorOrOverride = character >= '\u2028' && character <= '\u202e';
+        final boolean isIsolate = character >= '\u2066' && character <= '\u2069';
         return Character.isISOControl(character) || character == '\u061c' || character == '\u200e' ||
-            character == '\u200f' || character >= '\u2028' && character <= '\u202e' ||
-            character >= '\u2066' && character <= '\u2069';
+            character == '\u200f' || isSeparatorOrOverride || isIsolate;
     }
 }

@@ -79,7 +79,10 @@ final class StandardOutput extends OutputStream
         }
         catch (final IOException ex)
         {
-            failure = failure == null ? ex : failure;
+            if (failure == null)
+            {
+                failure = ex;
+            }
             throw ex;
         }
     }

@@ -96,9 +96,11 @@ final class StatReport
             }
         }
 
-        return lines.isEmpty() ?
-            List.of("", selection.isChanged() ? "No counters changed." : "All counters are zero.") :
-            lines;
+        if (lines.isEmpty())
+        {
+            return List.of("", selection.isChanged() ? "No counters changed." : "All counters are zero.");
+        }
+        return lines;
     }
 
     /** Returns one JSON object per selected counter, including counters that are zero. */

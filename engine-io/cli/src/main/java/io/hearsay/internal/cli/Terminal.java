@@ -72,7 +72,11 @@ final class Terminal
             final String[] fields = output.strip().split(" ");
             final int rows = Integer.parseInt(fields[0]);
             final int columns = Integer.parseInt(fields[fields.length - 1]);
-            return rows > 0 ? new Size(rows, columns > 0 ? columns : Integer.MAX_VALUE) : Size.UNKNOWN;
+            if (rows > 0)
+            {
+                return new Size(rows, columns > 0 ? columns : Integer.MAX_VALUE);
+            }
+            return Size.UNKNOWN;
         }
         catch (final IOException | NumberFormatException ignore)
         {

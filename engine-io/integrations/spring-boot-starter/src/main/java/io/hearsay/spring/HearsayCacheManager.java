@@ -138,8 +138,19 @@ public final class HearsayCacheManager extends CaffeineCacheManager
         final com.github.benmanes.caffeine.cache.Cache<Object, Object> configured,
         final @Nullable CacheLoader<Object, Object> loader)
     {
-        final com.github.benmanes.caffeine.cache.Cache<Object, Object> entries = !settings.specs().containsKey(name) ?
-            configured : loader == null ? settings.builder(name).build() : settings.builder(name).build(loader);
+        final com.github.benmanes.caffeine.cache.Cache<Object, Object> entries;
+        if (!settings.specs().containsKey(name))
+        {
+            entries = configured;
+        }
+        else if (loader == null)
+        {
+            entries = settings.builder(name).build();
+        }
+        else
+        {
+            entries = settings.builder(name).build(loader);
+        }
         if (entries instanceof LoadingCache && loader == null)
         {
             throw new IllegalStateException("The cache " + name + " has a loader that Hearsay cannot protect from " +

@@ -274,8 +274,11 @@ class StarterTest
     {
         final List<Member> members = new ArrayList<>();
         others.forEach((id, state) -> members.add(MemberSnapshot.unknown(id, state)));
-        return NodeHealth.of(isSynced ? Hearsay.State.RUNNING : Hearsay.State.SYNCING, members, List::of).isUp() ?
-            Status.UP : Status.DOWN;
+        if (NodeHealth.of(isSynced ? Hearsay.State.RUNNING : Hearsay.State.SYNCING, members, List::of).isUp())
+        {
+            return Status.UP;
+        }
+        return Status.DOWN;
     }
 
     /** A test application that records received messages and publishes a final message during shutdown. */

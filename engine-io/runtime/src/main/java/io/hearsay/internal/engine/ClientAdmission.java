@@ -74,8 +74,20 @@ final class ClientAdmission implements LocalEngine.Owner
 
     void reject(final ClientFile file)
     {
-        file.state(ClientFileDescriptor.STATE_REJECTED, isClosed ? ClientFileDescriptor.REJECTED_CLOSING :
-            lacksJournal(file) ? ClientFileDescriptor.REJECTED_NO_JOURNAL : ClientFileDescriptor.REJECTED_TOO_MANY);
+        final int reason;
+        if (isClosed)
+        {
+            reason = ClientFileDescriptor.REJECTED_CLOSING;
+        }
+        else if (lacksJournal(file))
+        {
+            reason = ClientFileDescriptor.REJECTED_NO_JOURNAL;
+        }
+        else
+        {
+            reason = ClientFileDescriptor.REJECTED_TOO_MANY;
+        }
+        file.state(ClientFileDescriptor.STATE_REJECTED, reason);
     }
 
     private boolean lacksJournal(final ClientFile file)

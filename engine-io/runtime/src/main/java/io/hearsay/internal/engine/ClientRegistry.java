@@ -373,8 +373,14 @@ final class ClientRegistry implements MessageHandler
         for (int i = 0; i < clients.size(); i++)
         {
             final AttachedClient client = clients.get(i);
-            idleNs = Math.min(idleNs, client.isClosed() || client.hasDetached() ? 0 :
-                client.hasDoorbell() ? idleNs : Signal.POLL_INTERVAL_NS);
+            if (client.isClosed() || client.hasDetached())
+            {
+                idleNs = 0;
+            }
+            else if (!client.hasDoorbell())
+            {
+                idleNs = Math.min(idleNs, Signal.POLL_INTERVAL_NS);
+            }
         }
         return idleNs;
     }

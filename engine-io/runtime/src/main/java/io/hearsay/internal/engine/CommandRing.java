@@ -89,7 +89,11 @@ final class CommandRing implements ControlledMessageHandler
     /** Returns the nanoseconds for which the ring allows the engine to sleep. */
     long idleNs()
     {
-        return reader.isEmpty() ? Long.MAX_VALUE : reader.isRecordCommitted() ? 0 : Signal.POLL_INTERVAL_NS;
+        if (reader.isEmpty())
+        {
+            return Long.MAX_VALUE;
+        }
+        return reader.isRecordCommitted() ? 0 : Signal.POLL_INTERVAL_NS;
     }
 
     private void reset()

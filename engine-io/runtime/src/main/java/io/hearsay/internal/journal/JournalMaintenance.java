@@ -237,8 +237,8 @@ final class JournalMaintenance implements Agent
 
     private int sync(final long nowNs) throws IOException
     {
-        if (!context.isForced() || writer.isSynced() ||
-            context.timing().syncPolicy() == SyncPolicy.INTERVAL && syncNs - nowNs > 0)
+        final boolean isTooEarly = context.timing().syncPolicy() == SyncPolicy.INTERVAL && syncNs - nowNs > 0;
+        if (!context.isForced() || writer.isSynced() || isTooEarly)
         {
             return 0;
         }
@@ -250,8 +250,19 @@ final class JournalMaintenance implements Agent
 
     private int storeState(final long nowNs) throws IOException
     {
-        final int count = nowNs - stateNs < 0 ? 0 : (positions.flush() ? 1 : 0) + (offers.flush() ? 1 : 0);
-        stateNs = count > 0 ? nowNs + IDLE_INTERVAL_NS : stateNs;
+        final int count;
+        if (nowNs - stateNs < 0)
+        {
+            count = 0;
+        }
+        else
+        {
+            count = (positions.flush() ? 1 : 0) + (offers.flush() ? 1 : 0);
+        }
+        if (count > 0)
+        {
+            stateNs = nowNs + IDLE_INTERVAL_NS;
+        }
         return count;
     }
 
@@ -266,18 +277,25 @@ final class JournalMaintenance implements Agent
             catalog.index();
         }
 
-        final StoredSegment removed = isDue && catalog.exceedsVolume() ||
-            catalog.exceedsLimits(context.timing().epochClock().time()) && !tables.needs(catalog.segments.getFirst()) ?
-            catalog.removeOldest() : null;
+        final boolean isVolumeFull = isDue && catalog.exceedsVolume();
+        final StoredSegment removed = isVolumeFull || isOldestExpendable() ? catalog.removeOldest() : null;
         if (removed == null)
         {
-            housekeepingNs = isDue ? nowNs + Math.min(IDLE_INTERVAL_NS, context.timing().retryIntervalNs()) :
-                housekeepingNs;
+            if (isDue)
+            {
+                housekeepingNs = nowNs + Math.min(IDLE_INTERVAL_NS, context.timing().retryIntervalNs());
+            }
             return 0;
         }
         rangeScan.onRemoved(removed);
         catalog.retryDeletions(); // The scan may have had the segment open.
         return 1;
+    }
+
+    private boolean isOldestExpendable()
+    {
+        return catalog.exceedsLimits(context.timing().epochClock().time()) &&
+            !tables.needs(catalog.segments.getFirst());
     }
 
     /** Writes and syncs what remains, and closes the files. The agent thread must have stopped appending. */

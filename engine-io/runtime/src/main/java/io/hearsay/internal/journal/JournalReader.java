@@ -490,8 +490,9 @@ public final class JournalReader implements AutoCloseable
             {
                 onPassed(cursor);
             }
-            if (result == RecordCursor.RECORD && cursor.hasEntry(position - cursor.position()) ||
-                result == RecordCursor.CORRUPT && cursor.nextPosition() > position)
+            final boolean isInRecord = result == RecordCursor.RECORD && cursor.hasEntry(position - cursor.position());
+            final boolean isInDamage = result == RecordCursor.CORRUPT && cursor.nextPosition() > position;
+            if (isInRecord || isInDamage)
             {
                 cursor.moveTo(cursor.offset()); // The rest of this record has yet to be read or reported.
                 return;

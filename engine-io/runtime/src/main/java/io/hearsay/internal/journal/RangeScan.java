@@ -214,7 +214,10 @@ final class RangeScan
     private boolean find()
     {
         final int result = cursor.nextPosition() < segment.endPosition() ? next() : RecordCursor.END;
-        damagedPath = result == RecordCursor.RECORD || result == RecordCursor.END ? damagedPath : segment.path;
+        if (result != RecordCursor.RECORD && result != RecordCursor.END)
+        {
+            damagedPath = segment.path;
+        }
         if (result != RecordCursor.RECORD || cursor.kind() != RecordDescriptor.BATCH || cursor.origin() != origin ||
             cursor.lastSequence() <= sent)
         {

@@ -159,8 +159,9 @@ final class Recovery
         final int end = scan.scan(file, isLast, segment, isAfterHistory ? history : null);
         segments.addLast(segment);
         // A segment with no space for its end record can be resumed too, because the first append leaves it.
-        if (isLast && (end == RecordCursor.OPEN ||
-            end == RecordCursor.END && file.length() - scan.endOffset() < RecordDescriptor.MIN_ALIGNED_LENGTH))
+        final boolean isFull =
+            end == RecordCursor.END && file.length() - scan.endOffset() < RecordDescriptor.MIN_ALIGNED_LENGTH;
+        if (isLast && (end == RecordCursor.OPEN || isFull))
         {
             try (RandomAccessFile access = new RandomAccessFile(file.path().toFile(), "rw"))
             {

@@ -126,7 +126,10 @@ public final class ResumingReader implements AutoCloseable
             final int offset,
             final int length)
         {
-            start = start < 0 ? position : start;
+            if (start < 0)
+            {
+                start = position;
+            }
             origin = BatchFlyweight.origin(buffer, offset);
             final long from = reader.messagePosition();
             firstFragment = from < start ? BatchFragments.firstMessage(buffer, offset) : 0;

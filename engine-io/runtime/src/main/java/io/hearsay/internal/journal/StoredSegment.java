@@ -122,7 +122,10 @@ final class StoredSegment
             history.touch(isBatch ? cursor.origin() : cursor.streamOrigin()).onRecord(cursor);
         }
         final long timeMs = cursor.timeMs();
-        firstMs = recordCount == 0 ? timeMs : firstMs;
+        if (recordCount == 0)
+        {
+            firstMs = timeMs;
+        }
         lastMs = Math.max(lastMs, timeMs);
         recordCount++;
         endPosition = cursor.nextPosition();

@@ -79,7 +79,11 @@ final class StreamState
         else if (cursor.kind() == RecordDescriptor.LOST && !cursor.isFinalLoss())
         {
             reported = Math.max(reported, cursor.lastLost());
-            skipped = last == 0 ? Math.max(1, skipped) : skipped; // A state needs a position, and 1 skips no message.
+            // A state needs a position, and 1 skips no message.
+            if (last == 0)
+            {
+                skipped = Math.max(1, skipped);
+            }
         }
         else if (cursor.kind() == RecordDescriptor.START && last == 0)
         {
@@ -88,7 +92,10 @@ final class StreamState
         else
         {
             final long sequence = cursor.kind() == RecordDescriptor.START ? cursor.streamSequence() : cursor.lastLost();
-            skipped = sequence > last ? sequence : skipped;
+            if (sequence > last)
+            {
+                skipped = sequence;
+            }
             skipTo(sequence);
         }
     }
@@ -124,7 +131,10 @@ final class StreamState
         last = cursor.lastSequence();
         reported = 0; // A report that followed a false status must not hide a later loss.
         lastMs = cursor.timeMs();
-        incompleteFrom = last - latestFragment < MAX_FRAGMENT_DISTANCE ? incompleteFrom : 0;
+        if (last - latestFragment >= MAX_FRAGMENT_DISTANCE)
+        {
+            incompleteFrom = 0;
+        }
     }
 
     private void onFragments(final RecordCursor cursor)

@@ -114,7 +114,10 @@ final class TableCheckpoints implements TableArchive
                 "The node fetches the tables from its journal and its peers.");
             // A part of the history could have values without their removals.
             final boolean hasHistory = Files.exists(context.directory().resolve(SegmentDescriptor.segmentName(0)));
-            begunPosition = isRead || hasHistory ? begunPosition : queue.position();
+            if (!isRead && !hasHistory)
+            {
+                begunPosition = queue.position();
+            }
             if (begunPosition > queue.position())
             {
                 // The journal has lost its end, so its next records would precede the checkpoint's position.
@@ -305,7 +308,10 @@ final class TableCheckpoints implements TableArchive
                 ". Correct this error.", failure));
         }
         isFailing = failure != null;
-        storedPosition = isFailing ? storedPosition : begunPosition;
+        if (!isFailing)
+        {
+            storedPosition = begunPosition;
+        }
         failure = null;
         isOpen = false;
         state = isFailing ? State.FAILED : State.STORED;

@@ -72,7 +72,9 @@ final class WatchedFiles
             isLoaded = false;
             isReported = false;
         }
-        if (isLoaded || hasChanged && awaitsStability || isReported && nowNs - attemptedNs < RETRY_INTERVAL_NS)
+        final boolean isSettling = hasChanged && awaitsStability;
+        final boolean awaitsRetry = isReported && nowNs - attemptedNs < RETRY_INTERVAL_NS;
+        if (isLoaded || isSettling || awaitsRetry)
         {
             return false;
         }

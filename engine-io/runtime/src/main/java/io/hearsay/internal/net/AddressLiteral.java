@@ -104,7 +104,15 @@ public final class AddressLiteral
     {
         final boolean isV6 = text.charAt(0) == '[';
         final int percent = text.indexOf('%');
-        final String host = isV6 ? text.substring(1, percent < 0 ? text.length() - 1 : percent) : text;
+        final String host;
+        if (isV6)
+        {
+            host = text.substring(1, percent < 0 ? text.length() - 1 : percent);
+        }
+        else
+        {
+            host = text;
+        }
         if (!(isV6 ? V6_HOST : V4_HOST).matcher(host).matches())
         {
             return null;

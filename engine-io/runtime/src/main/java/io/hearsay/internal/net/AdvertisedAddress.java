@@ -133,8 +133,8 @@ public final class AdvertisedAddress
 
     private boolean isUsable(final InetAddress address)
     {
-        return !address.isLoopbackAddress() && !address.isAnyLocalAddress() &&
-            (address instanceof Inet4Address || !(bound.getAddress() instanceof Inet4Address));
+        final boolean isFamilyUsable = address instanceof Inet4Address || !(bound.getAddress() instanceof Inet4Address);
+        return !address.isLoopbackAddress() && !address.isAnyLocalAddress() && isFamilyUsable;
     }
 
     /**

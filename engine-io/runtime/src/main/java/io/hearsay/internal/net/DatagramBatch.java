@@ -45,9 +45,9 @@ final class DatagramBatch
      */
     boolean canAdd(final int length)
     {
-        return count == 0 ||
-            count < limit && length <= segmentLength && length <= bytes.remaining() &&
-            bytes.position() == count * segmentLength;
+        final boolean fits = count < limit && length <= segmentLength && length <= bytes.remaining();
+        final boolean areSegmentsFull = bytes.position() == count * segmentLength;
+        return count == 0 || fits && areSegmentsFull;
     }
 
     /** Copies a datagram into the batch. The caller must check {@link #canAdd} first. */
@@ -79,7 +79,10 @@ final class DatagramBatch
         {
             bytes.limit(bytes.capacity()).position(end);
         }
-        count = isWritten ? 0 : count;
+        if (isWritten)
+        {
+            count = 0;
+        }
         return isWritten;
     }
 

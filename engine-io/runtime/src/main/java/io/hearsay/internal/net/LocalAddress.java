@@ -118,12 +118,23 @@ public final class LocalAddress
     {
         final String message = String.valueOf(cause.getMessage());
         final boolean isAddress = cause instanceof BindException;
-        final String reason = isAddress && message.contains("in use") ?
-            "the port is already in use. Choose another port, or 0 for any free port." :
-            isAddress && !isLocal(address.getAddress()) ?
-            "no local interface has this address. Use an address listed by 'ip address', or 0.0.0.0." :
-            message.contains("Permission denied") ?
-            "permission denied for port " + address.getPort() + ". Choose a port above 1023." : message;
+        final String reason;
+        if (isAddress && message.contains("in use"))
+        {
+            reason = "the port is already in use. Choose another port, or 0 for any free port.";
+        }
+        else if (isAddress && !isLocal(address.getAddress()))
+        {
+            reason = "no local interface has this address. Use an address listed by 'ip address', or 0.0.0.0.";
+        }
+        else if (message.contains("Permission denied"))
+        {
+            reason = "permission denied for port " + address.getPort() + ". Choose a port above 1023.";
+        }
+        else
+        {
+            reason = message;
+        }
         return new UncheckedIOException("Cannot bind to " + AddressLiteral.format(address) + ": " + reason, cause);
     }
 
@@ -134,12 +145,23 @@ public final class LocalAddress
     Warning sendFailure(final InetSocketAddress peer, final IOException cause)
     {
         final String message = String.valueOf(cause.getMessage());
-        final String reason = address.getAddress().isLoopbackAddress() && !peer.getAddress().isLoopbackAddress() ?
-            "a loopback address cannot reach other hosts. Bind to a network address or to 0.0.0.0." :
-            message.contains("not permitted") || message.contains("Permission denied") ?
-            "a local firewall blocked the packet. Allow outbound traffic to that address." :
-            message.contains("unreachable") || message.contains("No route") ?
-            "no route to host. Check the address and the routing table." : message;
+        final String reason;
+        if (address.getAddress().isLoopbackAddress() && !peer.getAddress().isLoopbackAddress())
+        {
+            reason = "a loopback address cannot reach other hosts. Bind to a network address or to 0.0.0.0.";
+        }
+        else if (message.contains("not permitted") || message.contains("Permission denied"))
+        {
+            reason = "a local firewall blocked the packet. Allow outbound traffic to that address.";
+        }
+        else if (message.contains("unreachable") || message.contains("No route"))
+        {
+            reason = "no route to host. Check the address and the routing table.";
+        }
+        else
+        {
+            reason = message;
+        }
         return new Warning(Warning.Code.SOCKET_FAILED,
             "Cannot send to " + AddressLiteral.format(peer) + " from " + this + ": " + reason);
     }
@@ -158,8 +180,8 @@ public final class LocalAddress
         final InetAddress host = remote.getAddress();
         final byte[] bytes = host.getAddress();
         final boolean isV4 = host instanceof Inet4Address;
-        if (host.isAnyLocalAddress() || host.isMulticastAddress() || broadcasts.contains(host) ||
-            isV4 && (bytes[0] == 0 || (bytes[0] & bytes[1] & bytes[2] & bytes[3]) == -1))
+        final boolean isReservedV4 = isV4 && (bytes[0] == 0 || (bytes[0] & bytes[1] & bytes[2] & bytes[3]) == -1);
+        if (host.isAnyLocalAddress() || host.isMulticastAddress() || broadcasts.contains(host) || isReservedV4)
         {
             return "it is not a unicast address";
         }

@@ -48,8 +48,19 @@ record MulticastGroup(InetSocketAddress address, NetworkInterface networkInterfa
     {
         try
         {
-            final NetworkInterface found = !name.isEmpty() ? NetworkInterface.getByName(name) :
-                local.isAnyLocalAddress() ? only(local) : NetworkInterface.getByInetAddress(local);
+            final NetworkInterface found;
+            if (!name.isEmpty())
+            {
+                found = NetworkInterface.getByName(name);
+            }
+            else if (local.isAnyLocalAddress())
+            {
+                found = only(local);
+            }
+            else
+            {
+                found = NetworkInterface.getByInetAddress(local);
+            }
             if (found != null)
             {
                 return found;

@@ -65,8 +65,14 @@ final class PeerRanking
         received[handle] = 0;
         sent[handle] = 0;
         scores[handle] = 0;
-        best = best == handle ? NULL_ADDRESS : best;
-        worst = worst == handle ? NULL_ADDRESS : worst;
+        if (best == handle)
+        {
+            best = NULL_ADDRESS;
+        }
+        if (worst == handle)
+        {
+            worst = NULL_ADDRESS;
+        }
     }
 
     /**
@@ -136,11 +142,17 @@ final class PeerRanking
 
         if (isConnected)
         {
-            worst = worst == NULL_ADDRESS || score < scores[worst] ? handle : worst;
+            if (worst == NULL_ADDRESS || score < scores[worst])
+            {
+                worst = handle;
+            }
         }
         else if (score > 0)
         {
-            best = best == NULL_ADDRESS || score > scores[best] ? handle : best;
+            if (best == NULL_ADDRESS || score > scores[best])
+            {
+                best = handle;
+            }
         }
     }
 }

@@ -35,9 +35,18 @@ public final class FileFailure
             return (Character.isUpperCase(reason.charAt(0)) ? ": " : " ") + reason;
         }
 
-        return ex instanceof AccessDeniedException ? ": permission denied" :
-            ex instanceof NoSuchFileException ? " does not exist" :
-            ex instanceof NotDirectoryException ? " is not a directory" :
-            ex instanceof FileAlreadyExistsException ? " already exists" : ": " + ex.getClass().getSimpleName();
+        if (ex instanceof AccessDeniedException)
+        {
+            return ": permission denied";
+        }
+        if (ex instanceof NoSuchFileException)
+        {
+            return " does not exist";
+        }
+        if (ex instanceof NotDirectoryException)
+        {
+            return " is not a directory";
+        }
+        return ex instanceof FileAlreadyExistsException ? " already exists" : ": " + ex.getClass().getSimpleName();
     }
 }

@@ -197,7 +197,10 @@ public final class EngineStatus implements AutoCloseable
                     lastEntries.get(id) : MemberEntry.read(new UnsafeBuffer(description), 0, description.length));
             }
         }
-        lastEntries = nodeId == 0 ? entries : lastEntries;
+        if (nodeId == 0)
+        {
+            lastEntries = entries;
+        }
 
         return rows.stream().filter(row -> entries.get(row.key()) != null)
             .map(row -> new MemberStatus(row, entries.get(row.key()))).toList();

@@ -63,7 +63,10 @@ public final class LatencySnapshot
         for (int i = 0; i < BUCKET_COUNT; i++)
         {
             differences[i] = Math.max(0, counts[i] - earlier.counts[i]);
-            largestUs = differences[i] > 0 ? endOf(i) : largestUs;
+            if (differences[i] > 0)
+            {
+                largestUs = endOf(i);
+            }
         }
 
         return new LatencySnapshot(differences, Math.max(0, negativeCount - earlier.negativeCount), largestUs);

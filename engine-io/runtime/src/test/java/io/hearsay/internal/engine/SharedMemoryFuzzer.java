@@ -177,7 +177,11 @@ class SharedMemoryFuzzer
     private int number(final int capacity)
     {
         final int choice = bytes.nextByte();
-        return choice < 128 ? choice - 64 : choice < 160 ? capacity - (choice & 31) : bytes.nextInt();
+        if (choice < 128)
+        {
+            return choice - 64;
+        }
+        return choice < 160 ? capacity - (choice & 31) : bytes.nextInt();
     }
 
     private long position()

@@ -30,8 +30,12 @@ class HandoverFutureTest
     @ValueSource(strings = {"join", "get", "timed get"})
     void shouldRunTheCompletionOnTheWaitingThread(final String method) throws Exception
     {
-        final FutureTask<String> waiter = startWaiter(() -> method.equals("join") ? future.join() :
-            method.equals("get") ? future.get() : future.get(1, TimeUnit.MINUTES));
+        final FutureTask<String> waiter = startWaiter(() -> switch (method)
+        {
+            case "join" -> future.join();
+            case "get" -> future.get();
+            default -> future.get(1, TimeUnit.MINUTES);
+        });
 
         assertTrue(future.tryHandOver(completion));
         assertEquals("waiter", waiter.get());

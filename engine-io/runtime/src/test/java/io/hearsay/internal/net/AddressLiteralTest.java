@@ -86,7 +86,10 @@ class AddressLiteralTest
             random.nextBytes(bytes);
             for (int at = 0; at < bytes.length; at++)
             {
-                bytes[at] = random.nextInt(3) == 0 ? bytes[at] : 0;
+                if (random.nextInt(3) != 0)
+                {
+                    bytes[at] = 0;
+                }
             }
 
             final InetSocketAddress address =

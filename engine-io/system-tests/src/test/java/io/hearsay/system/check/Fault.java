@@ -97,7 +97,11 @@ public record Fault(Kind kind, Set<NodeHistory> nodes, Interval period, long amo
     /** Returns the delay of a small message on a link that loses datagrams, whose repairs can need several timeouts. */
     public static long lossDelayNs(final double loss)
     {
-        return (loss == 0 ? 0 : loss <= 0.05 ? 1 : 4) * Timeouts.SECOND_NS;
+        if (loss == 0)
+        {
+            return 0;
+        }
+        return (loss <= 0.05 ? 1 : 4) * Timeouts.SECOND_NS;
     }
 
     /** Returns the delay of a small message behind a short send queue and the queue of a slow link. */

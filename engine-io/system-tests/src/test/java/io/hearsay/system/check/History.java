@@ -247,7 +247,10 @@ public final class History
                 keptUntilNs = Math.min(keptUntilNs, journaledUntilNs(process));
             }
             final long receivedNs = process.listener().receivedNs(message);
-            storedNs = receivedNs < keptUntilNs ? receivedNs : storedNs;
+            if (receivedNs < keptUntilNs)
+            {
+                storedNs = receivedNs;
+            }
         }
         return storedNs;
     }

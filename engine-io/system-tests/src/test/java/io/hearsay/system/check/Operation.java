@@ -123,7 +123,11 @@ public final class Operation
     /** Returns the name of the flow: a topic, the tables and invalidations, or the traffic to one member. */
     String flow()
     {
-        return type == Type.PUBLISH ? key : type == Type.REQUEST ? "to " + server : TABLE_FLOW;
+        if (type == Type.PUBLISH)
+        {
+            return key;
+        }
+        return type == Type.REQUEST ? "to " + server : TABLE_FLOW;
     }
 
     /** Returns the period from the call until the outcome or the end of the process. */
@@ -283,9 +287,9 @@ public final class Operation
     @Override
     public String toString()
     {
+        final Object outcome = failure == null ? "confirmed" : failure;
         return "[" + type + " " + id + " " + key + ", " + length + " bytes, by " + node +
             (server == null ? "" : " to " + server) + " at " +
-            History.format(startNs) + ", " + (!isDone() ? "pending" :
-            (failure == null ? "confirmed" : failure) + " at " + History.format(endNs)) + "]";
+            History.format(startNs) + ", " + (!isDone() ? "pending" : outcome + " at " + History.format(endNs)) + "]";
     }
 }

@@ -108,8 +108,12 @@ final class Faults
         final int direction = random.nextInt(4);
         deployment.log("hosts " + island + " cannot " + List.of("send", "receive", "send or receive").get(
             Math.min(direction, 2)));
-        final Active drop = deployment.dropPackets(
-            "partition", direction == 0 ? outgoing : direction == 1 ? incoming : outgoing + " drop; " + incoming);
+        final Active drop = deployment.dropPackets("partition", switch (direction)
+        {
+            case 0 -> outgoing;
+            case 1 -> incoming;
+            default -> outgoing + " drop; " + incoming;
+        });
         final long startNs = RealTime.nowNs();
         final Set<NodeHistory> members = new HashSet<>();
         island.forEach(host -> members.add(deployment.node(host).history()));

@@ -200,8 +200,9 @@ class EndpointFairnessTest extends SimulatedFixture
             server.close();
         });
 
+        final String padding = " ".repeat(isUpload ? 300_000 : 0);
         final List<CompletableFuture<String>> responses = repeat(i -> i < 6 ?
-            client.endpoint("large").requestAny(i + " ".repeat(isUpload ? 300_000 : 0), NEVER) :
+            client.endpoint("large").requestAny(i + padding, NEVER) :
             client.endpoint("small").requestAny(i.toString(), NEVER));
 
         for (int i = 0; i < responses.size(); i++)

@@ -70,8 +70,11 @@ final class Application
         /** Returns the topic or endpoint that this callback reads, or else its name. */
         private String target()
         {
-            return this == LISTENER || this == SECOND_LISTENER ? Subscriber.EVENTS :
-                this == RESPONDER ? Responder.ECHO.name() : name();
+            if (this == LISTENER || this == SECOND_LISTENER)
+            {
+                return Subscriber.EVENTS;
+            }
+            return this == RESPONDER ? Responder.ECHO.name() : name();
         }
 
         private boolean isReader()

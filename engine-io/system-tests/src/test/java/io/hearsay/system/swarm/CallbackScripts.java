@@ -48,7 +48,8 @@ final class CallbackScripts
         for (int i = 0; i < count; i++)
         {
             publisher.publishBulk(1, 10_000);
-            node.publish((keepsPublishing ? i % 10 == 0 : i == 2_000) ? 1 : 0, 10);
+            final boolean usesOtherTopic = keepsPublishing ? i % 10 == 0 : i == 2_000;
+            node.publish(usesOtherTopic ? 1 : 0, 10);
             cluster.run(ofMillis(keepsPublishing || i < 2_500 ? 1 : 10));
         }
 

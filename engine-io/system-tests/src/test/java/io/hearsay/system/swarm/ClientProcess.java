@@ -140,7 +140,10 @@ final class ClientProcess implements ClientWorkload.Recorder
 
         final int work = workload.doWork();
         final long nowNs = cluster.nowNs();
-        busyNs = work > 0 ? nowNs : busyNs;
+        if (work > 0)
+        {
+            busyNs = nowNs;
+        }
         pollNs = Math.max(pollNs, nowNs + Math.min(MAX_IDLE_NS, Math.max(MIN_IDLE_NS, nowNs - busyNs)));
         if (end != End.NONE || work == 0 && workload.isTerminated())
         {

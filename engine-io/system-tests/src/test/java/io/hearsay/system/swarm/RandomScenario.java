@@ -274,7 +274,19 @@ final class RandomScenario
     /** Partitions the cluster for minutes, sometimes for hours, and rarely for days. */
     private void longPartition(final int slot)
     {
-        final int maxNodeMinutes = dice.chance(0.01) ? 10_000 : dice.chance(0.2) ? 500 : 30;
+        final int maxNodeMinutes;
+        if (dice.chance(0.01))
+        {
+            maxNodeMinutes = 10_000;
+        }
+        else if (dice.chance(0.2))
+        {
+            maxNodeMinutes = 500;
+        }
+        else
+        {
+            maxNodeMinutes = 30;
+        }
         final Duration duration = ofMinutes(dice.below(maxNodeMinutes)).dividedBy(cluster.size());
         cluster.network().partition(duration, island(slot, dice));
         generateTraffic();

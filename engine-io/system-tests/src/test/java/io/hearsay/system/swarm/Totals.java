@@ -98,8 +98,19 @@ final class Totals
         {
             final long before = baseline.counts.getOrDefault(name, 0L);
             final long after = counts.getOrDefault(name, 0L);
-            final String change = before == after ? "" : before == 0 ? "new" :
-                String.format(Locale.ROOT, "%+.1f%%", 100.0 * (after - before) / before);
+            final String change;
+            if (before == after)
+            {
+                change = "";
+            }
+            else if (before == 0)
+            {
+                change = "new";
+            }
+            else
+            {
+                change = String.format(Locale.ROOT, "%+.1f%%", 100.0 * (after - before) / before);
+            }
             table.append(String.format(Locale.ROOT, "  %-56s  %,13d  %,13d  %8s%n", name, before, after, change));
         }
         return table.toString();

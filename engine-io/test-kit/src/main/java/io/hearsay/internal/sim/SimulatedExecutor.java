@@ -108,7 +108,11 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
 
     private long idleNs()
     {
-        return tasks.isEmpty() ? (isShutdown ? 0 : Long.MAX_VALUE) : tasks.peek().getDelay(TimeUnit.NANOSECONDS);
+        if (tasks.isEmpty())
+        {
+            return isShutdown ? 0 : Long.MAX_VALUE;
+        }
+        return tasks.peek().getDelay(TimeUnit.NANOSECONDS);
     }
 
     private <V> Task<V> add(final Task<V> task)

@@ -656,8 +656,19 @@ public final class SimulatedHost implements Host
                 isAsleep = true;
                 futileCount = 0;
                 // A selector's timeout has whole milliseconds. A test can also request fewer wake-ups.
-                final long minNs = simulation.maxIdleNs() > Simulation.DEFAULT_MAX_IDLE_NS ? simulation.maxIdleNs() :
-                    durationNs < MIN_SLEEP_NS ? 0 : TimeUnit.MILLISECONDS.toNanos(1);
+                final long minNs;
+                if (simulation.maxIdleNs() > Simulation.DEFAULT_MAX_IDLE_NS)
+                {
+                    minNs = simulation.maxIdleNs();
+                }
+                else if (durationNs < MIN_SLEEP_NS)
+                {
+                    minNs = 0;
+                }
+                else
+                {
+                    minNs = TimeUnit.MILLISECONDS.toNanos(1);
+                }
                 scheduleAfter(Math.max(isExact ? 0 : minNs, Math.min(durationNs, MAX_WAIT_NS)));
             }
             else if (futileCount == MAX_FUTILE_CYCLES)

@@ -221,7 +221,10 @@ public final class Simulation implements AutoCloseable
 
     void onFailure(final Throwable ex)
     {
-        failure = failure == null ? ex : failure;
+        if (failure == null)
+        {
+            failure = ex;
+        }
     }
 
     /** Kills all hosts and deletes their files. */

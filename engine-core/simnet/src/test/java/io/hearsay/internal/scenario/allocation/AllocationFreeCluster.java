@@ -39,10 +39,17 @@ final class AllocationFreeCluster
     private long nowNs = 1;
     private long receivedCount;
     private final MessageHandler handler = (type, buffer, index, length) ->
-        receivedCount += DeliveryDescriptor.isBatch(type) ? BatchFlyweight.count(buffer, index) :
-            type == DeliveryDescriptor.MEMBER_TYPE_ID ? 0 :
-            buffer.getLong(index + DeliveryDescriptor.GAP_LAST_OFFSET) -
+    {
+        if (DeliveryDescriptor.isBatch(type))
+        {
+            receivedCount += BatchFlyweight.count(buffer, index);
+        }
+        else if (type != DeliveryDescriptor.MEMBER_TYPE_ID)
+        {
+            receivedCount += buffer.getLong(index + DeliveryDescriptor.GAP_LAST_OFFSET) -
                 buffer.getLong(index + DeliveryDescriptor.GAP_FIRST_OFFSET) + 1;
+        }
+    };
 
     AllocationFreeCluster(final InMemoryNetwork network, final int count)
     {

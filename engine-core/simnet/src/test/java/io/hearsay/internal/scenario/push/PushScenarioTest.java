@@ -169,9 +169,8 @@ class PushScenarioTest
                     cluster.network().block(a.address(), b.address());
                 }
             }
-            a.agent().discovered(a.index() == 0 ? new String[] {cluster.node(1).address()} :
-                a.index() == cluster.nodes().size() - 1 ? new String[] {cluster.node(a.index() - 1).address()} :
-                new String[] {cluster.node(a.index() - 1).address(), cluster.node(a.index() + 1).address()});
+            a.agent().discovered(cluster.nodes().stream().filter(other -> Math.abs(other.index() - a.index()) == 1)
+                .map(other -> other.address()).toArray(String[]::new));
         }
     }
 }

@@ -104,7 +104,10 @@ final class SteadyLoad
             pollReceipts(receiptsNs);
             for (int i = publisherCount; i < healthyCount; i++)
             {
-                receivedNs[i] = cluster.node(i).client().receivedCount() > received[i] ? elapsedNs : receivedNs[i];
+                if (cluster.node(i).client().receivedCount() > received[i])
+                {
+                    receivedNs[i] = elapsedNs;
+                }
                 received[i] = cluster.node(i).client().receivedCount();
                 stallNs = Math.max(stallNs, elapsedNs - receivedNs[i]);
             }

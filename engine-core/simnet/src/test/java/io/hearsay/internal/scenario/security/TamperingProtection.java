@@ -47,8 +47,19 @@ final class TamperingProtection extends ClearProtection
                     forgedCount++;
                     length -= tamperOffset == TRUNCATE && batchEnd == end ? truncateAuthenticator(packet, batchOffset) :
                         0;
-                    final int at = tamperOffset == TRUNCATE ? batchOffset : tamperOffset < 0 ? batchEnd + tamperOffset :
-                        batchOffset + tamperOffset;
+                    final int at;
+                    if (tamperOffset == TRUNCATE)
+                    {
+                        at = batchOffset;
+                    }
+                    else if (tamperOffset < 0)
+                    {
+                        at = batchEnd + tamperOffset;
+                    }
+                    else
+                    {
+                        at = batchOffset + tamperOffset;
+                    }
                     packet.putByte(at, (byte)(packet.getByte(at) ^ (tamperOffset == TRUNCATE ? 0 : 1)));
                 }
                 batchOffset = batchEnd;

@@ -198,7 +198,10 @@ public final class MinimalPeer
             final long highest = StatusFlyweight.highest(packet, at);
             if (StatusFlyweight.origin(packet, at) == sender)
             {
-                remote.broadcast = remote.broadcast < 0 ? StatusFlyweight.start(packet, at) : remote.broadcast;
+                if (remote.broadcast < 0)
+                {
+                    remote.broadcast = StatusFlyweight.start(packet, at);
+                }
                 if (remote.broadcast >= 0 && remote.broadcast < highest)
                 {
                     self.send(remote.address, self.packet(PacketFlyweight.PULL_REQUEST).to(sender)

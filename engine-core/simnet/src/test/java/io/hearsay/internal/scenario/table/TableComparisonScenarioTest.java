@@ -159,8 +159,12 @@ class TableComparisonScenarioTest
             final TableClient client = clients.get(random.nextInt(clients.size()));
             final String key = "key " + random.nextInt(keyCount);
             final int kind = isMixed ? random.nextInt(3) : 0;
-            assertTrue(kind == 0 ? client.put(key, "v" + i) :
-                kind == 1 ? client.put(key, "v" + i, random.nextLong(500_000, 2_000_000)) : client.remove(key));
+            assertTrue(switch (kind)
+            {
+                case 0 -> client.put(key, "v" + i);
+                case 1 -> client.put(key, "v" + i, random.nextLong(500_000, 2_000_000));
+                default -> client.remove(key);
+            });
             cluster.run(random.nextLong(2 * SECOND_NS / rate));
         }
     }

@@ -43,7 +43,10 @@ class TableSoakScenarioTest
                 assertTrue(client.put("session-" + i, "user") && client.remove("session-" + i));
             }
             cluster.runUntil(client::isConfirmed, 10 * SECOND_NS);
-            halfwayLength = round == REPLACEMENTS / 2 ? footprint(client) : halfwayLength;
+            if (round == REPLACEMENTS / 2)
+            {
+                halfwayLength = footprint(client);
+            }
         }
         cluster.run(10 * SECOND_NS);
 

@@ -249,7 +249,10 @@ public class ClearProtection implements PacketProtection
             }
             else
             {
-                numbers = count == numbers.length ? Arrays.copyOf(numbers, 2 * count) : numbers;
+                if (count == numbers.length)
+                {
+                    numbers = Arrays.copyOf(numbers, 2 * count);
+                }
                 numbers[count++] = number;
             }
             highest = Math.max(highest, number);

@@ -33,9 +33,23 @@ class ClearProtectionTest
                 PacketFlyweight.putHeader(packet, 0, PacketFlyweight.PULL_SYNC, SENDER, number, 0);
                 final int length = sealing.seal(packet, 0, 24);
 
-                final int expected = number > highest || i == 0 ? 24 :
-                    number <= highest - ClearProtection.REPLAY_WINDOW ? PacketProtection.TOO_OLD :
-                    seen.contains(number) ? PacketProtection.REPLAYED : 24;
+                final int expected;
+                if (number > highest || i == 0)
+                {
+                    expected = 24;
+                }
+                else if (number <= highest - ClearProtection.REPLAY_WINDOW)
+                {
+                    expected = PacketProtection.TOO_OLD;
+                }
+                else if (seen.contains(number))
+                {
+                    expected = PacketProtection.REPLAYED;
+                }
+                else
+                {
+                    expected = 24;
+                }
                 assertEquals(expected, opening.open(packet, 0, length, true), number + " after " + highest);
                 if (expected == 24)
                 {

@@ -47,8 +47,12 @@ public final class DeliveryLedger
     /** Returns the number of messages that were offered on a node and that a client should receive. */
     public long subscribedCount(final SimulatedClient client, final long nodeId)
     {
-        return client.isPublishOnly() ? 0 : offeredCount(nodeId) -
-            (omitsOwn(client, nodeId) ? offersOf(nodeId).countByClient.getOrDefault(client.id(), 0L) : 0);
+        if (client.isPublishOnly())
+        {
+            return 0;
+        }
+        return offeredCount(nodeId) - (omitsOwn(client, nodeId) ?
+            offersOf(nodeId).countByClient.getOrDefault(client.id(), 0L) : 0);
     }
 
     /** Returns the number of messages that a client received from an origin. */
@@ -434,7 +438,10 @@ public final class DeliveryLedger
 
         private void advance(final long toFirst, final long toLast)
         {
-            begin = last == NOTHING ? toFirst : begin;
+            if (last == NOTHING)
+            {
+                begin = toFirst;
+            }
             last = toLast;
         }
     }

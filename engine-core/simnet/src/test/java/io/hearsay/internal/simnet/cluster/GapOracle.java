@@ -116,11 +116,17 @@ final class GapOracle
         if (declared != declaredCount)
         {
             declaredCount = declared;
-            declarationTimesNs = declarationTimesNs == null ? new long[MAX_DECLARATIONS] : declarationTimesNs;
+            if (declarationTimesNs == null)
+            {
+                declarationTimesNs = new long[MAX_DECLARATIONS];
+            }
             declarationTimesNs[declarationCount++ % MAX_DECLARATIONS] = node.clock().nanoTime();
             // The engine counts live peers at the start of a duty cycle, so a peer that just recovered is excluded.
             liveCount = Math.min(liveCount, Math.min(live, liveBefore));
-            shortestGraceNs = node.agent().state().peers.hasUnreachablePeer() ? shortestGraceNs : graceNs / 2;
+            if (!node.agent().state().peers.hasUnreachablePeer())
+            {
+                shortestGraceNs = graceNs / 2;
+            }
         }
         liveBefore = live;
     }
@@ -159,7 +165,10 @@ final class GapOracle
             {
                 return;
             }
-            newest = i == declarationCount - 1 ? violation : newest;
+            if (i == declarationCount - 1)
+            {
+                newest = violation;
+            }
         }
         throw new AssertionError(node.address() + " declared " + Long.toHexString(origin) + "/" + sequence +
             " lost without justification: " + newest);

@@ -39,7 +39,10 @@ final class TableTraffic
         final UnsafeBuffer buffer = log.buffer();
         for (long position = Math.max(lastPosition, log.tail()); position < log.head(); position = log.next(position))
         {
-            lastCount = position == lastPosition ? lastCount : 0;
+            if (position != lastPosition)
+            {
+                lastCount = 0;
+            }
             lastPosition = position;
             final int record = log.offset(position);
             final int batch = record + RecordDescriptor.BODY_OFFSET;

@@ -152,7 +152,10 @@ public final class RecordVerifier
 
         // A member that is known as revoked may have renewed its certificate, so its credential is requested too.
         exchange.requestCredential(source, pending.id);
-        pending.startedNs = pending.startedNs == 0 ? clock.nowNs() : pending.startedNs;
+        if (pending.startedNs == 0)
+        {
+            pending.startedNs = clock.nowNs();
+        }
         return !credentials.isRevoked(pending.id) && clock.nowNs() - pending.startedNs < CREDENTIAL_TIMEOUT_NS;
     }
 

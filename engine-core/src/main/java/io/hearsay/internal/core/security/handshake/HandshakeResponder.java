@@ -126,8 +126,9 @@ final class HandshakeResponder
     {
         final boolean isSameAddress = response.address.equals(transport.describe(address));
         response.credit += isSameAddress ? (long)AMPLIFICATION_FACTOR * requestLength : 0;
-        if (response.message != null && response.transmissions < MAX_TRANSMISSIONS && isSameAddress &&
-            (response.credit >= response.message.length || peers.isDiscovered(address)))
+        final boolean mayRetransmit =
+            response.message != null && response.transmissions < MAX_TRANSMISSIONS && isSameAddress;
+        if (mayRetransmit && (response.credit >= response.message.length || peers.isDiscovered(address)))
         {
             response.transmissions++;
             response.credit -= response.message.length;

@@ -249,7 +249,8 @@ public final class KeyExchange
         else if (attempt.peerId != 0)
         {
             final Peer peer = peers.find(attempt.peerId);
-            if (attempt.retries-- == 0 || peer != null && peers.isLive(peer) && peer.lastSeenNs() >= attempt.createdNs)
+            final boolean hasResponded = peer != null && peers.isLive(peer) && peer.lastSeenNs() >= attempt.createdNs;
+            if (attempt.retries-- == 0 || hasResponded)
             {
                 discard(attempt);
             }

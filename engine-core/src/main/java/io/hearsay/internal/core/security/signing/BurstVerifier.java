@@ -92,9 +92,16 @@ public final class BurstVerifier
         final long origin = BatchFlyweight.origin(buffer, batch);
         segments.root(buffer, batch, node, 0);
         // Several segments with the authenticator of one could not be divided again.
-        if (isSegment && (segments.count() > 1 || !climb(
-            origin, buffer, offset + AuthenticatorDescriptor.LENGTH, AuthenticatorDescriptor.MAX_SEGMENT_DEPTH)) ||
-            !climb(origin, buffer, offset, AuthenticatorDescriptor.MAX_DEPTH))
+        if (isSegment && segments.count() > 1)
+        {
+            return false;
+        }
+        if (isSegment &&
+            !climb(origin, buffer, offset + AuthenticatorDescriptor.LENGTH, AuthenticatorDescriptor.MAX_SEGMENT_DEPTH))
+        {
+            return false;
+        }
+        if (!climb(origin, buffer, offset, AuthenticatorDescriptor.MAX_DEPTH))
         {
             return false;
         }
@@ -149,7 +156,10 @@ public final class BurstVerifier
         }
 
         final Verdict verdict = task.verdict;
-        awaited = verdict == Verdict.PENDING ? task.index : awaited;
+        if (verdict == Verdict.PENDING)
+        {
+            awaited = task.index;
+        }
         return verdict;
     }
 

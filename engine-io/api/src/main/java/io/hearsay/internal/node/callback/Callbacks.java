@@ -126,8 +126,12 @@ public final class Callbacks implements Component
         {
             futuresDoneNs = lifecycle.elapsedNs();
         }
-        return futuresDoneNs != NEVER &&
-            (mailboxes.isIdle() && completions.isIdle() || lifecycle.elapsedNs() - futuresDoneNs >= Lifecycle.GRACE_NS);
+        return futuresDoneNs != NEVER && (isIdle() || lifecycle.elapsedNs() - futuresDoneNs >= Lifecycle.GRACE_NS);
+    }
+
+    private boolean isIdle()
+    {
+        return mailboxes.isIdle() && completions.isIdle();
     }
 
     /** Lets a closed node report its last errors, and then interrupts its threads. Returns true once all have ended. */

@@ -271,12 +271,17 @@ public final class Mailbox
      */
     public synchronized long stalledNs()
     {
-        if (turn == Turn.NONE || running == null && executor == null && turn != Turn.HELD && !owner.isPoolSaturated())
+        if (turn == Turn.NONE || awaitsOnlyCpuTime())
         {
             return 0;
         }
         return owner.clockNs() - (running != null || executor == null || isRejected ?
             progressNs : Math.max(progressNs, executorNs.get()));
+    }
+
+    private boolean awaitsOnlyCpuTime()
+    {
+        return running == null && executor == null && turn != Turn.HELD && !owner.isPoolSaturated();
     }
 
     /** Returns the time for which the oldest queued call has waited. */
@@ -298,7 +303,15 @@ public final class Mailbox
         final int length = current == null ? CALL_OVERHEAD : current.length;
         final double rate = sampledRate > 0 ? sampledRate :
             (processedLength - sampleLength + length) * SECOND_NS / Math.max(1, owner.clockNs() - sampleNs);
-        final long waitedNs = turn != Turn.NONE ? owner.clockNs() - (running == null ? sampleNs : progressNs) : 0;
+        final long waitedNs;
+        if (turn != Turn.NONE)
+        {
+            waitedNs = owner.clockNs() - (running == null ? sampleNs : progressNs);
+        }
+        else
+        {
+            waitedNs = 0;
+        }
         final long returnedLength = running == null ? processedLength - sampleLength : 0;
         return waitedNs < SAMPLE_NS ? rate : Math.min(rate, (returnedLength + length) * SECOND_NS / waitedNs);
     }
@@ -388,7 +401,11 @@ public final class Mailbox
             owner.pool.submit(() -> beginTurn(false));
         }
         isActive = isBusy();
-        calls = isActive ? calls : new ArrayDeque<>(0); // A deque never shrinks.
+        // A deque never shrinks.
+        if (!isActive)
+        {
+            calls = new ArrayDeque<>(0);
+        }
         return isActive;
     }
 

@@ -97,7 +97,10 @@ public final class Lifecycle
     {
         final Phase previous = phase;
         isCloseCalled = true;
-        closer = DirectCall.isActive() ? closer : Thread.currentThread();
+        if (!DirectCall.isActive())
+        {
+            closer = Thread.currentThread();
+        }
         transition(previous == Phase.CREATED ? Phase.CLOSED : Phase.DRAINING);
         return previous;
     }
@@ -105,7 +108,10 @@ public final class Lifecycle
     /** Records a failure, and skips to a closing phase. Does not allocate, because the heap may be exhausted. */
     public synchronized void fail(final Throwable cause, final Phase next)
     {
-        failure = failure == null ? cause : failure;
+        if (failure == null)
+        {
+            failure = cause;
+        }
         transition(next);
     }
 

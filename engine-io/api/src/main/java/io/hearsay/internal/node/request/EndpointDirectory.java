@@ -175,7 +175,10 @@ public final class EndpointDirectory
 
     public synchronized boolean isSynced()
     {
-        table = table == null ? client.reservedTable(TableLimits.RESERVED_PREFIX) : table;
+        if (table == null)
+        {
+            table = client.reservedTable(TableLimits.RESERVED_PREFIX);
+        }
         return table.awaitInitialSync(0, TimeUnit.NANOSECONDS);
     }
 

@@ -72,9 +72,12 @@ public final class Diagnosis
     public Gap explainGap(final MessageGap gap)
     {
         final boolean isLagging = gap.cause() == GapCause.LOST && counters.applyAsLong(CounterDescriptor.LAGGING) != 0;
-        return gap.nodeId() == 0 && !isLagging ? gap : new ExplainedGap(
-            gap.nodeId(), gap.count(), gap.cause(), gap.topics(), gap.describe("member " + describe(gap.nodeId())) +
-            (isLagging ? ". The node is out of sync, so publishers do not wait for it" : ""));
+        if (gap.nodeId() == 0 && !isLagging)
+        {
+            return gap;
+        }
+        return new ExplainedGap(gap.nodeId(), gap.count(), gap.cause(), gap.topics(), gap.describe("member " +
+            describe(gap.nodeId())) + (isLagging ? ". The node is out of sync, so publishers do not wait for it" : ""));
     }
 
     String explainPacing(final TopicPacer pacer)
@@ -128,8 +131,11 @@ public final class Diagnosis
 
     private String describeFlow(final Object flow)
     {
-        return flow instanceof Long nodeId ? "member " + describe(nodeId) :
-            flow instanceof TopicName ? "topic \"" + flow + "\"" : flow.toString();
+        if (flow instanceof Long nodeId)
+        {
+            return "member " + describe(nodeId);
+        }
+        return flow instanceof TopicName ? "topic \"" + flow + "\"" : flow.toString();
     }
 
     /** Reading the engine's member list is too expensive for each rejected operation, so the result is reused. */

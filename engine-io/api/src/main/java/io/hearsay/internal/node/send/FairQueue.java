@@ -520,8 +520,14 @@ public final class FairQueue
             final long estimate = (long)((double)(consumed - samplePosition) * RING_DELAY_NS /
                 Math.max(RING_DELAY_NS, elapsedNs));
             // An engine that empties the ring could have read more, so its rate says nothing about its capacity.
-            ringLength = consumed >= position && hasBacklog() ? Math.min(MAX_RING_LENGTH, 2 * ringLength) :
-                Math.max(estimate, elapsedNs < SAMPLE_NS ? ringLength : MIN_RING_LENGTH);
+            if (consumed >= position && hasBacklog())
+            {
+                ringLength = Math.min(MAX_RING_LENGTH, 2 * ringLength);
+            }
+            else
+            {
+                ringLength = Math.max(estimate, elapsedNs < SAMPLE_NS ? ringLength : MIN_RING_LENGTH);
+            }
             if (elapsedNs >= SAMPLE_NS)
             {
                 sampleNs += elapsedNs;

@@ -455,7 +455,10 @@ public final class Operations implements Component
         long result = TOO_MANY_FUTURES;
         try
         {
-            result = permit == null ? result : attempt.applyAsLong(permit);
+            if (permit != null)
+            {
+                result = attempt.applyAsLong(permit);
+            }
             return result;
         }
         finally
@@ -568,9 +571,15 @@ public final class Operations implements Component
     {
         final TopicPacer pacer =
             result == PACED && flow instanceof TopicName name ? rates.pacer(name, TopicRates.ALL_NODES) : null;
-        return pacer != null ? diagnosis.explainPacing(pacer) :
-            result == DETACHED ? "the node is not attached to its engine. Check that the engine is running." :
-            result == TOO_MANY_FUTURES ? diagnosis.explainPendingFutures(flow) : diagnosis.explainFullQueue(flow);
+        if (pacer != null)
+        {
+            return diagnosis.explainPacing(pacer);
+        }
+        if (result == DETACHED)
+        {
+            return "the node is not attached to its engine. Check that the engine is running.";
+        }
+        return result == TOO_MANY_FUTURES ? diagnosis.explainPendingFutures(flow) : diagnosis.explainFullQueue(flow);
     }
 
     public static OfferResult offerResult(final long result)

@@ -154,7 +154,10 @@ final class Receipts
     {
         for (Pending receipt = added.poll(); receipt != null; receipt = added.poll())
         {
-            expiryNs = sorted.isEmpty() || receipt.deadlineNs - expiryNs < 0 ? receipt.deadlineNs : expiryNs;
+            if (sorted.isEmpty() || receipt.deadlineNs - expiryNs < 0)
+            {
+                expiryNs = receipt.deadlineNs;
+            }
             sorted.add(receipt);
         }
 
@@ -172,7 +175,10 @@ final class Receipts
             }
             else if (outcome != ReceiptOutcome.PENDING)
             {
-                failure = outcome == failedOutcome ? failure : new NotConfirmedException(explainer.apply(outcome));
+                if (outcome != failedOutcome)
+                {
+                    failure = new NotConfirmedException(explainer.apply(outcome));
+                }
                 failedOutcome = outcome;
                 receipt.fail(failure);
             }

@@ -46,7 +46,10 @@ final class TopicPacer
         refill(nowNs);
         if (tokens < 0)
         {
-            firstDelayNs = hasDelayed ? firstDelayNs : nowNs;
+            if (!hasDelayed)
+            {
+                firstDelayNs = nowNs;
+            }
             lastDelayNs = nowNs;
             hasDelayed = true;
         }

@@ -264,7 +264,10 @@ public final class TopicRates implements ChangeHandler
 
     private SharedTable table()
     {
-        table = table == null ? client.reservedTable(TableLimits.RATES_TABLE) : table;
+        if (table == null)
+        {
+            table = client.reservedTable(TableLimits.RATES_TABLE);
+        }
         return table;
     }
 }

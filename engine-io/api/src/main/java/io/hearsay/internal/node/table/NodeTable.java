@@ -286,7 +286,10 @@ public final class NodeTable<V> implements Table<V>
         {
             synchronized (reads)
             {
-                writer = writer == null ? client.reservedTable(name) : writer;
+                if (writer == null)
+                {
+                    writer = client.reservedTable(name);
+                }
                 final long result = write.offer(writer, keyBuffer, valueBuffer);
                 client.onTableWrite();
                 return result;

@@ -103,7 +103,10 @@ final class TableSubscription<V> implements ChangeHandler
         }
 
         hasSnapshotEvent = false;
-        table = table == null ? tableFactory.get() : table;
+        if (table == null)
+        {
+            table = tableFactory.get();
+        }
         count = table.poll(this, limit);
         mayRepeat = hasSnapshotEvent || mayRepeat && count == limit;
         return hasSnapshotEvent || isSnapshotComplete ? count + 1 : count;

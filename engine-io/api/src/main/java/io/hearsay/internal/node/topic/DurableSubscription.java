@@ -87,7 +87,10 @@ final class DurableSubscription
     /** Returns the end of the last call of a closed subscription or its predecessors, or null if it has ended. */
     private synchronized CompletableFuture<Void> lastCall()
     {
-        lastCall = caller != null ? new CompletableFuture<>() : lastCall;
+        if (caller != null)
+        {
+            lastCall = new CompletableFuture<>();
+        }
         return lastCall;
     }
 
@@ -200,7 +203,10 @@ final class DurableSubscription
         endCall();
         final long nowNs = source.host.nanoTime();
         final boolean isDue = nowNs - nextReportNs >= 0;
-        nextReportNs = isDue ? nowNs + REPORT_INTERVAL_NS : nextReportNs;
+        if (isDue)
+        {
+            nextReportNs = nowNs + REPORT_INTERVAL_NS;
+        }
         return isDue;
     }
 
@@ -229,7 +235,10 @@ final class DurableSubscription
      */
     void onTimer(final boolean hasCaughtUp)
     {
-        subscribedMs = isSubscribed() ? source.host.time() : subscribedMs;
+        if (isSubscribed())
+        {
+            subscribedMs = source.host.time();
+        }
         final boolean isRecovered = hasCaughtUp && redeliveryEnd.search(source.currentMark());
         // The mailbox of a closed subscription is empty too, so the order of these checks matters.
         if (!subscription.mailbox.isBusy() && !subscription.isStopped())
@@ -250,7 +259,10 @@ final class DurableSubscription
     {
         cursor.advanceTo(source.currentMark().position(), isRecovered);
         publishedMs = Long.MAX_VALUE;
-        crashCount = isRecovered ? 0 : crashCount;
+        if (isRecovered)
+        {
+            crashCount = 0;
+        }
     }
 
     /** Lets no further call begin. The remaining messages are left to the next process. */
@@ -296,8 +308,19 @@ final class DurableSubscription
         final long queuedMs = TimeUnit.NANOSECONDS.toMillis(subscription.mailbox.delayNs());
         synchronized (this)
         {
-            final long lagMs = isBusy ? Math.max(queuedMs, source.host.time() - publishedMs) :
-                isSubscribed() ? 0 : Math.max(0, source.host.time() - subscribedMs);
+            final long lagMs;
+            if (isBusy)
+            {
+                lagMs = Math.max(queuedMs, source.host.time() - publishedMs);
+            }
+            else if (isSubscribed())
+            {
+                lagMs = 0;
+            }
+            else
+            {
+                lagMs = Math.max(0, source.host.time() - subscribedMs);
+            }
             return new DurableStatus(key.topic(), key.name(), isSubscribed(), Duration.ofMillis(lagMs), retryCount);
         }
     }

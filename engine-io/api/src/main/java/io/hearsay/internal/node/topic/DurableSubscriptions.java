@@ -138,8 +138,8 @@ public final class DurableSubscriptions
 
     private boolean isSubscribed(final StoredPosition.Key key)
     {
-        return used.containsKey(key) && used.get(key).isSubscribed() ||
-            awaitingStart.stream().anyMatch(other -> key.equals(other.key()) && !other.isStopped());
+        final boolean isActive = used.containsKey(key) && used.get(key).isSubscribed();
+        return isActive || awaitingStart.stream().anyMatch(other -> key.equals(other.key()) && !other.isStopped());
     }
 
     /**
@@ -302,7 +302,10 @@ public final class DurableSubscriptions
      */
     synchronized boolean onTimer(final long nowNs, final boolean isSynced)
     {
-        state = state == State.CATCHING_UP && isSynced ? State.RUNNING : state;
+        if (state == State.CATCHING_UP && isSynced)
+        {
+            state = State.RUNNING;
+        }
         boolean isRetrying = false;
         for (final DurableSubscription durable : used.values())
         {

@@ -22,7 +22,10 @@ final class NextMark
     /** Begins or continues the search, and returns true if the position is known. */
     boolean search(final JournalMark mark)
     {
-        initialMark = initialMark == null ? mark.position() : initialMark;
+        if (initialMark == null)
+        {
+            initialMark = mark.position();
+        }
         if (position == JournalMark.UNKNOWN && (mark.isCurrent() || mark.position() != initialMark))
         {
             position = mark.position();

@@ -1,7 +1,6 @@
 package io.hearsay.internal.node.topic;
 
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.Set;
@@ -177,12 +176,6 @@ final class Replay implements Mailbox.BlockingCall, AutoCloseable
                 readerEnd);
         }
         return reader != null;
-    }
-
-    private static long epochMs(final Instant time)
-    {
-        return time.isBefore(Instant.EPOCH) ? 0 :
-            time.isAfter(Instant.ofEpochMilli(Long.MAX_VALUE)) ? Long.MAX_VALUE : time.toEpochMilli();
     }
 
     private void await(final long durationNs, final Throwable failure)

@@ -96,7 +96,10 @@ public final class Subscriptions implements MessageHandler
             if (message == null)
             {
                 message = ReceivedMessage.copyOf(subscriber.name, buffer, offset, length, header);
-                message = candidates.size() > 1 ? message.shared() : message;
+                if (candidates.size() > 1)
+                {
+                    message = message.shared();
+                }
             }
             if (subscriber.onMessage(message, (DeliveredHeader)header, length))
             {

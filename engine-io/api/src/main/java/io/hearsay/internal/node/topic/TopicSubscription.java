@@ -300,7 +300,10 @@ public final class TopicSubscription
         }
 
         final boolean isNew = throttle == null;
-        throttle = isNew ? new Throttle(mailbox, context.rates, name, context.mailboxes.clockNs()) : throttle;
+        if (isNew)
+        {
+            throttle = new Throttle(mailbox, context.rates, name, context.mailboxes.clockNs());
+        }
         throttle.onMessage(publisherId, length);
         if (load >= 1 && !throttle.isLimiting())
         {
@@ -384,8 +387,17 @@ public final class TopicSubscription
     private boolean overflows()
     {
         final long excess = context.mailboxes.excess();
-        return excess >= 0 || isOverrun() || mailbox.pressure() >= 1 && !mayLimit() ||
-            mailbox.isFull() && excess >= -context.mailboxes.budget() / 4;
+        return excess >= 0 || isOverrun() || isFullAndMayNotLimit() || isBudgetNearlyUsed(excess);
+    }
+
+    private boolean isFullAndMayNotLimit()
+    {
+        return mailbox.pressure() >= 1 && !mayLimit();
+    }
+
+    private boolean isBudgetNearlyUsed(final long excess)
+    {
+        return mailbox.isFull() && excess >= -context.mailboxes.budget() / 4;
     }
 
     private void shedBroadcasts()
@@ -424,7 +436,14 @@ public final class TopicSubscription
     {
         final long nowNs = context.mailboxes.clockNs();
         final long processed = mailbox.processedLength();
-        limitingSinceNs = !throttle.isLimiting() ? NONE : limitingSinceNs == NONE ? nowNs : limitingSinceNs;
+        if (!throttle.isLimiting())
+        {
+            limitingSinceNs = NONE;
+        }
+        else if (limitingSinceNs == NONE)
+        {
+            limitingSinceNs = nowNs;
+        }
         if (limitingSinceNs != NONE && nowNs - limitingSinceNs >= REPORT_AFTER_NS && nowNs >= nextReportNs &&
             !context.rates.isIgnored(name))
         {
@@ -442,8 +461,10 @@ public final class TopicSubscription
             processedWhenBlocking = processed;
         }
 
-        if (limitingSinceNs != NONE && Math.min(nowNs - limitingSinceNs, mailbox.stalledNs()) >= STALL_TIMEOUT_NS ||
-            blockingSinceNs != NONE && nowNs - blockingSinceNs >= STALL_TIMEOUT_NS)
+        final boolean stallsTopic =
+            limitingSinceNs != NONE && Math.min(nowNs - limitingSinceNs, mailbox.stalledNs()) >= STALL_TIMEOUT_NS;
+        final boolean stallsNode = blockingSinceNs != NONE && nowNs - blockingSinceNs >= STALL_TIMEOUT_NS;
+        if (stallsTopic || stallsNode)
         {
             processedWhenStalled = processed;
         }

@@ -92,8 +92,9 @@ public final class Topics implements Component
             return true;
         }
 
-        if (isCaughtUp.getAsBoolean() && context.mailboxes().isIdle() || lifecycle.isCloseTimeoutExpired() ||
-            lifecycle.elapsedNs() >= Lifecycle.GRACE_NS || durables.isCallingOn(lifecycle.closer()))
+        final boolean isDrained = isCaughtUp.getAsBoolean() && context.mailboxes().isIdle();
+        if (isDrained || lifecycle.isCloseTimeoutExpired() || lifecycle.elapsedNs() >= Lifecycle.GRACE_NS ||
+            durables.isCallingOn(lifecycle.closer()))
         {
             durables.stop();
         }

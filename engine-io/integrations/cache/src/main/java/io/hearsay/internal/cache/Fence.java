@@ -202,7 +202,11 @@ final class Fence<K, V>
     {
         final int index = fingerprintSlot(fingerprint);
         final Stripe<K> stripe = stripes.get(index);
-        return stripe != null ? stripe : stripes.updateAndGet(index, other -> other == null ? new Stripe<>() : other);
+        if (stripe != null)
+        {
+            return stripe;
+        }
+        return stripes.updateAndGet(index, other -> other == null ? new Stripe<>() : other);
     }
 
     private static int fingerprintSlot(final long fingerprint)

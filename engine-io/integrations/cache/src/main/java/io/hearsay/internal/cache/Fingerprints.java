@@ -153,12 +153,27 @@ final class Fingerprints
         {
             return key.hashCode();
         }
-        return key instanceof Enum<?> constant ? constant.name() :
-            key instanceof Class<?> type ? type.getName() :
-            key instanceof Method method ? method.getDeclaringClass().getName() + '.' + method.getName() :
-            key instanceof BigDecimal number ? number.stripTrailingZeros() :
-            key instanceof Date date ? date.getTime() :
-            key instanceof URI uri ? uri.toString().toLowerCase(Locale.ROOT) : null;
+        if (key instanceof Enum<?> constant)
+        {
+            return constant.name();
+        }
+        if (key instanceof Class<?> type)
+        {
+            return type.getName();
+        }
+        if (key instanceof Method method)
+        {
+            return method.getDeclaringClass().getName() + '.' + method.getName();
+        }
+        if (key instanceof BigDecimal number)
+        {
+            return number.stripTrailingZeros();
+        }
+        if (key instanceof Date date)
+        {
+            return date.getTime();
+        }
+        return key instanceof URI uri ? uri.toString().toLowerCase(Locale.ROOT) : null;
     }
 
     private long ofComposite(final Object key)
@@ -180,16 +195,29 @@ final class Fingerprints
             }
             return hash;
         }
-        return key instanceof Set<?> set ? set.stream().mapToLong(this::of).sum() :
-            key instanceof Map<?, ?> map ? of(map.entrySet()) :
-            key instanceof Map.Entry<?, ?> entry ? add(add(1, of(entry.getKey())), of(entry.getValue())) :
-            key instanceof Optional<?> optional ? of(optional.orElse(null)) : ofOther(key);
+        if (key instanceof Set<?> set)
+        {
+            return set.stream().mapToLong(this::of).sum();
+        }
+        if (key instanceof Map<?, ?> map)
+        {
+            return of(map.entrySet());
+        }
+        if (key instanceof Map.Entry<?, ?> entry)
+        {
+            return add(add(1, of(entry.getKey())), of(entry.getValue()));
+        }
+        return key instanceof Optional<?> optional ? of(optional.orElse(null)) : ofOther(key);
     }
 
     private long ofOther(final Object key)
     {
         final Object contents = unwrapper.apply(key);
-        return contents != key ? of(contents) : key instanceof Record ? ofRecord(key) : ofUnknown(key);
+        if (contents != key)
+        {
+            return of(contents);
+        }
+        return key instanceof Record ? ofRecord(key) : ofUnknown(key);
     }
 
     /** A record may define its own equality. Its hash code then differs from the one that the JDK generates. */

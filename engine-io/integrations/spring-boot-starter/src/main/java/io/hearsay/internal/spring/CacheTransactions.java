@@ -97,8 +97,11 @@ public final class CacheTransactions implements TransactionExecutionListener
             {
                 return own != null && own.isCleared ? null : shared;
             }
-            return entry.isWritten || own.isCleared || shared == null ?
-                cache.isCurrent(key, entry.stamp) ? entry.value : null : shared;
+            if (entry.isWritten || own.isCleared || shared == null)
+            {
+                return cache.isCurrent(key, entry.stamp) ? entry.value : null;
+            }
+            return shared;
         }
 
         void put(final InvalidatedCache<Object, Object> cache, final Object key, final Entry entry)

@@ -132,7 +132,10 @@ public final class CacheWiring implements BeanPostProcessor, PriorityOrdered, Ap
     /** Reads the settings on first use, because a test can add properties after this bean has been created. */
     private synchronized CacheSettings properties()
     {
-        settings = settings == null ? HearsayOptions.cacheSettings(context.getEnvironment()) : settings;
+        if (settings == null)
+        {
+            settings = HearsayOptions.cacheSettings(context.getEnvironment());
+        }
         return settings;
     }
 
@@ -294,7 +297,12 @@ public final class CacheWiring implements BeanPostProcessor, PriorityOrdered, Ap
     private static boolean isLocal(final CacheManager manager)
     {
         return manager instanceof CaffeineCacheManager || manager instanceof ConcurrentMapCacheManager ||
-            manager instanceof SimpleCacheManager && !manager.getCacheNames().isEmpty() &&
+            manager instanceof SimpleCacheManager && hasOnlyLocalCaches(manager);
+    }
+
+    private static boolean hasOnlyLocalCaches(final CacheManager manager)
+    {
+        return !manager.getCacheNames().isEmpty() &&
             manager.getCacheNames().stream().map(manager::getCache).allMatch(CacheWiring::isLocalCache);
     }
 

@@ -86,7 +86,10 @@ public final class HearsayCache extends CaffeineCache
         loader = shared.loader;
         transactions = shared.transactions;
         misses = shared.misses;
-        stamp = use == Use.CACHEABLE ? stamp : cache.stamp();
+        if (use != Use.CACHEABLE)
+        {
+            stamp = cache.stamp();
+        }
     }
 
     public InvalidatedCache<Object, Object> nearCache()
@@ -335,7 +338,11 @@ public final class HearsayCache extends CaffeineCache
         {
             final Long own = misses.remove(new Miss(key, Thread.currentThread().getId()));
             final Long any = misses.remove(new Miss(key, ANY_THREAD));
-            return !invalidations.isClustered() ? null : own != null ? own : any;
+            if (!invalidations.isClustered())
+            {
+                return null;
+            }
+            return own != null ? own : any;
         }
     }
 }

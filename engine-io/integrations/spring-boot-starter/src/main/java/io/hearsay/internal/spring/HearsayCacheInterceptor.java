@@ -62,8 +62,19 @@ public final class HearsayCacheInterceptor extends CacheInterceptor
         final CacheOperationInvocationContext<CacheOperation> context, final CacheResolver resolver)
     {
         final Collection<? extends Cache> caches = super.getCaches(context, resolver);
-        final Use use = context.getOperation() instanceof CacheableOperation ? Use.CACHEABLE :
-            isAsync(context.getMethod().getReturnType()) ? Use.ASYNC_CACHE_PUT : Use.CACHE_PUT;
+        final Use use;
+        if (context.getOperation() instanceof CacheableOperation)
+        {
+            use = Use.CACHEABLE;
+        }
+        else if (isAsync(context.getMethod().getReturnType()))
+        {
+            use = Use.ASYNC_CACHE_PUT;
+        }
+        else
+        {
+            use = Use.CACHE_PUT;
+        }
         final List<Cache> adapted = new ArrayList<>(caches.size());
         for (final Cache cache : caches)
         {

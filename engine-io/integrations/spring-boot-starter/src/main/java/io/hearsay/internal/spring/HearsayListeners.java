@@ -202,7 +202,11 @@ public final class HearsayListeners implements BeanPostProcessor, SmartLifecycle
             return JsonCodecs.create(payload.getType());
         }
         final Class<?> type = payload.toClass();
-        return type == String.class ? Codec.text() : type == byte[].class ? Codec.bytes() : Codec.json(type);
+        if (type == String.class)
+        {
+            return Codec.text();
+        }
+        return type == byte[].class ? Codec.bytes() : Codec.json(type);
     }
 
     /** Replaces the type variables of the bean's superclasses, and the wildcards that Kotlin adds, with classes. */

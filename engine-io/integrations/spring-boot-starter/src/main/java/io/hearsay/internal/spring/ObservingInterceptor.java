@@ -78,9 +78,11 @@ public record ObservingInterceptor(ObservationRegistry registry) implements Inte
 
     private static CompletionStage<?> completionOf(final Object result)
     {
-        return result instanceof CompletionStage<?> stage ? stage :
-            result instanceof Map<?, ?> futures ?
-            CompletableFuture.allOf(futures.values().toArray(new CompletableFuture<?>[0])) :
-            CompletableFuture.completedFuture(null);
+        if (result instanceof CompletionStage<?> stage)
+        {
+            return stage;
+        }
+        return result instanceof Map<?, ?> futures ? CompletableFuture.allOf(
+            futures.values().toArray(new CompletableFuture<?>[0])) : CompletableFuture.completedFuture(null);
     }
 }

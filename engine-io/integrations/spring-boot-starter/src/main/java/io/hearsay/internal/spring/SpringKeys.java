@@ -32,8 +32,11 @@ final class SpringKeys
     /** Returns the contents of a key, or the key itself if its class is not one of Spring's. */
     static Object contentsOf(final Object key)
     {
-        return key instanceof SimpleKey ? ReflectionUtils.getField(KEY_PARAMETERS, key) :
-            HAS_SPRING_DATA ? SpringData.contentsOf(key) : key;
+        if (key instanceof SimpleKey)
+        {
+            return ReflectionUtils.getField(KEY_PARAMETERS, key);
+        }
+        return HAS_SPRING_DATA ? SpringData.contentsOf(key) : key;
     }
 
     /** Isolates the references to an optional dependency. */
@@ -62,8 +65,11 @@ final class SpringKeys
             {
                 return limit.isLimited() ? List.of(limit.max()) : List.of();
             }
-            return key instanceof Pageable page && page.isUnpaged() ? List.of(page.getSort()) :
-                key instanceof Sort sort ? sort.toList() : key;
+            if (key instanceof Pageable page && page.isUnpaged())
+            {
+                return List.of(page.getSort());
+            }
+            return key instanceof Sort sort ? sort.toList() : key;
         }
     }
 }
