@@ -387,7 +387,7 @@ class GossipClientTest
         }
 
         assertThrows(IllegalArgumentException.class, () -> context.topics(IntStream.range(0, 255).toArray()));
-        assertThrows(IllegalArgumentException.class, context::topics);
+        assertThrows(IllegalArgumentException.class, () -> context.topics(new int[0]));
     }
 
     @Test

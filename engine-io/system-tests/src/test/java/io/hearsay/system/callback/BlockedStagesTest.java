@@ -62,7 +62,7 @@ class BlockedStagesTest extends HearsayFixture
     void shouldCompleteEveryKindOfFutureWhileStagesAreBlocked() throws Exception
     {
         assertEquals(2, node.topic("orders").publish("order").get().memberCount());
-        assertNull(node.table("limits").putAll(Map.of("a", "1", "b", "2")).get());
+        assertEquals(2, node.table("limits").putAll(Map.of("a", "1", "b", "2")).get().memberCount());
         assertEquals("any", node.endpoint("echo").requestAny("any", LONG).get());
         assertNull(node.endpoint("local").serveSync(Message::value).ready().get());
         assertNull(NearCache.create(node, "cache", Caffeine.newBuilder()).invalidate("key").get());
