@@ -46,8 +46,8 @@
         <hearsay.fixtures.type>test-jar</hearsay.fixtures.type>
         <!-- Skips Checkstyle, the forbidden-API check and the enforcer rules, but not the tests. -->
         <hearsay.checks.skip>false</hearsay.checks.skip>
-        <!-- The profile "ci" adds the tests that are tagged "system", and the profile "long" runs all tests. -->
-        <hearsay.excluded.groups>long,system</hearsay.excluded.groups>
+        <!-- The profile "ci" adds the tests that are tagged "ci", and the profile "long" runs all tests. -->
+        <hearsay.excluded.groups>long,ci</hearsay.excluded.groups>
         <hearsay.test.long>false</hearsay.test.long>
         <!-- Most tests finish before the optimizing compiler pays off. The "long" profile enables it. -->
         <hearsay.test.flags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m</hearsay.test.flags>
@@ -496,7 +496,7 @@
                 <defaultGoal>verify</defaultGoal>
             </build>
         </profile>
-        <!-- mvn install -Dquick builds the libraries without tests, checks and benchmarks. -->
+        <!-- mvn install -Dquick builds the libraries and their source jars, without tests, checks and benchmarks. -->
         <profile>
             <id>quick</id>
             <activation>
@@ -510,11 +510,6 @@
                 <hearsay.fixtures.type>pom</hearsay.fixtures.type>
                 <hearsay.checks.skip>true</hearsay.checks.skip>
             </properties>
-        </profile>
-        <!-- mvn -Prelease -Dquick deploy writes the libraries with their sources and Javadoc, and without test jars,
-             to the staging repository in target/staging. -->
-        <profile>
-            <id>release</id>
             <build>
                 <plugins>
                     <plugin>
@@ -529,6 +524,15 @@
                             </execution>
                         </executions>
                     </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <!-- mvn -Prelease -Dquick deploy writes the libraries with their sources and Javadoc, and without test jars,
+             to the staging repository in target/staging. -->
+        <profile>
+            <id>release</id>
+            <build>
+                <plugins>
                     <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-javadoc-plugin</artifactId>
@@ -570,11 +574,12 @@
                 </plugins>
             </build>
         </profile>
-        <!-- mvn -Pci verify also runs Checkstyle, the Kotlin tests, and the tests that need root or other programs. -->
+        <!-- mvn -Pci verify also runs Checkstyle, the Kotlin and JPA tests, and the tests that are tagged "ci". -->
         <profile>
             <id>ci</id>
             <modules>
                 <module>.build</module>
+                <module>engine-io/jpa-tests</module>
                 <module>engine-io/kotlin-tests</module>
                 <module>perf</module>
             </modules>

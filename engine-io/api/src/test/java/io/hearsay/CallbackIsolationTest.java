@@ -28,6 +28,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Verifies that failing or blocked application callbacks cannot stop timeouts, futures or later deliveries.
  */
+@Tag("ci")
 class CallbackIsolationTest extends HearsayFixture
 {
     @Test

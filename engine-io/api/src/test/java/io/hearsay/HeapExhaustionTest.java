@@ -6,9 +6,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.host.Host;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that runs out of heap while it processes data must not continue as if it had lost nothing. */
+@Tag("ci")
 class HeapExhaustionTest extends HearsayFixture
 {
     private final AtomicBoolean isHeapFull = new AtomicBoolean();

@@ -24,6 +24,7 @@ import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.HealthLine;
 import org.agrona.IoUtil;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -33,6 +34,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Tests the startup, reattachment, failure and shutdown of a {@link Hearsay} node on real threads.
  */
+@Tag("ci")
 class HearsayLifecycleTest extends HearsayFixture
 {
     @Test

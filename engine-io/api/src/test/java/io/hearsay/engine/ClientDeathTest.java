@@ -36,6 +36,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Kills client processes in various states, and verifies that the engine publishes each accepted message once.
  */
+@Tag("ci")
 @Timeout(120)
 class ClientDeathTest
 {
@@ -61,7 +62,7 @@ class ClientDeathTest
     void start(final TestInfo test)
     {
         // The engine must notice a killed client without a timeout.
-        final String timeout = test.getTags().contains("system") ? "1500ms" : "600s";
+        final String timeout = test.getTags().contains("timeout") ? "1500ms" : "600s";
         engine = GossipEngine.launch(TestEngines.context(parent.resolve("engine"))
             .option(EngineOption.CLIENT_LIVENESS_TIMEOUT.key(), timeout)
             .errorHandler(errors::add));
@@ -235,7 +236,7 @@ class ClientDeathTest
         assertEquals(List.of(), orderViolations);
     }
 
-    @Tag("system")
+    @Tag("timeout")
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Requires signals.")
     void shouldClosePausedClientWithHeartbeatTimeout()

@@ -22,6 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Tests startup in child processes that have a file size limit or no temporary directory.
  */
+@Tag("ci")
 @Timeout(60)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Requires a POSIX shell.")
 class FileFaultTest
@@ -60,7 +61,6 @@ class FileFaultTest
             parent.resolve("ledger").toString(), ClientProcess.Mode.IDLE.name(), "1", "1");
     }
 
-    @Tag("system")
     @Test
     void shouldUsePrivateMemoryIfFilesCannotBeAllocated()
     {
@@ -74,7 +74,6 @@ class FileFaultTest
         }
     }
 
-    @Tag("system")
     @Test
     void shouldFailConnectIfFileCannotBeAllocated()
     {

@@ -35,6 +35,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Tests a journal in a child process that is killed while appending, runs out of disk space, or competes with another
  * process for the journal directory.
  */
+@Tag("ci")
 @Timeout(180)
 class JournalDeathTest
 {
@@ -273,7 +274,6 @@ class JournalDeathTest
         assertEquals("ready", child.line());
     }
 
-    @Tag("system")
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Requires a POSIX shell.")
     void shouldReportFullDiskAndKeepRunning()

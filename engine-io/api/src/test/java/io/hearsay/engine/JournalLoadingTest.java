@@ -3,6 +3,7 @@ package io.hearsay.engine;
 import java.nio.file.Path;
 import java.util.List;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,6 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Verifies that the Chronicle library is required only when a journal is enabled, and needs no JVM flags.
  */
+@Tag("ci")
 @Timeout(60)
 class JournalLoadingTest
 {

@@ -10,6 +10,7 @@ import io.hearsay.Hearsay;
 import io.hearsay.SubscriptionOptions;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.platform.Platform;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /** Runs nodes without the techniques of Linux. There, the child JVMs pretend to be on an unknown system. */
+@Tag("ci")
 class PortablePathTest
 {
     @Test

@@ -26,6 +26,7 @@ import io.hearsay.internal.shm.Mappings;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -394,6 +395,7 @@ class ReplayTest
         assertEquals(List.of(), gaps);
     }
 
+    @Tag("ci")
     @Test
     void shouldFollowJournalIntoNewSegmentWhileBlocked()
     {

@@ -29,6 +29,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 /**
  * Rotates the cluster key at run time, and changes the algorithm by rolling restarts, while all nodes publish.
  */
+@Tag("ci")
 @Timeout(120)
 class RotationTest
 {

@@ -29,7 +29,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Runs the OpenSSL commands of the guide, and uses their output in a cluster. */
-@Tag("system")
+@Tag("ci")
 @Timeout(120)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Requires a POSIX shell.")
 class CertificateGuideTest

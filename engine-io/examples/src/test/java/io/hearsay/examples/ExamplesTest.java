@@ -89,6 +89,7 @@ class ExamplesTest
         }
     }
 
+    @Tag("ci")
     @Test
     @Timeout(120)
     void shouldRunApplicationExamples() throws IOException, InterruptedException

@@ -23,6 +23,7 @@ import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.keys.KeyFile;
 import io.hearsay.internal.engine.EngineAgent;
 import org.agrona.DirectBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -37,6 +38,7 @@ class ReadmeTest
     private static final int TIMEOUT_S = 60;
     private static final String README = Documents.read("README.md");
 
+    @Tag("ci")
     @Test
     void shouldGreetTheOtherProcess(@TempDir final Path directory) throws IOException
     {

@@ -60,7 +60,7 @@ class FaultyMemberRigTest
     }
 
     @Test
-    @Tag("system")
+    @Tag("ci")
     @Tag("long")
     void shouldMeasureEveryFault() throws IOException
     {

@@ -15,7 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-@Tag("system")
+@Tag("ci")
 class ShapedLinkTest
 {
     /** Long enough that the drops at the end of slow start are a small share of all packets. */

@@ -134,7 +134,7 @@ class PathCheckTest
         assertRejected("mode 770", () -> check.requireDirectory(parent.resolve("relative")));
     }
 
-    @Tag("system")
+    @Tag("ci")
     @Test
     void shouldRejectPathComponentOwnedByAnotherUser() throws IOException
     {
@@ -157,7 +157,7 @@ class PathCheckTest
         assertTrue(Files.notExists(directory.resolve("new")));
     }
 
-    @Tag("system")
+    @Tag("ci")
     @Test
     void shouldAcceptKubernetesSecret() throws IOException
     {
@@ -177,7 +177,7 @@ class PathCheckTest
         assertRejected("(mode 444). Run 'chmod 600 " + secret, () -> HOST.requireSecret(file));
     }
 
-    @Tag("system")
+    @Tag("ci")
     @Test
     void shouldAcceptWorldWritablePodVolume() throws IOException
     {

@@ -25,6 +25,7 @@ import io.hearsay.internal.core.testing.Seeded;
 import org.agrona.collections.LongHashSet;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Kills and restarts an engine process under load, and verifies that its clients reattach.
  */
+@Tag("ci")
 @Timeout(120)
 class EngineDeathTest
 {

@@ -29,6 +29,7 @@ import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,6 +104,7 @@ class WakeUpTest
         }
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldWakeAClientInAnotherProcessEvenWithoutASocket(final boolean hasSocket) throws IOException

@@ -25,6 +25,7 @@ import io.hearsay.internal.member.MemberSnapshot;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -225,6 +226,7 @@ class ClientConsoleTest
         }
     }
 
+    @Tag("ci")
     @Test
     void shouldWaitForConfirmationWhileTheEngineCloses() throws Exception
     {

@@ -48,7 +48,7 @@ class DeployTest
      * Finds unknown manifest fields by comparing two offline commands: <code>kubectl set</code> drops unknown fields,
      * and <code>kubectl label</code> preserves them.
      */
-    @Tag("system")
+    @Tag("ci")
     @Test
     void shouldUseOnlyValidKubernetesFields() throws IOException, InterruptedException
     {
@@ -62,7 +62,7 @@ class DeployTest
             unknown(objects[1].replace("readOnlyRootFilesystem", "readOnlyRootFileSystem"), "env", "A=b"));
     }
 
-    @Tag("system")
+    @Tag("ci")
     @Test
     void shouldMountSecretOfCertManager() throws IOException, InterruptedException
     {
@@ -79,7 +79,7 @@ class DeployTest
         assertEquals(List.of(), unknown(patched, "env", "A=b"));
     }
 
-    @Tag("system")
+    @Tag("ci")
     @Test
     void shouldPassTopologyLabelToZoneOption() throws IOException, InterruptedException
     {
@@ -108,7 +108,7 @@ class DeployTest
         return json.stream().map((line) -> line.strip().replaceAll(",$", "")).toList();
     }
 
-    @Tag("system")
+    @Tag("ci")
     @Test
     void shouldHaveValidHardenedSystemdUnit() throws IOException, InterruptedException
     {

@@ -55,6 +55,7 @@ class HearsayJarCheck
         }
     }
 
+    @Tag("ci")
     @Test
     void shouldSuppressSlf4jProviderWarning(@TempDir final Path directory) throws IOException
     {
@@ -69,7 +70,7 @@ class HearsayJarCheck
         assertTrue(line.startsWith("hearsay: node ") && line.contains(" listening "), line);
     }
 
-    @Tag("system")
+    @Tag("ci")
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Requires ulimit.")
     void shouldAdmitAMemberAfterUnknownHostsHaveUsedAllDescriptors(@TempDir final Path directory) throws IOException
@@ -108,7 +109,7 @@ class HearsayJarCheck
     }
 
     /** Runs the Dockerfile's entry point with the arguments and security restrictions of the Kubernetes manifest. */
-    @Tag("system")
+    @Tag("ci")
     @Test
     void shouldWorkAsDeployedOnKubernetes(@TempDir final Path directory) throws IOException, InterruptedException
     {

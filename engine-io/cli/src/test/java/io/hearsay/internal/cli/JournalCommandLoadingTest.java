@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 import io.hearsay.engine.ChildJvm;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+@Tag("ci")
 @Timeout(60)
 class JournalCommandLoadingTest
 {

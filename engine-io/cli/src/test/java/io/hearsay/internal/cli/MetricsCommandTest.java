@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -71,6 +72,7 @@ class MetricsCommandTest
         }
     }
 
+    @Tag("ci")
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Requires signals.")
     void shouldServeUntilTerminated() throws IOException, InterruptedException

@@ -25,6 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Checks that a node runs with a 64 MiB heap, and that operations that need more memory fail with a remedy.
  */
+@Tag("ci")
 @Timeout(120)
 class SmallHeapTest
 {

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -161,6 +162,7 @@ class TableCommandTest
     }
 
     /** The cluster has one node, so the entries can only be restored from its journal directory. */
+    @Tag("ci")
     @Test
     void shouldRestoreTableAfterCrashWithJournal() throws IOException, InterruptedException
     {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.condition.OS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-@Tag("system")
+@Tag("ci")
 @Timeout(60)
 class TerminalTest
 {

@@ -36,6 +36,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 /**
  * Runs CLI commands that use their standard streams against running and killed engines.
  */
+@Tag("ci")
 @Timeout(90)
 class ToolProcessTest
 {
@@ -306,7 +307,6 @@ class ToolProcessTest
         assertEquals(1, help.waitFor());
     }
 
-    @Tag("system")
     @Test
     void shouldPublishNothingIfTheInputIsClosed() throws IOException, InterruptedException
     {

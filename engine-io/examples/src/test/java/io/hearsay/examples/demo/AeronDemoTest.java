@@ -10,10 +10,12 @@ import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 
+@Tag("ci")
 @Timeout(90)
 class AeronDemoTest
 {

@@ -14,6 +14,7 @@ import io.hearsay.internal.core.testing.Seeded;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.CompositeAgent;
 import org.agrona.concurrent.YieldingIdleStrategy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Tests the bridge's configuration validation, startup and shutdown.
  */
+@Tag("ci")
 @Timeout(120)
 class AeronBridgeLifecycleTest
 {

@@ -12,6 +12,7 @@ import io.aeron.driver.ThreadingMode;
 import io.hearsay.engine.ChildJvm;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Records a republished stream with Aeron Archive and replays it in another process.
  */
+@Tag("ci")
 @Timeout(120)
 class BridgeArchiveTest
 {

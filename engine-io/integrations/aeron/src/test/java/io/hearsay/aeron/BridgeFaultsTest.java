@@ -41,6 +41,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Tests how the bridge recovers when the media driver, the engine or a stream fails.
  */
+@Tag("ci")
 @Timeout(120)
 class BridgeFaultsTest
 {

@@ -15,6 +15,7 @@ import io.hearsay.Table;
 import io.hearsay.internal.core.testing.Await;
 import jakarta.annotation.PostConstruct;
 import jakarta.annotation.PreDestroy;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.ApplicationArguments;
@@ -32,6 +33,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Uses tables and scheduled jobs while an application starts and stops. */
+@Tag("ci")
 @Timeout(120)
 class BeanLifecycleTest
 {

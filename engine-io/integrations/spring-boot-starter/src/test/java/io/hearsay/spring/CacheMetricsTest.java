@@ -13,10 +13,12 @@ import io.micrometer.core.instrument.binder.cache.CacheMeterBinder;
 import io.micrometer.core.instrument.binder.cache.CacheMeterBinderCompatibilityKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Runs Micrometer's compatibility kit for cache metrics. */
+@Tag("ci")
 class CacheMetricsTest extends CacheMeterBinderCompatibilityKit<NearCache<?, ?>>
 {
     private static Hearsay node;

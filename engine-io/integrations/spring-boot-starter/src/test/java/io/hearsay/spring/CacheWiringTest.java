@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import io.hearsay.Hearsay;
 import io.hearsay.internal.node.Node;
 import io.hearsay.internal.spring.CacheWiring;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Runs applications whose caches are configured differently from the guide. */
+@Tag("ci")
 @Timeout(120)
 class CacheWiringTest
 {

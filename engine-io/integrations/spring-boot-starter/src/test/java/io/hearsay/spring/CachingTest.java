@@ -28,6 +28,7 @@ import io.hearsay.internal.metrics.StatusPage;
 import io.hearsay.internal.node.Node;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,6 +73,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 /** Runs two applications whose caches are backed by the same data source. */
+@Tag("ci")
 @Timeout(120)
 class CachingTest
 {

@@ -11,6 +11,7 @@ import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.spring.CacheWiring;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Runs applications with <code>hearsay.discovery=jdbc</code>, whose table Spring Boot creates from a script. */
+@Tag("ci")
 @Timeout(120)
 class DiscoveryDatabaseTest
 {

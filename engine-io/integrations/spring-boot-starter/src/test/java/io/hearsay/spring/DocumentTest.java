@@ -15,6 +15,7 @@ import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.core.options.Unit;
 import io.hearsay.internal.spring.HearsayOptions;
 import io.hearsay.spring.example.Limits;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ class DocumentTest
     }
 
     /** Runs the example in a separate JVM without the optional dependencies. */
+    @Tag("ci")
     @Test
     void shouldRunTheApplication(@TempDir final Path directory) throws IOException
     {

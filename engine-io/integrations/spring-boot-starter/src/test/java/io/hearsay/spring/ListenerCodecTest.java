@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import io.hearsay.Codec;
 import io.hearsay.Hearsay;
 import io.hearsay.Message;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -21,6 +22,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Tests how listeners decode their payloads. The codec bean is created while the listeners start. */
+@Tag("ci")
 @HearsayTest
 @Import(ListenerCodecTest.Shop.class)
 @Timeout(60)

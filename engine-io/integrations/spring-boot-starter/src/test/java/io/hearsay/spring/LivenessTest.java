@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.hearsay.Hearsay;
 import io.hearsay.engine.GossipEngine;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,7 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+@Tag("ci")
 @Timeout(30)
 class LivenessTest
 {

@@ -53,6 +53,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Runs Spring Boot applications that form a cluster on the loopback interface.
  */
+@Tag("ci")
 @Timeout(120)
 class StarterTest
 {

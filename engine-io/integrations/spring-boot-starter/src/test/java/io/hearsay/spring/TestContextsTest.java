@@ -10,6 +10,7 @@ import io.hearsay.HearsayBuilder;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.cache.CacheSettings;
 import io.hearsay.internal.spring.CacheWiring;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.cache.annotation.EnableCaching;
@@ -29,6 +30,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Keeps several test contexts open that have the properties of a production deployment. */
+@Tag("ci")
 @Timeout(120)
 class TestContextsTest
 {

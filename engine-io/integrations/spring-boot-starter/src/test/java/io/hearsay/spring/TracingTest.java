@@ -13,6 +13,7 @@ import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.testing.Await;
 import io.micrometer.tracing.exporter.FinishedSpan;
 import io.micrometer.tracing.test.SampleTestRunner;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -23,6 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Follows one trace from a publisher to a listener on another node and back, with OpenTelemetry and with Brave. */
+@Tag("ci")
 @Timeout(120)
 class TracingTest extends SampleTestRunner
 {

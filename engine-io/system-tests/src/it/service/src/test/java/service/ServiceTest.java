@@ -19,6 +19,7 @@ import io.hearsay.Codec;
 import io.hearsay.Hearsay;
 import io.hearsay.engine.GossipEngine;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -104,6 +105,7 @@ class ServiceTest
                 .map(export -> export.source()).collect(Collectors.toSet()));
     }
 
+    @Tag("ci")
     @Test
     void shouldRunOnTheModulePath() throws IOException, InterruptedException
     {

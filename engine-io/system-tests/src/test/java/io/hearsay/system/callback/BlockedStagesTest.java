@@ -16,6 +16,7 @@ import io.hearsay.NodeClosedException;
 import io.hearsay.cache.NearCache;
 import io.hearsay.internal.core.testing.Await;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
@@ -26,6 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests a node on which many dependent stages are blocked. */
+@Tag("ci")
 @ResourceLock("the threads of real nodes")
 class BlockedStagesTest extends HearsayFixture
 {

@@ -10,6 +10,7 @@ import io.hearsay.Hearsay;
 import io.hearsay.Receipt;
 import io.hearsay.Topic;
 import io.hearsay.test.TestCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Checks receipts and delays on paths that lose datagrams for a long time. All times are virtual. */
+@Tag("ci")
 class ImpairedPathTest
 {
     @Test

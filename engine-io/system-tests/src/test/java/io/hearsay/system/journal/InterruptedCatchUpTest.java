@@ -36,6 +36,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests a node with a journal that loses its only source for longer than the gap timeout while it catches up. */
+@Tag("ci")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "A simulated disk requires inodes.")
 class InterruptedCatchUpTest extends SimulatedFixture
 {

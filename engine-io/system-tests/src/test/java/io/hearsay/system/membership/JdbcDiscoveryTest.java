@@ -36,6 +36,7 @@ import io.hearsay.internal.host.Host;
 import io.hearsay.internal.metrics.StatusPage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Forms clusters through H2. The connections have no auto-commit, and their time zones differ. */
+@Tag("ci")
 @Timeout(120)
 @Execution(ExecutionMode.SAME_THREAD)
 class JdbcDiscoveryTest

@@ -4,7 +4,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 
 /** Repeats the tests with a database server. <code>TEST_JDBC_LOGIN</code> is an administrator's user:password. */
-@Tag("system")
+@Tag("ci")
 @EnabledIfEnvironmentVariable(named = "TEST_JDBC_URL", matches = ".+")
 class ServerJdbcDiscoveryTest extends JdbcDiscoveryTest
 {

@@ -18,7 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
  * Builds the standalone project in {@code src/it/service} against the packaged jars. The project uses a
  * temporary Maven repository that mirrors the repository of this build, so it needs no network access.
  */
-@Tag("system")
+@Tag("ci")
 @Timeout(300)
 class PublishedJarCheck
 {

@@ -20,6 +20,7 @@ import io.hearsay.internal.host.Host;
 import io.hearsay.internal.metrics.StatusPage;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Runs nodes with certificates through the public API, with default options and real sockets. */
+@Tag("ci")
 @Timeout(120)
 @ResourceLock("the threads of real nodes")
 class CertificateClusterTest

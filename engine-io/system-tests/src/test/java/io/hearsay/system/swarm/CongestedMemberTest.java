@@ -22,6 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** A member on a slow and lossy link seems unresponsive at times, but bulk messages must not queue up for it. */
+@Tag("ci")
 class CongestedMemberTest
 {
     @ParameterizedTest

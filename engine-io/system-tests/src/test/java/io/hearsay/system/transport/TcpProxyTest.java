@@ -26,7 +26,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  * Runs nodes behind HAProxy, which connects to them from an address of its own. Node <i>i</i> listens at
  * 127.77.1.<i>i</i>, and its proxy at 127.77.2.<i>i</i>.
  */
-@Tag("system")
+@Tag("ci")
 @Timeout(120)
 class TcpProxyTest extends TcpClusterFixture
 {

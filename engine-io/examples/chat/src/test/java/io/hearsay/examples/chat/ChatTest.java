@@ -42,7 +42,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Uses the chat in a headless browser, and is skipped unless <code>chromium</code> is on the path. The tests share the
  * two processes, so each test has its own room, and the tests that end a process run last.
  */
-@Tag("system")
+@Tag("ci")
 @Timeout(180)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ChatTest

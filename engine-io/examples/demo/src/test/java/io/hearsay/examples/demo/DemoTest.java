@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,6 +89,7 @@ class DemoTest
         assertFailed("demo.repeat", "0", "demo.repeat=0");
     }
 
+    @Tag("ci")
     @Test
     void shouldFailInTimeWhenNothingArrives() throws IOException
     {

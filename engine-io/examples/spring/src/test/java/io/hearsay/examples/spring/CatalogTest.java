@@ -13,6 +13,7 @@ import io.hearsay.Hearsay;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.metrics.MetricsServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.SpringBootVersion;
@@ -23,6 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Runs the example and checks the health indicator on Spring Boot 3.5. */
+@Tag("ci")
 @Timeout(120)
 class CatalogTest
 {

@@ -32,6 +32,7 @@ import org.hibernate.cfg.Configuration;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -243,6 +244,7 @@ class SecondLevelCacheTest
         assertFalse(b.getCache().containsEntity(Product.class, 5L));
     }
 
+    @Tag("ci")
     @Test
     void shouldRejectTheQueryCacheAndReadWriteWithoutWaiting()
     {

@@ -29,6 +29,7 @@ import io.hearsay.internal.shm.Mappings;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -120,6 +121,7 @@ class MetricsServerTest
         }
     }
 
+    @Tag("ci")
     @Test
     void shouldServeHealthProbes() throws IOException, InterruptedException
     {

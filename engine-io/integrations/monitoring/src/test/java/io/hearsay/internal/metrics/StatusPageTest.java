@@ -37,6 +37,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Renders the status page in a headless browser. The test is skipped unless <code>chromium</code> is on the path.
  */
+@Tag("ci")
 @Timeout(180)
 class StatusPageTest
 {
@@ -46,7 +47,6 @@ class StatusPageTest
     @TempDir
     Path directory;
 
-    @Tag("system")
     @Test
     void shouldRenderHealthyCluster() throws IOException, InterruptedException
     {
@@ -84,7 +84,6 @@ class StatusPageTest
         }
     }
 
-    @Tag("system")
     @Test
     void shouldShowHostileNamesWithoutClippingAtBothWidths() throws Exception
     {

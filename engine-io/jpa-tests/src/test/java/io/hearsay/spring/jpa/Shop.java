@@ -1,0 +1,8 @@
+package io.hearsay.spring.jpa;
+
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+
+@SpringBootApplication
+class Shop
+{
+}
