@@ -2,6 +2,7 @@ package io.hearsay.perf.link;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 import io.hearsay.perf.rig.Row;
 import io.hearsay.perf.rig.Samples;
@@ -10,6 +11,12 @@ import io.hearsay.perf.rig.Samples;
 final class FaultyMemberChart
 {
     private static final String LATENCY = "max ms";
+    private static final Map<String, String> LABELS = Map.of(
+        "hearsay", "Hearsay, waiting",
+        "hearsay-max-lag", "Hearsay, not waiting",
+        "aeron-min", "Aeron, waiting",
+        "aeron-max", "Aeron, not waiting",
+        "jgroups", "JGroups, waiting");
     private static final int HEADER_HEIGHT = 64;
     private static final int ROW_HEIGHT = 19;
     private static final int WIDTH = 900;
@@ -64,7 +71,7 @@ final class FaultyMemberChart
         final int width = (int)Math.ceil(BAR_WIDTH * Math.min(1, latencyMs / longestMs));
 
         y += ROW_HEIGHT;
-        text(BAR_X - 8, "end", system);
+        text(BAR_X - 8, "end", LABELS.getOrDefault(system, system));
         add("<rect x='%d' y='%d' width='%d' height='13' fill='%s'/>",
             BAR_X, y - 11, width, system.startsWith("hearsay") ? "#0072b2" : "#777777");
         text(BAR_X + width + 6, "start", format(latencyMs));
