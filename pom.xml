@@ -574,6 +574,21 @@
                 </plugins>
             </build>
         </profile>
+        <!-- mvn test -Dtest=NAME also finds the tests that are tagged "ci". The profile "long" overrides this one. -->
+        <profile>
+            <id>selected-tests</id>
+            <activation>
+                <property>
+                    <name>test</name>
+                </property>
+            </activation>
+            <modules>
+                <module>perf</module>
+            </modules>
+            <properties>
+                <hearsay.excluded.groups>long</hearsay.excluded.groups>
+            </properties>
+        </profile>
         <!-- mvn -Pci verify also runs Checkstyle, the Kotlin and JPA tests, and the tests that are tagged "ci". -->
         <profile>
             <id>ci</id>
@@ -591,6 +606,7 @@
         <profile>
             <id>coverage</id>
             <properties>
+                <hearsay.excluded.groups>long</hearsay.excluded.groups>
                 <hearsay.checks.skip>true</hearsay.checks.skip>
             </properties>
             <build>

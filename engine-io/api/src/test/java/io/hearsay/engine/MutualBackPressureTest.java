@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import io.hearsay.GapCause;
 import io.hearsay.internal.core.testing.Await;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Verifies that mutual back pressure does not cause a deadlock. Two nodes with minimal buffers send each other reliable
  * broadcast and point-to-point messages, and poll only when they cannot send.
  */
+@Tag("ci")
 @Timeout(60)
 class MutualBackPressureTest
 {

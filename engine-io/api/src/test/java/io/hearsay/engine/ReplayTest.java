@@ -41,6 +41,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Tests clients that replay the journal and then follow its files.
  */
+@Tag("ci")
 @Timeout(120)
 class ReplayTest
 {
@@ -395,7 +396,6 @@ class ReplayTest
         assertEquals(List.of(), gaps);
     }
 
-    @Tag("ci")
     @Test
     void shouldFollowJournalIntoNewSegmentWhileBlocked()
     {

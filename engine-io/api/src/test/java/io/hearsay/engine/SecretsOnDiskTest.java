@@ -44,6 +44,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Verifies that a node's shared-memory files and error messages contain neither the key nor the passphrase.
  */
+@Tag("ci")
 @Timeout(120)
 class SecretsOnDiskTest
 {

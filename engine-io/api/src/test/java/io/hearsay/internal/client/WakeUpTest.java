@@ -44,6 +44,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Tests that sleeping engines and clients wake each other. A lost wake-up only delays a thread by up to 1 s, so the
  * tests exchange so many messages that they would time out if wake-ups did not work. Rare races are left to jcstress.
  */
+@Tag("ci")
 @Timeout(120)
 class WakeUpTest
 {
@@ -104,7 +105,6 @@ class WakeUpTest
         }
     }
 
-    @Tag("ci")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldWakeAClientInAnotherProcessEvenWithoutASocket(final boolean hasSocket) throws IOException

@@ -33,6 +33,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Tests that real engines form a cluster through each discovery source.
  */
+@Tag("ci")
 @Timeout(60)
 class EngineDiscoveryTest
 {

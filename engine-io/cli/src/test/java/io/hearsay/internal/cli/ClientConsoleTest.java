@@ -38,6 +38,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Tests the client side of the publish, tail and node commands against in-process engines.
  */
+@Tag("ci")
 @Timeout(60)
 class ClientConsoleTest
 {
@@ -226,7 +227,6 @@ class ClientConsoleTest
         }
     }
 
-    @Tag("ci")
     @Test
     void shouldWaitForConfirmationWhileTheEngineCloses() throws Exception
     {

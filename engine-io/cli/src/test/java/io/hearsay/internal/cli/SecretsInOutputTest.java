@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Locale;
 
 import io.hearsay.internal.core.testing.Posix;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -27,6 +28,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /**
  * Checks that CLI output never contains any part of a key or passphrase.
  */
+@Tag("ci")
 @Timeout(60)
 class SecretsInOutputTest
 {

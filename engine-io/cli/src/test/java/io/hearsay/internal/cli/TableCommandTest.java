@@ -25,6 +25,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+@Tag("ci")
 @Timeout(60)
 class TableCommandTest
 {
@@ -162,7 +163,6 @@ class TableCommandTest
     }
 
     /** The cluster has one node, so the entries can only be restored from its journal directory. */
-    @Tag("ci")
     @Test
     void shouldRestoreTableAfterCrashWithJournal() throws IOException, InterruptedException
     {

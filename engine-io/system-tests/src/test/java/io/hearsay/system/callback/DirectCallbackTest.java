@@ -18,6 +18,7 @@ import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.node.Node;
 import io.hearsay.system.fixture.SimulatedFixture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -28,6 +29,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Verifies the callbacks that run on the engine thread. */
+@Tag("ci")
 class DirectCallbackTest extends SimulatedFixture
 {
     private final Hearsay a = join("a");

@@ -12,6 +12,7 @@ import io.hearsay.internal.metrics.StatusPage;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.SimulatedNetwork;
 import io.hearsay.system.fixture.SimulatedFixture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests that health names the members that delay a node's operations, and the members that the node has lost. */
+@Tag("ci")
 class FaultNoticeTest extends SimulatedFixture
 {
     private static final List<String> HEALTHY = List.of("first", "second", "third");

@@ -11,6 +11,7 @@ import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.system.fixture.SimulatedFixture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests which nodes run a job that is guarded by {@link Hearsay#isOldest()}. */
+@Tag("ci")
 class OldestMemberTest extends SimulatedFixture
 {
     private static final Map<String, String> TAGS = Map.of("service", "billing");

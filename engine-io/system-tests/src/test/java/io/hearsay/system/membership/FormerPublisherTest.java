@@ -9,6 +9,7 @@ import io.hearsay.Member;
 import io.hearsay.internal.sim.SimulatedDisk;
 import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.system.fixture.PollingFixture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Tests that the member record in a recovered stream is no evidence for or against its publisher's liveness. */
+@Tag("ci")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "A simulated disk requires inodes.")
 class FormerPublisherTest extends PollingFixture
 {

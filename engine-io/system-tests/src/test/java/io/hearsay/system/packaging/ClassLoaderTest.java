@@ -21,6 +21,7 @@ import io.hearsay.Codec;
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayFixture;
 import io.hearsay.internal.core.testing.Await;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 /** Checks that the optional libraries are optional, and that no static state retains an application's class loader. */
+@Tag("ci")
 @ResourceLock("the threads of real nodes")
 class ClassLoaderTest extends HearsayFixture
 {

@@ -24,6 +24,7 @@ import io.hearsay.Subscription;
 import io.hearsay.TableFullException;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.system.fixture.SimulatedFixture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +34,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests requests and the choice of their responders. */
+@Tag("ci")
 class EndpointTest extends SimulatedFixture
 {
     private static final Codec<Integer> NUMBER = Codec.json(Integer.class);

@@ -9,6 +9,7 @@ import io.hearsay.internal.node.Node;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.system.fixture.SimulatedFixture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
@@ -19,6 +20,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests how long <code>requestAny</code> avoids a server after timeouts. */
+@Tag("ci")
 class ServerAvoidanceTest extends SimulatedFixture
 {
     private final List<Long> failuresNs = new ArrayList<>();

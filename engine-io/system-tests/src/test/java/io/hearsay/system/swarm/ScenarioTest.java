@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 /** Runs the scripted scenarios. */
+@Tag("ci")
 class ScenarioTest
 {
     static Stream<Scenario> shortScenarios()

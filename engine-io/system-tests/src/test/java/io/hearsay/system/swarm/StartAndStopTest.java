@@ -26,6 +26,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests events that coincide with the start or the end of a node. The checkers add their assertions. */
+@Tag("ci")
 class StartAndStopTest
 {
     @Test

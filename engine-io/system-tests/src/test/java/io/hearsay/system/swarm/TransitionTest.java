@@ -9,6 +9,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Starts a second event in each phase of a join, a catch-up and a close, and runs all checkers. */
+@Tag("ci")
 class TransitionTest
 {
     /** A prime, so that the sample varies in every dimension. */

@@ -23,6 +23,7 @@ import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.system.fixture.PollingFixture;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -39,6 +40,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests the tables, ephemeral entries and endpoints of attached processes while they and their engine come and go. */
+@Tag("ci")
 class AttachedTableTest extends PollingFixture
 {
     private static final String TABLE = "services";

@@ -14,6 +14,7 @@ import io.hearsay.Topic;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.simnet.LinkRate;
 import io.hearsay.system.fixture.SimulatedFixture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,6 +25,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests which member a limited publisher names, and what naming that member costs. */
+@Tag("ci")
 class LimitDiagnosisTest extends SimulatedFixture
 {
     private static final String MESSAGE = "x".repeat(1_000);

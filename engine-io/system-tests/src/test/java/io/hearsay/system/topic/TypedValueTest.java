@@ -42,6 +42,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests how topics, tables and endpoints treat values that evolve, are modified, or cannot be decoded. */
+@Tag("ci")
 class TypedValueTest extends SimulatedFixture
 {
     private static final Codec<Long> NUMBER = Codec.of(Codec.json(Long.class)::encode, TypedValueTest::parse);

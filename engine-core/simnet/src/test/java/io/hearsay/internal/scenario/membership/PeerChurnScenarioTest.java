@@ -17,6 +17,7 @@ import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
@@ -28,6 +29,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Tests peer tracking when peers crash, never start, restart with a new ID, change their address, or are listed by
  * discovery in only one direction.
  */
+@Tag("ci")
 class PeerChurnScenarioTest
 {
     private static final long PEER_TIMEOUT_NS = 5 * SECOND_NS;

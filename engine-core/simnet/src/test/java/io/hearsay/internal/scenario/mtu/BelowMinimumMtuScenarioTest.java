@@ -8,6 +8,7 @@ import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +22,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Tests a cluster in which one of four hosts cannot receive datagrams above 972 bytes, which is below the protocol
  * minimum. That host must report the messages that it misses and must not slow down the other hosts.
  */
+@Tag("ci")
 class BelowMinimumMtuScenarioTest
 {
     private static final SimulatedLink LINK = SimulatedLink.LAN.withDelay(400_000, 600_000);

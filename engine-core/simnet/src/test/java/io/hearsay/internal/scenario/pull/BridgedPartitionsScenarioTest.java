@@ -10,6 +10,7 @@ import io.hearsay.internal.scenario.support.WireTap;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
@@ -23,6 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Motivated by Hyperledger Fabric, where organizations did not resynchronize after the node that connected them
  * returned.
  */
+@Tag("ci")
 class BridgedPartitionsScenarioTest
 {
     private static final int ISLANDS = 3;

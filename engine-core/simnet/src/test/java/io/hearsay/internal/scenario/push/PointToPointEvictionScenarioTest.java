@@ -12,6 +12,7 @@ import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +22,7 @@ import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 /** Tests point-to-point streams that resume after either node has evicted the stream, its tombstone or the peer. */
+@Tag("ci")
 class PointToPointEvictionScenarioTest
 {
     /** The last piece of state that a node has evicted. */

@@ -18,6 +18,7 @@ import io.hearsay.internal.simnet.cluster.ReceivedMessage;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,6 +35,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  * Motivated by Hyperledger Fabric issue FAB-10469, in which two peers each waited forever for space in the other's
  * buffer.
  */
+@Tag("ci")
 class MutualBackPressureScenarioTest
 {
     private static final int MIN_BUFFER_LENGTH = 64 * 1024;
