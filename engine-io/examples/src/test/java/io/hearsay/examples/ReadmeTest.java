@@ -61,7 +61,7 @@ class ReadmeTest
         final Process greeting = start(directory, commands.get(1), first, second);
         try
         {
-            final Set<String> greetings = Set.of("hello from " + first, "hello from " + second);
+            final Set<String> greetings = Set.of(first + " is ready", second + " is ready");
             assertEquals(greetings, waiting.inputReader().lines().collect(Collectors.toSet()));
             assertEquals(greetings, greeting.inputReader().lines().collect(Collectors.toSet()));
             assertEquals(0, waiting.onExit().join().exitValue());
@@ -105,24 +105,21 @@ class ReadmeTest
     }
 
     @Test
-    void shouldCompileTheSnippetsOfTheEngineAndTheCache(@TempDir final Path directory) throws IOException
+    void shouldCompileTheSnippetsOfTheThreeUses(@TempDir final Path directory) throws IOException
     {
         final List<String> snippets = Pattern.compile("(?s)```java\n(?!import)(.*?)```").matcher(README).results()
             .map((snippet) -> snippet.group(1)).toList();
         assertEquals(4, snippets.size());
 
+        // The starter's DocumentTest compiles the last snippet.
         GuideProgram.compile(directory, """
-            import com.github.benmanes.caffeine.cache.Caffeine; import io.hearsay.cache.NearCache;
             import io.hearsay.engine.*; import java.nio.file.Path; import org.agrona.concurrent.*;
             public class Snippets {
-                record Product() { }
-                interface Repository { Product load(long id); void save(Product product); }
-                io.hearsay.Hearsay node; Repository repository; UnsafeBuffer price;
-                io.hearsay.engine.MessageHandler handler;
+                UnsafeBuffer price; io.hearsay.engine.MessageHandler handler;
                 Agent newService(GossipClient client) { return null; }
                 void run() { {%s} }
             }
-            """.formatted(String.join("} {", snippets)));
+            """.formatted(String.join("} {", snippets.subList(0, 3))));
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
@@ -39,6 +40,25 @@ class DocumentTest
         assertTrue(application.lines().count() <= 15, "the example must fit in 15 lines");
         assertTrue(Files.readString(Path.of("../../docs/features/SPRING.md"))
             .contains("```java\n" + application + "```"));
+    }
+
+    @Test
+    void shouldCompileTheCacheSnippetOfTheReadme(@TempDir final Path directory) throws IOException
+    {
+        final String readme = Files.readString(Path.of("../../../README.md"));
+        final int start = readme.indexOf("@Cacheable(");
+        final Path source = Files.writeString(directory.resolve("Products.java"), """
+            import org.springframework.cache.annotation.*;
+            class Products {
+                record Product(long id) { }
+                interface Repository { Product load(long id); void save(Product product); }
+                Repository repository;
+                %s
+            }
+            """.formatted(readme.substring(start, readme.indexOf("```", start))));
+
+        assertEquals(0, ToolProvider.getSystemJavaCompiler()
+            .run(null, null, null, "-proc:none", "-cp", System.getProperty("java.class.path"), source.toString()));
     }
 
     /** Runs the example in a separate JVM without the optional dependencies. */
