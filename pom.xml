@@ -48,6 +48,8 @@
         <hearsay.checks.skip>false</hearsay.checks.skip>
         <!-- The profile "ci" adds the tests that are tagged "ci", and the profile "long" runs all tests. -->
         <hearsay.excluded.groups>long,ci</hearsay.excluded.groups>
+        <!-- Skips the test runs that have nothing for the default tier, so that they start no JVM. -->
+        <hearsay.ci.skip>true</hearsay.ci.skip>
         <hearsay.test.long>false</hearsay.test.long>
         <!-- Most tests finish before the optimizing compiler pays off. The "long" profile enables it. -->
         <hearsay.test.flags>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m</hearsay.test.flags>
@@ -587,6 +589,7 @@
             </modules>
             <properties>
                 <hearsay.excluded.groups>long</hearsay.excluded.groups>
+                <hearsay.ci.skip>false</hearsay.ci.skip>
             </properties>
         </profile>
         <!-- mvn -Pci verify also runs Checkstyle, the Kotlin and JPA tests, and the tests that are tagged "ci". -->
@@ -600,6 +603,7 @@
             </modules>
             <properties>
                 <hearsay.excluded.groups>long</hearsay.excluded.groups>
+                <hearsay.ci.skip>false</hearsay.ci.skip>
             </properties>
         </profile>
         <!-- mvn -Pcoverage writes the coverage of the tests to target/coverage. -->
@@ -607,6 +611,7 @@
             <id>coverage</id>
             <properties>
                 <hearsay.excluded.groups>long</hearsay.excluded.groups>
+                <hearsay.ci.skip>false</hearsay.ci.skip>
                 <hearsay.checks.skip>true</hearsay.checks.skip>
             </properties>
             <build>
@@ -642,6 +647,7 @@
             </modules>
             <properties>
                 <hearsay.excluded.groups/>
+                <hearsay.ci.skip>false</hearsay.ci.skip>
                 <hearsay.test.flags/>
                 <hearsay.test.long>true</hearsay.test.long>
             </properties>

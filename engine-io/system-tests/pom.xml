@@ -205,6 +205,7 @@
                             <goal>test</goal>
                         </goals>
                         <configuration>
+                            <skip>${hearsay.ci.skip}</skip>
                             <systemPropertyVariables>
                                 <junit.jupiter.execution.parallel.enabled>false</junit.jupiter.execution.parallel.enabled>
                             </systemPropertyVariables>

@@ -20,6 +20,7 @@
         <maven.install.skip>true</maven.install.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <maven.source.skip>true</maven.source.skip>
+        <skipTests>${hearsay.ci.skip}</skipTests>
     </properties>
 
     <dependencyManagement>
