@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 
 import io.hearsay.Hearsay;
 import io.hearsay.Member;
+import io.hearsay.NotSyncedException;
 import io.hearsay.SubscriptionOptions;
 import io.hearsay.Table;
 import io.hearsay.Topic;
@@ -232,9 +233,7 @@ final class Workload
         }
         else if (choice < 92)
         {
-            final String before = table.get(key);
-            final String put = begin(Operation.Type.PUT, key, length, value -> table.put(key, value));
-            log.add(EventLog.Type.OWN_READ, put, Payloads.nameOf(before), Payloads.nameOf(table.get(key)));
+            putAndRead(key, length);
         }
         else if (choice < 95)
         {
@@ -248,6 +247,21 @@ final class Workload
         {
             begin(Operation.Type.PUT_EPHEMERAL, key, length, value -> table.putEphemeral(key, value));
         }
+    }
+
+    private void putAndRead(final String key, final int length)
+    {
+        final String before;
+        try
+        {
+            before = table.get(key);
+        }
+        catch (final NotSyncedException ex)
+        {
+            return; // A fault, such as a full file system, can keep a new node from copying the tables.
+        }
+        final String put = begin(Operation.Type.PUT, key, length, value -> table.put(key, value));
+        log.add(EventLog.Type.OWN_READ, put, Payloads.nameOf(before), Payloads.nameOf(table.get(key)));
     }
 
     private void publish(final int length)
