@@ -49,10 +49,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 final class Cluster implements AutoCloseable
 {
-    /** Time allowed for recovery from faults. It exceeds the sum of the peer, delivery and gap timeouts. */
     /** An engine that spins for this many cycles is still awake when a response arrives on a local network. */
     private static final int SPIN_COUNT = 20;
     private static final int SPINNING_SLOTS = 8;
+    /** Time allowed for recovery from faults. It exceeds the sum of the peer, delivery and gap timeouts. */
     private static final Duration SETTLING_TIME = ofSeconds(35);
     /** Time allowed for a full sender table to drain. Entries stay until their packets are too old to replay. */
     private static final Duration SENDER_EXPIRY = ofMinutes(5);
