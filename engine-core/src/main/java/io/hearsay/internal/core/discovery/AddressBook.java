@@ -2,11 +2,11 @@ package io.hearsay.internal.core.discovery;
 
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -164,9 +164,15 @@ public final class AddressBook
             Math.max(0, members.registry().currentCount() - Topology.MAX_DIRECT_MEMBERS) * BATCH_NS_PER_MEMBER;
         final String[] seeds = discoveryResult == null ? new String[0] : discoveryResult;
         final MemberAddresses.Selection selection = members.addresses().select(Arrays.asList(seeds));
-        final String[] all = selection.expected().isEmpty() ? seeds :
-            Stream.concat(Arrays.stream(seeds), selection.expected().stream()).distinct().toArray(String[]::new);
-        final int configuredCount = all == seeds ? seeds.length : (int)Arrays.stream(seeds).distinct().count();
+        String[] all = seeds;
+        int configuredCount = seeds.length;
+        if (!selection.expected().isEmpty())
+        {
+            final Set<String> distinct = new LinkedHashSet<>(Arrays.asList(seeds));
+            configuredCount = distinct.size();
+            distinct.addAll(selection.expected());
+            all = distinct.toArray(new String[0]);
+        }
         int changes = apply(all, configuredCount, selection);
         if (rejectedCount > 0)
         {

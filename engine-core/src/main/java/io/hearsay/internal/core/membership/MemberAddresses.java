@@ -106,12 +106,6 @@ public final class MemberAddresses
     public Selection select(final List<String> discovered)
     {
         isChanged = false;
-        if (registry.all().stream().noneMatch(this::isWanted))
-        {
-            isIncomplete = false;
-            return new Selection(List.of(), newAddresses());
-        }
-
         final Set<String> seeds = new HashSet<>(discovered);
         final Set<String> expected = new LinkedHashSet<>();
         final List<KnownMember> absent = new ArrayList<>();
@@ -129,6 +123,12 @@ public final class MemberAddresses
             {
                 absent.add(member);
             }
+        }
+
+        if (absent.isEmpty())
+        {
+            isIncomplete = false;
+            return new Selection(List.copyOf(expected), newAddresses());
         }
 
         // Absent members get only the space that the present ones leave.
@@ -190,9 +190,15 @@ public final class MemberAddresses
      */
     private List<String> newAddresses()
     {
-        return registry.all().stream()
-            .filter(member -> member.isMoving() && member.isLive() && member.id() != localNode.id())
-            .map(KnownMember::address).toList();
+        final List<String> addresses = new ArrayList<>();
+        for (final KnownMember member : registry.all())
+        {
+            if (member.isMoving() && member.isLive() && member.id() != localNode.id())
+            {
+                addresses.add(member.address());
+            }
+        }
+        return addresses;
     }
 
     private List<String> remembered(final List<KnownMember> members, final int free)

@@ -628,8 +628,13 @@ public final class Members
     {
         final Map<String, KnownMember> lastByAddress = new HashMap<>();
         final BinaryOperator<KnownMember> later = BinaryOperator.maxBy(Comparator.comparingLong(KnownMember::aliveNs));
-        registry.all().stream().filter(member -> !member.isLive())
-            .forEach(member -> lastByAddress.merge(member.address(), member, later));
+        for (final KnownMember member : registry.all())
+        {
+            if (!member.isLive())
+            {
+                lastByAddress.merge(member.address(), member, later);
+            }
+        }
         lastByAddress.values().removeIf(member -> !member.wasLive() && !member.isListed() && !hasLeft(member.id()));
         return lastByAddress.keySet();
     }

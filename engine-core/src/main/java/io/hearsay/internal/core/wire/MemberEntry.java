@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -92,6 +93,8 @@ public record MemberEntry(Map<String, String> attributes)
     /** The decoder ignores further attributes, so that a short description cannot occupy much more heap. */
     static final int MAX_ATTRIBUTES = 24;
 
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
+
     /** Copies the attributes. */
     public MemberEntry
     {
@@ -156,13 +159,13 @@ public record MemberEntry(Map<String, String> attributes)
      */
     public long startedMs()
     {
-        return get(STARTED).matches("[0-9]{1,18}") ? Long.parseLong(get(STARTED)) : 0;
+        return number(STARTED);
     }
 
     /** Returns the expiry time of the member's certificate in milliseconds since the epoch, or 0 if it has none. */
     public long expiresMs()
     {
-        return get(EXPIRES).matches("[0-9]{1,18}") ? Long.parseLong(get(EXPIRES)) : 0;
+        return number(EXPIRES);
     }
 
     /** Returns the member's tags, sorted by key. */
@@ -217,6 +220,12 @@ public record MemberEntry(Map<String, String> attributes)
     public static MemberEntry read(final byte[] value)
     {
         return value == null ? UNKNOWN : read(new UnsafeBuffer(value), 0, value.length);
+    }
+
+    private long number(final String attribute)
+    {
+        final String text = get(attribute);
+        return NUMBER.matcher(text).matches() ? Long.parseLong(text) : 0;
     }
 
     private static int lineEnd(final byte[] value, final int from)

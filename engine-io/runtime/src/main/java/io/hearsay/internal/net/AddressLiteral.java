@@ -13,10 +13,10 @@ import java.util.regex.Pattern;
  */
 public final class AddressLiteral
 {
+    private static final int V4_LENGTH = 4;
     private static final int V6_LENGTH = 16;
+    private static final int MAX_OCTET = 255;
     private static final int MAX_PORT = 65_535;
-    private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
-    private static final Pattern V4_HOST = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
     private static final Pattern V6_HOST = Pattern.compile("[0-9a-fA-F]{0,4}(:[0-9a-fA-F]{0,4}){1,8}([0-9.]+)?");
 
     private AddressLiteral()
@@ -96,39 +96,49 @@ public final class AddressLiteral
             ":" + address.getPort();
     }
 
-    /**
-     * Parses an IPv4 address or a bracketed IPv6 address. The syntax is checked first, because the JDK would treat
-     * other text as a host name and query DNS.
-     */
+    /** Parses an IPv4 address or a bracketed IPv6 address, or returns null. It never queries DNS. */
     private static InetAddress parseHost(final String text)
     {
-        final boolean isV6 = text.charAt(0) == '[';
-        final int percent = text.indexOf('%');
-        final String host;
-        if (isV6)
-        {
-            host = text.substring(1, percent < 0 ? text.length() - 1 : percent);
-        }
-        else
-        {
-            host = text;
-        }
-        if (!(isV6 ? V6_HOST : V4_HOST).matcher(host).matches())
-        {
-            return null;
-        }
-
         try
         {
-            final InetAddress address = InetAddress.getByName(text);
-            final boolean isScoped =
-                address instanceof Inet6Address v6 && v6.isLinkLocalAddress() && v6.getScopeId() > 0;
-            return percent < 0 || isScoped ? address : null;
+            return text.charAt(0) == '[' ? parseV6(text) : parseV4(text);
         }
         catch (final UnknownHostException ignore)
         {
             return null;
         }
+    }
+
+    private static InetAddress parseV4(final String text) throws UnknownHostException
+    {
+        final byte[] octets = new byte[V4_LENGTH];
+        int start = 0;
+        for (int i = 0; i < octets.length; i++)
+        {
+            final int end = i < octets.length - 1 ? text.indexOf('.', start) : text.length();
+            final int octet = parseDecimal(text, start, end, MAX_OCTET);
+            if (octet < 0)
+            {
+                return null;
+            }
+            octets[i] = (byte)octet;
+            start = end + 1;
+        }
+        return InetAddress.getByAddress(octets);
+    }
+
+    /** Checks the syntax first, because the JDK would treat other text as a host name. */
+    private static InetAddress parseV6(final String text) throws UnknownHostException
+    {
+        final int percent = text.indexOf('%');
+        if (!V6_HOST.matcher(text.substring(1, percent < 0 ? text.length() - 1 : percent)).matches())
+        {
+            return null;
+        }
+
+        final InetAddress address = InetAddress.getByName(text);
+        final boolean isScoped = address instanceof Inet6Address v6 && v6.isLinkLocalAddress() && v6.getScopeId() > 0;
+        return percent < 0 || isScoped ? address : null;
     }
 
     private static int parseDecimal(final String text, final int start, final int end, final int max)
