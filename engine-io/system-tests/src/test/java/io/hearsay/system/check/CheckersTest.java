@@ -383,6 +383,21 @@ class CheckersTest
         assertEquals(isAllowed, !brokenRules().contains(Rule.SLOW_DELIVERY));
     }
 
+    @Test
+    void shouldAcceptGapForEachHoleInStreamOfCrashedPublisher()
+    {
+        a.onKilled(nowNs);
+        nowNs += SECOND_NS;
+        history.maxLag(Duration.ofMillis(500));
+        addMember();
+        addMember();
+        fault(Fault.Kind.PAUSE, b, 2);
+        nowNs += SECOND_NS;
+        IntStream.range(0, 9).forEach(ignore -> gap(1));
+
+        assertFalse(brokenRules().contains(Rule.TOO_MANY_GAPS));
+    }
+
     private NodeHistory addMember()
     {
         a.listener().add(new Subscriber.MemberChange(0, Member.Event.JOINED, 3));
