@@ -96,8 +96,11 @@ public final class InitialCopy
         }
 
         final List<String> causes = findings.get();
-        return "The read has waited for " + TimeUnit.NANOSECONDS.toMillis(waitedNs) + " ms, and " +
-            (causes.isEmpty() ? "the copy is still in progress" : String.join("; ", causes)) +
-            ". Check hearsay.discovery and the network, or call awaitInitialSync before reading.";
+        final String waited = "The read has waited for " + TimeUnit.NANOSECONDS.toMillis(waitedNs) + " ms, and ";
+        if (causes.isEmpty())
+        {
+            return waited + "the copy is still in progress. Call awaitInitialSync before reading.";
+        }
+        return waited + String.join("; ", causes) + ". To wait longer, call awaitInitialSync before reading.";
     }
 }
