@@ -100,10 +100,7 @@ class ProtocolExamplesTest
         packet.putByte(BODY_OFFSET, (byte)1);
         RangeFlyweight.put(packet, BODY_OFFSET + StatusFlyweight.DIGEST_COUNT_LENGTH, 0xdc74_637e_3ece_ec27L,
             RangeFlyweight.TABLE_DIGEST, RangeFlyweight.TABLE_DIGEST);
-        final int status = StatusFlyweight.firstStatus(packet, BODY_OFFSET);
-        StatusFlyweight.put(packet, status, A, 21, 50, 40);
-        StatusFlyweight.putAges(packet, status, MINUTE_NS, 5 * MS_NS);
-        assertDocumented(PULL_SYNC, status + StatusFlyweight.LENGTH);
+        assertDocumented(PULL_SYNC, appendStatus());
     }
 
     @Test
@@ -115,10 +112,7 @@ class ProtocolExamplesTest
         assertDocumented(PULL_SYNC, record + RangeFlyweight.LENGTH);
 
         RangeFlyweight.put(packet, record, B << 1 | 1, RangeFlyweight.LAG, RangeFlyweight.LAG);
-        final int status = StatusFlyweight.firstStatus(packet, BODY_OFFSET);
-        StatusFlyweight.put(packet, status, A, 21, 50, 40);
-        StatusFlyweight.putAges(packet, status, MINUTE_NS, 5 * MS_NS);
-        assertDocumented(PULL_SYNC, status + StatusFlyweight.LENGTH);
+        assertDocumented(PULL_SYNC, appendStatus());
     }
 
     @Test
@@ -197,6 +191,15 @@ class ProtocolExamplesTest
         assertTrue(PacketValidator.isHeaderValid(packet, 0, end));
         assertEquals(6, PacketFlyweight.padding(packet, 0));
         assertTrue(examples.contains(hex(0, end)), hex(0, end));
+    }
+
+    /** Appends the examples' status to the records of a sync, and returns the end of the packet. */
+    private int appendStatus()
+    {
+        final int status = StatusFlyweight.firstStatus(packet, BODY_OFFSET);
+        StatusFlyweight.put(packet, status, A, 21, 50, 40);
+        StatusFlyweight.putAges(packet, status, MINUTE_NS, 5 * MS_NS);
+        return status + StatusFlyweight.LENGTH;
     }
 
     private void assertDocumented(final byte type, final int end)

@@ -286,13 +286,18 @@ class CertificateValidationTest
     void shouldWarnOnceBeforeAndOnceAfterExpiry()
     {
         final TestNode a = node(ca.issue("Ed25519", NOW, NOW.plusSeconds(600), "a"));
+        final List<Integer> warningSeconds = new ArrayList<>();
         for (int second = 0; second <= 700; second += 10)
         {
             nowMs.set(TestNode.NOW_MS + second * 1_000L);
             a.credentials.checkExpiry();
-            assertEquals((second > 500 ? 1 : 0) + (second > 600 ? 1 : 0), a.errors.size(), "second " + second);
+            while (warningSeconds.size() < a.errors.size())
+            {
+                warningSeconds.add(second);
+            }
         }
 
+        assertEquals(List.of(510, 610), warningSeconds);
         assertTrue(a.errors.get(0).contains("tls.crt expires at " + NOW.plusSeconds(600)), a.errors::toString);
         assertTrue(a.errors.get(1).contains("no longer accept"), a.errors::toString);
     }

@@ -338,11 +338,11 @@ final class Connector
             throw new IllegalStateException(timeoutMessage());
         }
 
-        final boolean hasEndedUnanswered =
+        final boolean hasEndedWithoutResponse =
             connection.state() == ClientFileDescriptor.STATE_NEW && connection.hasEngineEnded();
         final boolean isEngineClosing =
             connection.isRejected() && connection.reason() == ClientFileDescriptor.REJECTED_CLOSING;
-        if (hasEndedUnanswered || isEngineClosing)
+        if (hasEndedWithoutResponse || isEngineClosing)
         {
             throw closing(null);
         }

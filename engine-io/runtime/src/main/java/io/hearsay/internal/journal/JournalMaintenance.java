@@ -250,14 +250,19 @@ final class JournalMaintenance implements Agent
 
     private int storeState(final long nowNs) throws IOException
     {
-        final int count;
         if (nowNs - stateNs < 0)
         {
-            count = 0;
+            return 0;
         }
-        else
+
+        int count = 0;
+        if (positions.flush())
         {
-            count = (positions.flush() ? 1 : 0) + (offers.flush() ? 1 : 0);
+            count++;
+        }
+        if (offers.flush())
+        {
+            count++;
         }
         if (count > 0)
         {

@@ -524,9 +524,13 @@ public final class FairQueue
             {
                 ringLength = Math.min(MAX_RING_LENGTH, 2 * ringLength);
             }
+            else if (elapsedNs >= SAMPLE_NS)
+            {
+                ringLength = Math.max(estimate, MIN_RING_LENGTH);
+            }
             else
             {
-                ringLength = Math.max(estimate, elapsedNs < SAMPLE_NS ? ringLength : MIN_RING_LENGTH);
+                ringLength = Math.max(estimate, ringLength); // An incomplete sample may only raise the length.
             }
             if (elapsedNs >= SAMPLE_NS)
             {
