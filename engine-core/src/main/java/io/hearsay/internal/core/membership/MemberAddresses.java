@@ -106,15 +106,23 @@ public final class MemberAddresses
     public Selection select(final List<String> discovered)
     {
         isChanged = false;
-        final Set<String> seeds = new HashSet<>(discovered);
-        final Set<String> expected = new LinkedHashSet<>();
-        final List<KnownMember> absent = new ArrayList<>();
+        final List<KnownMember> wanted = new ArrayList<>();
+        boolean areAllLive = true;
         for (final KnownMember member : registry.all())
         {
-            if (!isWanted(member))
+            if (isWanted(member))
             {
-                continue;
+                wanted.add(member);
+                areAllLive &= member.isLive();
             }
+        }
+
+        // Discovery may list many addresses, which matter only for a member that is not live.
+        final Set<String> seeds = areAllLive ? Set.of() : new HashSet<>(discovered);
+        final Set<String> expected = new LinkedHashSet<>();
+        final List<KnownMember> absent = new ArrayList<>();
+        for (final KnownMember member : wanted)
+        {
             if (member.isLive() || seeds.contains(member.address()))
             {
                 expected.add(member.address());
@@ -124,7 +132,6 @@ public final class MemberAddresses
                 absent.add(member);
             }
         }
-
         if (absent.isEmpty())
         {
             isIncomplete = false;
