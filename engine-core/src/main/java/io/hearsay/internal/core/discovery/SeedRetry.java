@@ -1,7 +1,5 @@
 package io.hearsay.internal.core.discovery;
 
-import java.util.Arrays;
-
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
@@ -54,9 +52,17 @@ public final class SeedRetry
             final int[] previous = trying;
             trying = dueNs == CycleClock.NEVER || previous.length > 0 ?
                 new int[0] : peers.discovery().seeds().limit(MAX_SEEDS).toArray();
-            Arrays.stream(previous).filter(address -> peers.contains(address) && !isReached(address))
-                .forEach(address -> transport.useNewPort(address, false));
-            Arrays.stream(trying).forEach(address -> transport.useNewPort(address, true));
+            for (final int address : previous)
+            {
+                if (peers.contains(address) && !isReached(address))
+                {
+                    transport.useNewPort(address, false);
+                }
+            }
+            for (final int address : trying)
+            {
+                transport.useNewPort(address, true);
+            }
             dueNs = clock.nowNs() + (trying.length > 0 ? attemptNs : pauseNs);
             timer.arm(dueNs);
         }

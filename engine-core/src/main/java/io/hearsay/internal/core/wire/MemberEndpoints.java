@@ -127,9 +127,13 @@ public final class MemberEndpoints
     /** Returns a copy of an entry, which must not have any endpoints yet, with these endpoints and their state. */
     public MemberEntry addTo(final MemberEntry entry)
     {
+        if (advertisements.isEmpty())
+        {
+            return entry;
+        }
+
         final boolean isReady = advertisements.values().stream().allMatch(Advertisement::isReady);
-        return advertisements.isEmpty() ? entry : entry.with(MemberEntry.ENDPOINTS, text())
-            .with(MemberEntry.READY, Boolean.toString(isReady));
+        return entry.with(MemberEntry.ENDPOINTS, text()).with(MemberEntry.READY, Boolean.toString(isReady));
     }
 
     private String text()

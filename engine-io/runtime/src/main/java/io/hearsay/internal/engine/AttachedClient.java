@@ -1,8 +1,8 @@
 package io.hearsay.internal.engine;
 
 import java.lang.invoke.VarHandle;
+import java.util.Arrays;
 import java.util.List;
-import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.PublicationPort;
@@ -93,7 +93,9 @@ final class AttachedClient implements ClientPort
     {
         this.wakeups = wakeups;
         this.file = file;
-        publications = IntStream.range(0, file.publications().size()).<PublicationPort>mapToObj(Port::new).toList();
+        final PublicationPort[] ports = new PublicationPort[file.publications().size()];
+        Arrays.setAll(ports, Port::new);
+        publications = List.of(ports);
         heartbeat = new HeartbeatMonitor(livenessTimeoutNs, file.heartbeatMs(), nowNs);
     }
 
