@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.testing.Await;
 import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,6 +83,25 @@ class SharedTableTest
         assertTrue(atB.remove("EURUSD") > 0);
         Await.until(() -> atC.get("EURUSD") == null && atA.get("EURUSD") == null, "the table update");
         assertEquals("5", table(a, "other").get("EURUSD"));
+    }
+
+    @Test
+    void shouldRejectNullHandlersWithoutConsumingAnything()
+    {
+        final GossipEngine engine = launch("a");
+        final GossipClient client = opened(engine.newClient());
+        final SharedTable table = client.table("limits");
+        final GossipClient publisher = opened(engine.newClient());
+        assertTrue(publisher.offer(new UnsafeBuffer(new byte[1]), 0, 1) > 0);
+        assertTrue(publisher.table("limits").put("key", "value") > 0);
+        Await.until(() -> table.get("key") != null, "the table update");
+
+        assertThrows(NullPointerException.class, () -> client.poll(null, 1));
+        assertThrows(NullPointerException.class, () -> client.controlledPoll(null, 1));
+        assertThrows(NullPointerException.class, () -> table.poll(null, 1));
+
+        Await.until(() -> client.poll((buffer, offset, length, header) -> {}, 1) == 1, "the message");
+        Await.until(() -> table.poll((buffer, key, keyLength, value, valueLength) -> {}, 1) == 1, "the change");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.hearsay.internal.client;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -371,6 +372,7 @@ public final class ClientTable implements SharedTable
     @Override
     public int poll(final ChangeHandler changeHandler, final int limit)
     {
+        Objects.requireNonNull(changeHandler, "changeHandler");
         if (!enterForRead())
         {
             return 0;

@@ -2,6 +2,7 @@ package io.hearsay.internal.client;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -342,7 +343,7 @@ public final class EngineClient implements GossipClient
     public int poll(final MessageHandler handler, final int limit)
     {
         final MessageHandler outer = uncontrolled;
-        uncontrolled = handler;
+        uncontrolled = Objects.requireNonNull(handler, "handler");
         try
         {
             return controlledPoll(controlled, limit);
@@ -365,6 +366,7 @@ public final class EngineClient implements GossipClient
     @Override
     public int controlledPoll(final ControlledMessageHandler handler, final int limit)
     {
+        Objects.requireNonNull(handler, "handler");
         attachment().requests().onPoll();
         return attachment().poll(handler, limit);
     }
