@@ -3,6 +3,8 @@ package io.hearsay.system.request;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -84,6 +86,30 @@ class EndpointTest extends SimulatedFixture
         b.close();
         await(() -> a.members().size() == 1, "b to leave");
         assertFails(MemberUnreachableException.class, a.endpoint("silent").request(member, "", NEVER));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, -1})
+    void shouldNeitherSendNorBlameTheServerIfTheDeadlineHasPassed(final int timeoutSeconds)
+    {
+        final Hearsay a = join("a");
+        final Hearsay b = join("b");
+        final List<String> served = new ArrayList<>();
+        get(b.endpoint("log").serveSync(request -> String.valueOf(served.add(request.value()))).ready());
+        final Endpoint<String, String> log = a.endpoint("log");
+        final Duration timeout = Duration.ofSeconds(timeoutSeconds);
+
+        for (int i = 0; i < 10; i++)
+        {
+            assertTrue(assertFails(TimeoutException.class, log.requestAny("late", timeout))
+                .getMessage().contains("was not sent"));
+            assertFails(TimeoutException.class, log.request(b.self(), "late", timeout));
+            assertFails(TimeoutException.class, log.requestAll("late", timeout).get(b.self()));
+        }
+        assertEquals(List.of(), a.health().notices());
+
+        get(log.requestAny("in time", NEVER));
+        assertEquals(List.of("in time"), served);
     }
 
     @Test

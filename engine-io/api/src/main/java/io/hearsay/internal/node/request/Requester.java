@@ -73,6 +73,11 @@ public final class Requester
     /** An encoded request, which may be sent to several members. */
     record Request<R>(TopicName name, DirectBuffer payload, Encoding<R> responses, long startNs, long timeoutNs)
     {
+        /** A caller that computes the timeout from a deadline passes zero or less once the deadline has passed. */
+        boolean isExpiredAtStart()
+        {
+            return timeoutNs == 0;
+        }
     }
 
     /** One attempt to send a request to a member. */
@@ -295,6 +300,13 @@ public final class Requester
             return call;
         }
 
+        if (request.isExpiredAtStart())
+        {
+            call.future.completeExceptionally(new TimeoutException("Request to " + member + " on endpoint \"" +
+                request.name + "\" was not sent, because its timeout is not positive."));
+            return call;
+        }
+
         final long result = operations.offer(
             () -> operations.withPermit(member.nodeId(), FutureLimit.REQUEST_WEIGHT, call::tryStart),
             remainingNs(request));
@@ -370,7 +382,7 @@ public final class Requester
                 loads.onSent(key, startNs);
                 call.future.whenComplete((response, failure) ->
                 {
-                    if (failure instanceof TimeoutException)
+                    if (failure instanceof TimeoutException && !request.isExpiredAtStart())
                     {
                         slowServers.onTimeout(server, request.name, startNs);
                     }
