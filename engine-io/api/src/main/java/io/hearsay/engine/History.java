@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class History
 {
-    /** The source of the messages, and the meaning of {@link History#start()}. */
+    /** The source of the messages. */
     public enum Kind
     {
         /** The messages that the engine still has in memory. */
@@ -100,12 +100,22 @@ public final class History
     }
 
     /**
-     * Returns where the selection starts.
+     * Returns the journal position at which the selection starts.
      *
-     * @return the journal position or the time in milliseconds since the epoch, or 0 if the kind has neither.
+     * @return the position, or 0 unless the kind is {@link Kind#FROM_POSITION}.
      */
-    public long start()
+    public long position()
     {
-        return start;
+        return kind == Kind.FROM_POSITION ? start : 0;
+    }
+
+    /**
+     * Returns the time at which the selection starts.
+     *
+     * @return the time in milliseconds since the epoch, or 0 unless the kind is {@link Kind#SINCE_TIME}.
+     */
+    public long sinceMs()
+    {
+        return kind == Kind.SINCE_TIME ? start : 0;
     }
 }

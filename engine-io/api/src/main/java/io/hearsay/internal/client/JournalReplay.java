@@ -109,8 +109,8 @@ public final class JournalReplay implements JournalHandler, AutoCloseable
             historyEnd = end == Long.MAX_VALUE ? files.endPosition() : end;
             switch (context.history().kind())
             {
-                case FROM_POSITION -> seek(context.history().start());
-                case SINCE_TIME -> files.seekToTime(context.history().start());
+                case FROM_POSITION -> seek(context.history().position());
+                case SINCE_TIME -> files.seekToTime(context.history().sinceMs());
                 default -> files.seekToBeginning();
             }
         }
