@@ -359,11 +359,11 @@
                 </plugins>
             </build>
         </profile>
-        <!-- mvn -q -Prun,api -Dapi.baseline=COMMIT compares the public API with that of a commit. -->
+        <!-- mvn -q -Prun,api compares the public API with that of 1.0.0, or of -Dapi.baseline=COMMIT. -->
         <profile>
             <id>api</id>
             <properties>
-                <api.baseline>HEAD</api.baseline>
+                <api.baseline>6d7d8ea45</api.baseline>
                 <api.main>-classpath %classpath io.hearsay.system.packaging.ApiCheck</api.main>
             </properties>
             <dependencies>
