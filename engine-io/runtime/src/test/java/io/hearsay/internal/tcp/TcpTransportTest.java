@@ -446,7 +446,19 @@ class TcpTransportTest extends TcpFixture
     {
         try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd")))
         {
-            return descriptors.filter(path -> !Files.isRegularFile(path) && !Files.isDirectory(path)).count();
+            return descriptors.filter(TcpTransportTest::isSocketOrSelector).count();
+        }
+    }
+
+    private static boolean isSocketOrSelector(final Path descriptor)
+    {
+        try
+        {
+            return Files.readSymbolicLink(descriptor).toString().matches("(socket|anon_inode|pipe):.*");
+        }
+        catch (final IOException ignore)
+        {
+            return false; // The JVM's own threads briefly open files, so a descriptor may have been closed meanwhile.
         }
     }
 }
