@@ -29,7 +29,7 @@ import java.util.function.Function;
  * <li>{@link TimeoutException}, {@link MemberUnreachableException} or {@link NodeClosedException}: the request may have
  * been executed.</li>
  * </ul>
- * A request whose timeout is zero or negative is not sent, and fails at once.
+ * A request whose timeout is zero or negative is not sent, and fails immediately.
  *
  * @param <Q> the type of the requests.
  * @param <R> the type of the responses.
