@@ -85,7 +85,8 @@ class SmallHeapTest
     {
         final Path key = directory.resolve("key");
         KeyFile.generate(key);
-        final Process node = startNode("--key-file", key, "-XX:MaxDirectMemorySize=" + limit);
+        final Process node = startNode(
+            "--key-file", key, "-XX:MaxDirectMemorySize=" + limit, "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED");
 
         final String output = node.inputReader(UTF_8).readLine();
         assertTrue(output.contains("-XX:MaxDirectMemorySize") && !output.contains("OutOfMemoryError"), output);

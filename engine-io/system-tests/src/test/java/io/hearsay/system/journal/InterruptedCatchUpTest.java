@@ -428,7 +428,7 @@ class InterruptedCatchUpTest extends SimulatedFixture
         simulation.run(ofSeconds(275));
         assertWaits();
 
-        await(() -> !gaps.isEmpty() && reader.node.health().notices().isEmpty(), "the gap");
+        await(() -> !gaps.isEmpty() && !isCatchingUp(), "the gap");
         assertEquals(GapCause.LOST, gaps.get(0).cause());
     }
 
