@@ -398,6 +398,18 @@ class CheckersTest
         assertFalse(brokenRules().contains(Rule.TOO_MANY_GAPS));
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, false", "12, true"})
+    void shouldAcceptLateGapOnlyIfTheTypedClientWasRecovering(final long availableSecond, final boolean isAllowed)
+    {
+        gap(1);
+        final ClientHistory client = history.addClient(ClientHistory.Mode.TYPED, List.of(b));
+        client.add(nowNs + availableSecond * SECOND_NS, Kind.AVAILABLE, "");
+        client.add(nowNs + 12 * SECOND_NS, Kind.GAP, "LOST");
+
+        assertEquals(isAllowed, !brokenRules().contains(Rule.NEEDLESS_CLIENT_ERROR));
+    }
+
     private NodeHistory addMember()
     {
         a.listener().add(new Subscriber.MemberChange(0, Member.Event.JOINED, 3));
