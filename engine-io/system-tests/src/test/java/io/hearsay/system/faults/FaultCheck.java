@@ -22,6 +22,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 @Tag("long")
 class FaultCheck
 {
+    private static final EnumSet<Operation.Type> ONLY_SIMULATED =
+        EnumSet.of(Operation.Type.INVALIDATE, Operation.Type.WITHDRAW);
+
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;
 
@@ -46,7 +49,7 @@ class FaultCheck
         {
             final Map<String, Integer> summary = new FaultRun(deployment, hasCertificates ? 2 : 1).run(Duration.ZERO);
 
-            for (final Operation.Type type : EnumSet.complementOf(EnumSet.of(Operation.Type.INVALIDATE)))
+            for (final Operation.Type type : EnumSet.complementOf(ONLY_SIMULATED))
             {
                 assertTrue(summary.containsKey(type + " confirmed"), "No " + type + " was confirmed: " + summary);
             }
