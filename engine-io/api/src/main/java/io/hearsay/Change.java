@@ -70,5 +70,5 @@ public interface Change<V>
      *
      * @return the writer's {@linkplain Member#nodeId() node ID} if the cause is {@link Cause#PUT}, and otherwise 0.
      */
-    long writerId();
+    long nodeId();
 }

@@ -6,8 +6,8 @@ import io.hearsay.engine.GapHandler;
 public enum GapCause
 {
     /**
-     * Indicates that no peer could supply the messages. If only a node other than the publisher has advertised them,
-     * the engine does not skip them, and still delivers them if they arrive later.
+     * No peer could supply the messages. If only a node other than the publisher has advertised them, the engine does
+     * not skip them, and still delivers them if they arrive later.
      */
     LOST("no peer could supply the messages"),
 
@@ -21,9 +21,9 @@ public enum GapCause
     MEMBER_UNREACHABLE("the destination node did not acknowledge the messages"),
 
     /**
-     * Gap cause: this client could not reassemble a fragmented message, because it reached a memory limit, the
-     * fragments were inconsistent, or the journal no longer had those from before a restart. The {@link GapHandler}
-     * receives sequence numbers of the message.
+     * This client could not reassemble a fragmented message, because it reached a memory limit, the fragments were
+     * inconsistent, or the journal no longer had those from before a restart. The {@link GapHandler} receives
+     * sequence numbers of the message.
      */
     INCOMPLETE("a fragmented message could not be reassembled"),
 

@@ -15,7 +15,7 @@ public final class GapException extends HearsayException
     public GapException(final Gap gap)
     {
         super("Delivery gap: this node missed " + gap +
-            ". Use a gap listener to reload state that depends on the missed messages." +
+            ". Set SubscriptionOptions.gapHandler to reload state that depends on the missed messages." +
             (gap.cause() == GapCause.SLOW_CONSUMER ?
             " To keep broadcasts for a slow listener, give the node a journal and make the subscription durable." : ""),
             null);

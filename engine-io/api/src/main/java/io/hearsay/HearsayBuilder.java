@@ -11,6 +11,7 @@ import javax.sql.DataSource;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.core.wire.MemberTags;
+import org.agrona.concurrent.IdleStrategy;
 
 /**
  * Configures a {@link Hearsay} node. Each setter overrides the corresponding <code>hearsay.*</code> system property. A
@@ -415,24 +416,19 @@ public interface HearsayBuilder
      * @param bytes a power of two from 64 KiB to 1 GiB.
      * @return this builder.
      */
-    default HearsayBuilder publicationRingLength(final long bytes)
+    default HearsayBuilder publicationRingLength(final int bytes)
     {
         return option(EngineOption.PUBLICATION_RING_LENGTH.key(), String.valueOf(bytes));
     }
 
     /**
-     * Sets what the engine thread does while it has no work. To pass an Agrona idle strategy instead, use
-     * {@link io.hearsay.engine.GossipEngine#configure}.
+     * Sets what the engine thread does while it has no work. By default, it blocks and uses no CPU time. Agrona's
+     * {@link org.agrona.concurrent.BusySpinIdleStrategy} has the lowest latency, and occupies a core.
      *
-     * @param name <code>blocking</code>, which is the default and uses no CPU time, or <code>backoff</code>,
-     *     <code>sleeping</code>, <code>yielding</code> or <code>spinning</code>. Spinning has the lowest latency, and
-     *     occupies a core.
+     * @param strategy the idle strategy, which must not be shared with another engine.
      * @return this builder.
      */
-    default HearsayBuilder idleStrategy(final String name)
-    {
-        return option(EngineProperty.IDLE_STRATEGY.key(), name);
-    }
+    HearsayBuilder idleStrategy(IdleStrategy strategy);
 
     /**
      * Sets the size to which the storage of all tables can grow, which is 64 MiB by default. Entries can use half

@@ -194,7 +194,7 @@ public final class SubscriptionOptions
     /**
      * Returns the value of the {@link #gapHandler(Consumer)} option.
      *
-     * @return the listener, or null if there is none.
+     * @return the handler, or null if there is none.
      */
     public @Nullable Consumer<? super Gap> gapHandler()
     {

@@ -170,7 +170,7 @@ public final class CloseEngineStress
         {
             // The application stops polling once its offers fail, so it may leave a backlog unread.
             final boolean isNotified =
-                client.closeReason() == CloseReason.ENGINE_CLOSED || client.closeReason() == CloseReason.TOO_SLOW;
+                client.closeReason() == CloseReason.ENGINE_CLOSED || client.closeReason() == CloseReason.SLOW_CONSUMER;
             client.close();
             result.r1 = unaccounted();
             result.r2 = corrupt() + (isNotified ? 0 : 100);

@@ -32,7 +32,7 @@ public interface ChangeHandler
      * @param keyLength the key length in bytes.
      * @param valueOffset the offset of the value in the buffer, in bytes.
      * @param valueLength the value length in bytes.
-     * @param writerId the ID of the node that wrote the value, or 0 if {@link SharedTable#forEach} visits a local write
+     * @param nodeId the ID of the node that wrote the value, or 0 if {@link SharedTable#forEach} visits a local write
      *     that the engine has yet to apply.
      */
     default void onPut(
@@ -41,7 +41,7 @@ public interface ChangeHandler
         final int keyLength,
         final int valueOffset,
         final int valueLength,
-        final long writerId)
+        final long nodeId)
     {
         onChange(buffer, keyOffset, keyLength, valueOffset, valueLength);
     }

@@ -7,18 +7,18 @@ package io.hearsay.engine;
  */
 public enum CloseReason
 {
-    /** The value reported as the close reason when the engine has not closed the client. */
+    /** The engine has not closed the client. */
     NONE("the engine has not closed this client"),
 
-    /** Replaces {@link #ENGINE_CLOSED} if the engine closed while it still had a backlog for the client. */
-    TOO_SLOW("the engine was closed before this client had read all messages"),
+    /** The engine shut down while it still had a backlog for the client, which has therefore missed messages. */
+    SLOW_CONSUMER("the engine was closed before this client had read all messages"),
 
     /** The engine closed the client because their shared memory was corrupt. */
     CORRUPT("the engine closed this client because its shared memory was corrupt"),
 
     /**
-     * Indicates that the client was closed because its engine shut down. Connect a new client after the engine
-     * restarts, or enable {@link ClientContext#reattach(boolean)} to reconnect automatically.
+     * The engine has shut down. Attach a new client after the engine restarts, or enable
+     * {@link ClientContext#reattach(boolean)} to do that automatically.
      */
     ENGINE_CLOSED("the engine was closed"),
 
@@ -28,13 +28,12 @@ public enum CloseReason
      */
     ENGINE_FAILED("the engine has died, so unconfirmed messages may be lost"),
 
-    /** Close reason: the application itself closed the client. */
+    /** The application has closed the client. */
     CLIENT_CLOSED("this client was closed"),
 
     /**
-     * Indicates that the engine closed the client because no heartbeat arrived for the duration of
-     * <code>hearsay.clientLivenessTimeout</code>. One possible cause is a pause of the client's process. To recover,
-     * connect a new client.
+     * No heartbeat arrived for <code>hearsay.clientLivenessTimeout</code>, for example because the client's process
+     * was paused. To recover, attach a new client.
      */
     HEARTBEAT_TIMEOUT("the engine closed this client because its heartbeat timed out"),
 
@@ -44,10 +43,7 @@ public enum CloseReason
      */
     CLAIM_TIMEOUT("this client was closed because a claim was neither committed nor aborted"),
 
-    /**
-     * The fallback value for a close reason that this client does not recognize, because the engine runs a newer
-     * version.
-     */
+    /** The engine runs a newer version, and has given a reason that this client does not recognize. */
     UNKNOWN("the engine closed this client for a reason that this version does not recognize");
 
     private final String explanation;

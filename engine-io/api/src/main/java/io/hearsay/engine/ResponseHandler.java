@@ -12,34 +12,22 @@ public interface ResponseHandler
     /** The result of a request. */
     enum Outcome
     {
-        /**
-         * The outcome of a successful request. The payload passed to the handler contains the destination node's
-         * response.
-         */
+        /** The request has succeeded. The payload contains the response. */
         OK,
-        /**
-         * The request timed out before a response arrived. The destination node may still have processed the request.
-         */
-        TIMED_OUT,
-        /**
-         * The outcome of a request whose destination node has left, has failed or is unreachable. That node may still
-         * have processed the request.
-         */
+
+        /** No response arrived in time. The destination may still have processed the request. */
+        TIMEOUT,
+
+        /** The destination has left, has failed or is unreachable. It may still have processed the request. */
         MEMBER_UNREACHABLE,
-        /**
-         * Request outcome: the request was not processed, because no client on the destination node handles requests
-         * for its topic.
-         */
+
+        /** The request was not processed, because no client of the destination handles requests for its topic. */
         NO_RESPONDER,
-        /**
-         * The outcome of a request whose handler failed on the destination node. The response payload contains the
-         * reason in UTF-8.
-         */
+
+        /** The destination's request handler has failed. The payload contains the reason in UTF-8. */
         REMOTE_FAILURE,
-        /**
-         * The request failed because this client was disconnected from its engine. The destination node may still have
-         * processed the request.
-         */
+
+        /** This client was disconnected from its engine. The destination may still have processed the request. */
         DISCONNECTED
     }
 

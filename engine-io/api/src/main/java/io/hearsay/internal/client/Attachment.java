@@ -476,7 +476,7 @@ public final class Attachment implements AutoCloseable
             return new Warning(Warning.Code.ATTACH_FAILED, connector.rejectionMessage(connection));
         }
         final boolean isCloseHarmless = reconnector != null ||
-            connection.handle.local() != null && connection.closeReason() != CloseReason.TOO_SLOW;
+            connection.handle.local() != null && connection.closeReason() != CloseReason.SLOW_CONSUMER;
         if (connection.closeReason() == CloseReason.CLAIM_TIMEOUT || connection.isEngineClosed() && isCloseHarmless)
         {
             return null;

@@ -425,7 +425,7 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
         return switch (code)
         {
             case 0 -> CloseReason.NONE;
-            case ClientPort.CLOSED_WITH_BACKLOG -> CloseReason.TOO_SLOW;
+            case ClientPort.CLOSED_WITH_BACKLOG -> CloseReason.SLOW_CONSUMER;
             case ClientPort.CLOSED_CORRUPT -> CloseReason.CORRUPT;
             case ClientPort.CLOSED_BY_ENGINE -> CloseReason.ENGINE_CLOSED;
             case ClientPort.CLOSED_BY_CLIENT -> CloseReason.CLIENT_CLOSED;

@@ -488,7 +488,7 @@ final class Requests
             ResponseHandler due;
             while ((due = pending.removeDue(nowNs, maxId)) != null)
             {
-                due.onResponse(ResponseHandler.Outcome.TIMED_OUT, EMPTY, 0, 0);
+                due.onResponse(ResponseHandler.Outcome.TIMEOUT, EMPTY, 0, 0);
             }
         }
     }

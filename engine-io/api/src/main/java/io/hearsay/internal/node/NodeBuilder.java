@@ -15,6 +15,7 @@ import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.launch.EngineInputs;
 import org.agrona.ErrorHandler;
+import org.agrona.concurrent.IdleStrategy;
 
 /** Implements {@link HearsayBuilder}. {@link EngineInputs} validates and stores all options of the engine. */
 public final class NodeBuilder implements HearsayBuilder
@@ -115,6 +116,13 @@ public final class NodeBuilder implements HearsayBuilder
     public HearsayBuilder insecure(final boolean isInsecure)
     {
         engineOptions().insecure(isInsecure);
+        return this;
+    }
+
+    @Override
+    public HearsayBuilder idleStrategy(final IdleStrategy strategy)
+    {
+        engineOptions().idleStrategy(strategy);
         return this;
     }
 

@@ -25,7 +25,7 @@ class ExplanationsTest
     {
         assertEquals(CloseReason.NONE, ClientConnection.toCloseReason(0));
         assertEquals(CloseReason.HEARTBEAT_TIMEOUT, ClientConnection.toCloseReason(ClientPort.CLOSED_TIMED_OUT));
-        assertEquals(CloseReason.TOO_SLOW, ClientConnection.toCloseReason(ClientPort.CLOSED_WITH_BACKLOG));
+        assertEquals(CloseReason.SLOW_CONSUMER, ClientConnection.toCloseReason(ClientPort.CLOSED_WITH_BACKLOG));
         assertEquals(CloseReason.UNKNOWN, ClientConnection.toCloseReason(ClientPort.CLOSED_WITH_BACKLOG + 1));
         assertEquals(
             CloseReason.values().length - 2, // The client itself detects CLAIM_TIMEOUT and ENGINE_FAILED.

@@ -269,7 +269,7 @@ class GossipClientTest
             invoker.invoke();
 
             assertEquals(GossipClient.CLOSED, client.offer(message, 0, 1));
-            assertEquals(CloseReason.TOO_SLOW, client.closeReason());
+            assertEquals(CloseReason.SLOW_CONSUMER, client.closeReason());
             assertEquals(1, poll(client));
         }
     }

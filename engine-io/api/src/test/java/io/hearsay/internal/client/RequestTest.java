@@ -286,11 +286,11 @@ class RequestTest
             lost.add(node);
         }));
         sendRequest(requester, 1, "ignored", TimeUnit.MILLISECONDS.toNanos(20));
-        await(() -> events.equals(List.of("TIMED_OUT ")));
+        await(() -> events.equals(List.of("TIMEOUT ")));
 
         engines.get(2).close();
         sendRequest(requester, 2, "undeliverable", LONG_NS);
-        await(() -> events.equals(List.of("TIMED_OUT ", "MEMBER_UNREACHABLE ")));
+        await(() -> events.equals(List.of("TIMEOUT ", "MEMBER_UNREACHABLE ")));
         await(() -> lost.equals(List.of(engines.get(2).nodeId())));
 
         final GossipClient publishOnly = connect(0, new ClientContext().publishOnly(true));

@@ -281,7 +281,7 @@ class AttachmentTest extends PollingFixture
         client.poll((buffer, offset, length, header) -> retained[0] = buffer, 1);
         client.close();
 
-        assertEquals(CloseReason.TOO_SLOW, client.closeReason());
+        assertEquals(CloseReason.SLOW_CONSUMER, client.closeReason());
         assertTrue(hasWarning(Warning.Code.CLIENT_DISCONNECTED));
         assertThrows(IndexOutOfBoundsException.class, () -> retained[0].getByte(0));
     }

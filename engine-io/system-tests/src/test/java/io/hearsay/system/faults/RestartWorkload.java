@@ -7,11 +7,9 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 
 import io.hearsay.Endpoint;
 import io.hearsay.Hearsay;
@@ -51,7 +49,7 @@ final class RestartWorkload
     {
         this.name = name;
         log = new FileOutputStream(logFile, true);
-        final HearsayBuilder builder = newBuilder(error ->
+        final HearsayBuilder builder = Hearsay.builder().errorHandler(error ->
             log("ERROR", name, error instanceof Warning warning ? warning.code() + " " + error : error));
         final String engine = System.getProperty(ATTACH_PROPERTY);
         node = (engine == null ? builder : builder.attach(Path.of(engine))).build();
@@ -140,21 +138,6 @@ final class RestartWorkload
         catch (final IOException ex)
         {
             throw new UncheckedIOException(ex);
-        }
-    }
-
-    /** Uses reflection, because the setter of the error handler is named <code>onError</code> in earlier builds. */
-    private static HearsayBuilder newBuilder(final Consumer<Throwable> errorHandler)
-    {
-        try
-        {
-            return (HearsayBuilder)Arrays.stream(HearsayBuilder.class.getMethods())
-                .filter(method -> method.getName().matches("errorHandler|onError")).findFirst().orElseThrow()
-                .invoke(Hearsay.builder(), errorHandler);
-        }
-        catch (final ReflectiveOperationException ex)
-        {
-            throw new IllegalStateException("Cannot set the error handler.", ex);
         }
     }
 }

@@ -242,7 +242,7 @@ class GracefulCloseTest extends PollingFixture
 
         close(b);
 
-        assertEquals(isStalled ? CloseReason.TOO_SLOW : CloseReason.ENGINE_CLOSED, client.api.closeReason());
+        assertEquals(isStalled ? CloseReason.SLOW_CONSUMER : CloseReason.ENGINE_CLOSED, client.api.closeReason());
         assertEquals(isStalled, !errors.isEmpty(), errors::toString);
         if (!isStalled)
         {
@@ -261,10 +261,10 @@ class GracefulCloseTest extends PollingFixture
         {
             publisher.publish(TOPIC, 500).awaitConfirmed();
             close(b);
-            assertEquals(CloseReason.TOO_SLOW, client.closeReason());
+            assertEquals(CloseReason.SLOW_CONSUMER, client.closeReason());
         }
 
         assertEquals(1, reported.size(), reported::toString);
-        assertTrue(reported.get(0).getMessage().contains(CloseReason.TOO_SLOW.explanation()));
+        assertTrue(reported.get(0).getMessage().contains(CloseReason.SLOW_CONSUMER.explanation()));
     }
 }

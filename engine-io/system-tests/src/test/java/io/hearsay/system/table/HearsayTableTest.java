@@ -272,7 +272,7 @@ class HearsayTableTest extends SimulatedFixture
         final Hearsay b = join("b");
         get(b.table("t").put("k", "1"));
 
-        a.table("t").watch(change -> events.add("" + change.writerId()));
+        a.table("t").watch(change -> events.add("" + change.nodeId()));
 
         assertEquals("" + b.self().nodeId(), take(events));
         a.table("t").put("k", "2");

@@ -120,8 +120,8 @@ public final class Requester
         public boolean onExpired()
         {
             queuedNs = request.timeoutNs;
-            slowServers.onOutcome(member, request.name, Outcome.TIMED_OUT, request.startNs);
-            fail(Outcome.TIMED_OUT, "");
+            slowServers.onOutcome(member, request.name, Outcome.TIMEOUT, request.startNs);
+            fail(Outcome.TIMEOUT, "");
             return false;
         }
 
@@ -192,7 +192,7 @@ public final class Requester
             final String prefix = "Request to " + member + " on endpoint \"" + request.name + "\" failed: ";
             return switch (outcome)
             {
-                case TIMED_OUT -> new TimeoutException(prefix + explainTimeout());
+                case TIMEOUT -> new TimeoutException(prefix + explainTimeout());
                 case MEMBER_UNREACHABLE -> new MemberUnreachableException(
                     (prefix + "the member has left or is unreachable. " + reason).strip());
                 case NO_RESPONDER -> new NoResponderException(

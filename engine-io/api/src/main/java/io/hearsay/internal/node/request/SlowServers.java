@@ -123,7 +123,7 @@ public final class SlowServers implements Component
     void onOutcome(final Member member, final TopicName endpoint, final Outcome outcome, final long startNs)
     {
         final long nowNs = host.nanoTime();
-        if (outcome == Outcome.TIMED_OUT || outcome != Outcome.DISCONNECTED && nowNs - startNs > SLOW_NS)
+        if (outcome == Outcome.TIMEOUT || outcome != Outcome.DISCONNECTED && nowNs - startNs > SLOW_NS)
         {
             onSlow(member, nowNs);
         }

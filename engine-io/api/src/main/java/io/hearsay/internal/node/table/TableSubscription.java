@@ -59,7 +59,7 @@ final class TableSubscription<V> implements ChangeHandler
         }
     }
 
-    private record TableChange<V>(String key, V oldValue, V newValue, Cause cause, long writerId)
+    private record TableChange<V>(String key, V oldValue, V newValue, Cause cause, long nodeId)
         implements Change<V>
     {
     }
@@ -123,7 +123,7 @@ final class TableSubscription<V> implements ChangeHandler
     @Override
     public void onPut(
         final DirectBuffer buffer, final int keyOffset, final int keyLength, final int valueOffset,
-        final int valueLength, final long writerId)
+        final int valueLength, final long nodeId)
     {
         final String key = buffer.getStringWithoutLengthUtf8(keyOffset, keyLength);
         final byte[] value = Encoding.copy(buffer, valueOffset, valueLength);
@@ -131,7 +131,7 @@ final class TableSubscription<V> implements ChangeHandler
         final byte[] replaced = Value.bytesOf(delivered.put(key, new Value(value, table.polledDeadlineNs())));
         if (!Arrays.equals(value, beforeSnapshot) && !(mayRepeat && Arrays.equals(value, replaced)))
         {
-            submitChange(key, replaced == null ? beforeSnapshot : replaced, value, Change.Cause.PUT, writerId);
+            submitChange(key, replaced == null ? beforeSnapshot : replaced, value, Change.Cause.PUT, nodeId);
         }
     }
 
@@ -169,7 +169,7 @@ final class TableSubscription<V> implements ChangeHandler
     }
 
     private void submitChange(
-        final String key, final byte[] before, final byte[] after, final Change.Cause cause, final long writerId)
+        final String key, final byte[] before, final byte[] after, final Change.Cause cause, final long nodeId)
     {
         submit(() ->
         {
@@ -190,7 +190,7 @@ final class TableSubscription<V> implements ChangeHandler
             }
             if (old != null || after != null)
             {
-                listener.accept(new TableChange<>(key, decodeOld(key, old), newValue, cause, writerId));
+                listener.accept(new TableChange<>(key, decodeOld(key, old), newValue, cause, nodeId));
             }
         });
     }
