@@ -366,7 +366,8 @@ public interface GossipClient extends AutoCloseable
      * @param offset the offset of the payload in the buffer, in bytes.
      * @param length the payload length in bytes, at most {@link #maxMessageLength()} minus the 16-byte request header.
      * @param topic the topic number.
-     * @param timeout the time allowed for the response.
+     * @param timeout the time allowed for the response. If it is not positive, the request is not sent, and the next
+     *     poll reports {@link ResponseHandler.Outcome#TIMEOUT}.
      * @param unit the unit of the timeout.
      * @param handler the response handler, which is called once if the request is accepted, and otherwise never.
      * @return a positive value if the message was accepted, or a negative {@linkplain OfferResult result code}. The

@@ -10,6 +10,7 @@ import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.CloseReason;
 import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.ResponseHandler;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.ErrorLogger;
@@ -224,13 +225,7 @@ public final class Attachment implements AutoCloseable
         final int topic)
     {
         requests().onSending(header, topic);
-        if (isPublishOnly)
-        {
-            throw new IllegalStateException(
-                "A publishOnly(true) client cannot send point-to-point messages, because it cannot receive delivery " +
-                "failures. Connect with topics(...) instead, and poll the client.");
-        }
-
+        requireReceiving();
         buffer.boundsCheck(offset, length);
         final ClientConnection connection = enter();
         if (connection == null)
@@ -245,6 +240,33 @@ public final class Attachment implements AutoCloseable
         finally
         {
             connection.exit();
+        }
+    }
+
+    /** Accepts a request whose deadline has passed, but does not send it. Returns 1, or a result code. */
+    long expireRequest(final long nodeId, final int length, final ResponseHandler handler)
+    {
+        requireReceiving();
+        if (isTerminated())
+        {
+            return GossipClient.CLOSED;
+        }
+        if (length > current.pointToPoint.maxMessageLength() - Requests.REQUEST_HEADER_LENGTH)
+        {
+            return GossipClient.TOO_LONG;
+        }
+
+        requests().expire(nodeId, handler);
+        return 1;
+    }
+
+    private void requireReceiving()
+    {
+        if (isPublishOnly)
+        {
+            throw new IllegalStateException(
+                "A publishOnly(true) client cannot send point-to-point messages, because it cannot receive delivery " +
+                "failures. Connect with topics(...) instead, and poll the client.");
         }
     }
 

@@ -285,6 +285,11 @@ public final class EngineClient implements GossipClient
         {
             requireServer(connection, nodeId, topic, buffer, offset, length);
         }
+        if (timeout <= 0)
+        {
+            buffer.boundsCheck(offset, length);
+            return attachment().expireRequest(nodeId, length, handler);
+        }
         return requestAuthorized(nodeId, buffer, offset, length, topic, unit.toNanos(timeout), handler);
     }
 

@@ -167,6 +167,13 @@ final class Requests
         }
     }
 
+    /** Adds a request that is never sent, and times out in the next poll. */
+    void expire(final long nodeId, final ResponseHandler responseHandler)
+    {
+        pending.add(nodeId, nowNs(), Objects.requireNonNull(responseHandler, "handler"));
+        signal.signal();
+    }
+
     private UnsafeBuffer takeHeader(final long id, final int length)
     {
         final UnsafeBuffer pooled = headers.poll();

@@ -161,7 +161,8 @@ final class PollingAllocationProcess
     {
         measure("GossipClient.request/8,GossipClient.respond/4", () -> request(nodeId, ECHOED, HOUR_NS, Outcome.OK));
         measure("GossipClient.declineRequest/1", () -> request(nodeId, DECLINED, HOUR_NS, Outcome.NO_RESPONDER));
-        measure("timeout", () -> request(nodeId, IGNORED, 0, Outcome.TIMEOUT));
+        measure("timeout", () -> request(nodeId, IGNORED, 1, Outcome.TIMEOUT));
+        measure("expired", () -> request(nodeId, IGNORED, 0, Outcome.TIMEOUT));
     }
 
     private void measureQueries()

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -272,6 +274,27 @@ class RequestTest
 
         await(() -> events.size() == 4);
         assertEquals(List.of("OK ok", "REMOTE_FAILURE why", "NO_RESPONDER ", "REMOTE_FAILURE unknown"), events);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, -1, Long.MIN_VALUE})
+    void shouldNotSendRequestWhoseDeadlineHasPassed(final long timeoutNs)
+    {
+        final List<String> served = new ArrayList<>();
+        connect(1, new ClientContext().requestHandler(
+            (payload, offset, length, header) -> served.add(text(payload, offset, length))));
+        final GossipClient requester = connect(0, new ClientContext());
+
+        sendRequest(requester, 1, "expired", timeoutNs);
+        assertEquals(List.of(), events);
+        sendRequest(requester, 1, "timely", LONG_NS);
+        await(() -> served.contains("timely") && !events.isEmpty());
+
+        assertEquals(List.of("timely"), served);
+        assertEquals(List.of("TIMEOUT "), events);
+        requester.close();
+        assertEquals(
+            GossipClient.CLOSED, requester.request(1, message, 0, 0, 0, timeoutNs, TimeUnit.NANOSECONDS, UNUSED));
     }
 
     @Test
