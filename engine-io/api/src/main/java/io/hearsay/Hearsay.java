@@ -303,6 +303,7 @@ public interface Hearsay extends AutoCloseable
      *     characters. Written as <code>key=value,key=value</code>, they may have up to 512 bytes in UTF-8.
      * @throws IllegalArgumentException if a tag is invalid or the tags are too long.
      * @throws IllegalStateException if the node has not been started, or is attached to an engine that it does not own.
+     * @throws NodeClosedException if the node is closed.
      */
     void updateTags(Map<String, String> tags);
 

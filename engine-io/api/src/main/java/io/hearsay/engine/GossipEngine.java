@@ -190,6 +190,7 @@ public interface GossipEngine extends AutoCloseable
      *
      * @param tags the new tags, as described for {@link Context#tags}.
      * @throws IllegalArgumentException if a tag is invalid or the tags are too long.
+     * @throws IllegalStateException if the engine is closed.
      */
     void updateTags(Map<String, String> tags);
 

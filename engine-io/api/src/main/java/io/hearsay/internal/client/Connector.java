@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GapHandler;
+import io.hearsay.internal.core.options.Unit;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.host.Wait;
@@ -121,8 +122,8 @@ final class Connector
                 if (host.nanoTime() - startNs >= context.attachTimeoutNs())
                 {
                     throw new IllegalStateException(ex.getMessage() + " To wait for longer than " +
-                        TimeUnit.NANOSECONDS.toMillis(context.attachTimeoutNs()) +
-                        " ms, retry, or increase ClientContext.attachTimeoutNs() for a polling client.", ex.getCause());
+                        Unit.TIME.format(context.attachTimeoutNs()) +
+                        ", retry, or increase ClientContext.attachTimeoutNs() for a polling client.", ex.getCause());
                 }
                 if (Thread.currentThread().isInterrupted() || blocksEngine())
                 {
@@ -373,7 +374,7 @@ final class Connector
     String timeoutMessage()
     {
         return "The engine in " + directory + " did not respond within " +
-            TimeUnit.NANOSECONDS.toMillis(context.attachTimeoutNs()) + " ms. Check whether it is stalled, or " +
+            Unit.TIME.format(context.attachTimeoutNs()) + ". Check whether it is stalled, or " +
             "whether its application runs its agent. A polling client can increase ClientContext.attachTimeoutNs().";
     }
 

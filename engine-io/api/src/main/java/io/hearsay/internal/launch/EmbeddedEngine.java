@@ -164,6 +164,10 @@ public final class EmbeddedEngine implements GossipEngine
     @Override
     public void updateTags(final Map<String, String> tags)
     {
+        if (isClosed())
+        {
+            throw new IllegalStateException("Cannot update the tags, because the engine is closed.");
+        }
         member.tags(tags);
     }
 

@@ -158,7 +158,7 @@ public final class EngineInputs
 
     public void passphraseFile(final Path file)
     {
-        secret.passphraseFile = file;
+        secret.passphraseFile = Objects.requireNonNull(file, "file");
     }
 
     public void key(final byte[] key)

@@ -102,6 +102,17 @@ class NodeLifecycleTest extends SimulatedFixture
     }
 
     @Test
+    void shouldRefuseNewTagsAfterClose()
+    {
+        final Hearsay a = join("a");
+
+        a.close();
+
+        assertThrows(NodeClosedException.class, () -> a.updateTags(Map.of("zone", "2")));
+        assertThrows(IllegalStateException.class, () -> GossipEngine.of(a).updateTags(Map.of("zone", "2")));
+    }
+
+    @Test
     void shouldProvideTheSameApiWhenAttached()
     {
         final Hearsay a = join("a");

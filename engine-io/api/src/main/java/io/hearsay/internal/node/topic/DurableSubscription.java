@@ -219,7 +219,7 @@ final class DurableSubscription
                 final MessageGap gap =
                     new MessageGap(broadcast.publisherId(), 1, GapCause.LISTENER_FAILED, Set.of(key.topic()), false);
                 source.report(gap);
-                subscription.callGapListener(gap);
+                subscription.callGapHandler(gap);
             }
             finally
             {

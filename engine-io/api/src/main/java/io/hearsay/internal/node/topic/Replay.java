@@ -232,7 +232,7 @@ final class Replay implements Mailbox.BlockingCall, AutoCloseable
                 {
                     source.report(gap);
                 }
-                subscription.callGapListener(gap);
+                subscription.callGapHandler(gap);
             }
         });
     }

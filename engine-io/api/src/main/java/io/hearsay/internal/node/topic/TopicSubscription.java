@@ -121,7 +121,7 @@ public final class TopicSubscription
             // A replay ends at a mark, so it has reported this gap if it has passed the position.
             if (subscription.durable == null || !gap.isReplayable() || subscription.cursor.position() <= position)
             {
-                subscription.callGapListener(gap);
+                subscription.callGapHandler(gap);
             }
         }
     }
@@ -256,7 +256,7 @@ public final class TopicSubscription
         });
     }
 
-    void callGapListener(final MessageGap gap)
+    void callGapHandler(final MessageGap gap)
     {
         if (options.gapHandler() != null && !(gap.isReplayable() ? isStopped() : registration.isEnded()))
         {
