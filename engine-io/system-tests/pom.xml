@@ -363,7 +363,7 @@
         <profile>
             <id>api</id>
             <properties>
-                <api.baseline>6d7d8ea45</api.baseline>
+                <api.baseline>7e4ac3344</api.baseline>
                 <api.main>-classpath %classpath io.hearsay.system.packaging.ApiCheck</api.main>
             </properties>
             <dependencies>
