@@ -62,6 +62,7 @@ class TopicTest extends HearsayFixture
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }
 
+    @Tag("ci")
     @Test
     void shouldKeepOrderOnAThreadPoolAndApplyBackPressure()
     {

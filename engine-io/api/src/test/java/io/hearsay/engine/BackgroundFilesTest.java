@@ -24,6 +24,7 @@ import io.hearsay.internal.shm.Mappings;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -98,6 +99,7 @@ class BackgroundFilesTest
         Mappings.assertNoMapping(parent);
     }
 
+    @Tag("ci")
     @Test
     void shouldGrowTableInBackground() throws Exception
     {
@@ -119,6 +121,7 @@ class BackgroundFilesTest
         assertEquals(host.writeCount, engineWriteCount);
     }
 
+    @Tag("ci")
     @Test
     void shouldReadNewKeysInBackground() throws Exception
     {

@@ -12,6 +12,7 @@ import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -49,6 +50,7 @@ class DepartureTest
         assertEquals(List.of(), errors);
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @EnumSource
     void shouldDeliverMessagesAcceptedJustBeforeClose(final CloseMode mode)

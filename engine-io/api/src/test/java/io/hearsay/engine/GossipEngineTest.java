@@ -146,6 +146,7 @@ class GossipEngineTest
             received.stream().sorted().toList());
     }
 
+    @Tag("ci")
     @Test
     void shouldIsolateClustersThatShareKeyFile() throws IOException
     {

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.net.AddressLiteral;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class SeedRetryTest
 {
     /** The relay stands for a service address whose connection tracking sends the node's first flow nowhere. */
+    @Tag("ci")
     @Test
     void shouldReachTheSeedFromANewPort(@TempDir final Path parent) throws IOException, InterruptedException
     {

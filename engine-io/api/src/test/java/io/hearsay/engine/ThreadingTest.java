@@ -102,6 +102,7 @@ class ThreadingTest
         assertEquals("JOINED", events.get(0));
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @MethodSource("matrix")
     void shouldReleaseThePortAndTheDirectoryAtClose(final Runner runner, final Place place)

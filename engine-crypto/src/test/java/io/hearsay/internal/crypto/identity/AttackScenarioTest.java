@@ -45,6 +45,7 @@ import org.agrona.collections.MutableLong;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -606,6 +607,7 @@ class AttackScenarioTest
     }
 
     /** A young stream is requested unsuccessfully, whereas an old stream starts after the advertised messages. */
+    @Tag("ci")
     @ParameterizedTest
     @CsvSource({"1, 0", "1001, 0", "1, 3600"})
     void shouldNameMemberThatCausesFalseGapsOncePerMinute(final long first, final long streamAgeSeconds)

@@ -20,6 +20,7 @@ import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -202,6 +203,7 @@ class CertificateScenarioTest
         assertEquals("publisher", cluster.members.get(1).credentials.identity(publisher.nodeId()));
     }
 
+    @Tag("ci")
     @Test
     void shouldChangeIdWhenCloned()
     {

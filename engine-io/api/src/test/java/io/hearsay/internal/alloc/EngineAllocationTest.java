@@ -130,6 +130,7 @@ class EngineAllocationTest
         assertTrue(changes[0] >= sent);
     }
 
+    @Tag("ci")
     @Test
     void shouldAllocateNothingForWithdrawalsAndKeyPrefixes(@TempDir final Path directory)
     {

@@ -11,6 +11,7 @@ import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Posix;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.host.Host;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ class WarmUpTest
     @TempDir
     Path parent;
 
+    @Tag("ci")
     @ParameterizedTest
     @EnumSource(Algorithm.class)
     void shouldCompleteItsRoundsAndLeaveNoFiles(final Algorithm algorithm) throws IOException

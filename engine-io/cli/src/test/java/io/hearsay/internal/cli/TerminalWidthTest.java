@@ -10,6 +10,7 @@ import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,6 +37,7 @@ class TerminalWidthTest
         text.lines().forEach(line -> assertTrue(line.length() <= COLUMNS, command + ": " + line));
     }
 
+    @Tag("ci")
     @Test
     void shouldFitReportsInEightyColumns()
     {

@@ -9,6 +9,7 @@ import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.counters.TopicTable;
 import io.hearsay.internal.core.testing.Await;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ class TopicsCommandTest
     @TempDir
     Path directory;
 
+    @Tag("ci")
     @Test
     void shouldListTopicsOnPublisherAndOnNodeWithoutSubscription() throws Exception
     {

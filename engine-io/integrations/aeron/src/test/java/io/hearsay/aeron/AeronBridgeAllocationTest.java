@@ -23,6 +23,7 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +70,7 @@ class AeronBridgeAllocationTest
         }
     }
 
+    @Tag("ci")
     @Test
     void shouldAllocateNothingBetweenGossipAndAeron(@TempDir final Path directory)
     {

@@ -10,6 +10,7 @@ import io.hearsay.engine.GossipClient;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +58,7 @@ class AeronBridgeTest
         return fixture.client(node, new ClientContext().topics(IN_TOPIC));
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldForwardMessagesOfAnyLengthBothWays(final boolean isUdp)
@@ -134,6 +136,7 @@ class AeronBridgeTest
             "an empty message in each direction");
     }
 
+    @Tag("ci")
     @Test
     void shouldNotLoseMessagesUnderAeronBackPressure()
     {
@@ -265,6 +268,7 @@ class AeronBridgeTest
         }
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @EnumSource(Origins.class)
     void shouldFilterByOrigin(final Origins origins)

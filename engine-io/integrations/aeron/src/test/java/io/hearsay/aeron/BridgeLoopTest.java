@@ -14,6 +14,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.internal.aeron.LoopMarker;
 import io.hearsay.internal.core.testing.Seeded;
 import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ class BridgeLoopTest
     private static final int LAST = 2 * MESSAGES;
     private static final int LENGTH = 100;
 
+    @Tag("ci")
     @Test
     void shouldForwardOnceWhenBridgesFormLoop(@TempDir final Path directory)
     {

@@ -17,6 +17,7 @@ import io.hearsay.Hearsay;
 import io.hearsay.cache.NearCache;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.test.TestCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.hearsay.internal.sim.DefaultTestCluster.testSeed;
@@ -134,6 +135,7 @@ class NearCacheSimulationTest
         });
     }
 
+    @Tag("ci")
     @Test
     void shouldLoadEachKeyOncePerProcessDuringARollingRestart()
     {

@@ -13,6 +13,7 @@ import io.hearsay.Topic;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.system.fixture.SimulatedFixture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -143,6 +144,7 @@ class CallbackHealthTest extends SimulatedFixture
         assertEquals(List.of("a listener for topic \"room\"" + BLOCKED), node.health().notices());
     }
 
+    @Tag("ci")
     @Test
     void shouldBeDegradedWhileBlockedListenersOccupyAllThreads()
     {

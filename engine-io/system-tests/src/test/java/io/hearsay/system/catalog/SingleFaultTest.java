@@ -48,7 +48,7 @@ class SingleFaultTest
 
     private static final List<Entry> CATALOG = List.of(
         // Rapid drops 80% of a member's inbound packets, and drops all of them for 20 s of every 40 s.
-        new Entry(Tier.SAMPLE, of(LOSS, 100, IN)),
+        new Entry(Tier.SMOKE, of(LOSS, 100, IN)),
         new Entry(Tier.MAIN, of(LOSS, 100, IN).intermittent(20_000, 40_000)),
         new Entry(Tier.MAIN, of(LOSS, 100, IN).idle()),
         new Entry(Tier.OTHER, of(LOSS, 100, IN).intermittent(3_000, 6_000)),
@@ -70,7 +70,7 @@ class SingleFaultTest
         new Entry(Tier.OTHER, of(LOSS, 10, MEMBER)),
 
         // Partial partitions (Alfatafta et al., OSDI 2020) leave a member that reaches both sides.
-        new Entry(Tier.SAMPLE, of(LOSS, 100, LINK_IN)),
+        new Entry(Tier.SMOKE, of(LOSS, 100, LINK_IN)),
         new Entry(Tier.OTHER, of(LOSS, 100, LINK_IN).intermittent(20_000, 40_000)),
         new Entry(Tier.OTHER, of(LOSS, 100, LINK_IN).idle()),
         new Entry(Tier.OTHER, of(LOSS, 80, LINK_IN)),
@@ -121,7 +121,7 @@ class SingleFaultTest
         new Entry(Tier.OTHER, of(CPU, 1, MEMBER).idle()),
 
         // Chaos Mesh also kills processes, steps clocks and disturbs disks.
-        new Entry(Tier.SAMPLE, of(CRASH)),
+        new Entry(Tier.SMOKE, of(CRASH)),
         new Entry(Tier.OTHER, of(CRASH).intermittent(20_000, 40_000)),
         new Entry(Tier.SAMPLE, of(CLOCK_STEP, 30, MEMBER)),
         new Entry(Tier.OTHER, of(CLOCK_STEP, -30, MEMBER)),
@@ -152,6 +152,8 @@ class SingleFaultTest
     private enum Tier
     {
         /** A main fault that also runs in the default tier. */
+        SMOKE,
+        /** A main fault that also runs in the CI tier. */
         SAMPLE,
         /** A fault that also runs with 3 and 24 nodes, and with certificates. */
         MAIN,
@@ -171,10 +173,20 @@ class SingleFaultTest
         }
     }
 
+    static Stream<Case> smoke()
+    {
+        return casesOf(Tier.SMOKE);
+    }
+
     static Stream<Case> sample()
     {
+        return casesOf(Tier.SAMPLE);
+    }
+
+    private static Stream<Case> casesOf(final Tier tier)
+    {
         return select(CATALOG.stream()
-            .filter(entry -> entry.tier == Tier.SAMPLE).map(entry -> new Case(entry.fault, SIZE, false)));
+            .filter(entry -> entry.tier == tier).map(entry -> new Case(entry.fault, SIZE, false)));
     }
 
     static Stream<Case> remainder()
@@ -182,7 +194,7 @@ class SingleFaultTest
         final List<Case> cases = new ArrayList<>();
         for (final Entry entry : CATALOG)
         {
-            if (entry.tier != Tier.SAMPLE)
+            if (entry.tier == Tier.MAIN || entry.tier == Tier.OTHER)
             {
                 cases.add(new Case(entry.fault, SIZE, false));
             }
@@ -197,8 +209,16 @@ class SingleFaultTest
     }
 
     @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
-    @MethodSource("sample")
+    @MethodSource("smoke")
     void shouldContainAndReportFault(final Case setup, @TempDir final Path directory)
+    {
+        verify(setup, directory);
+    }
+
+    @Tag("ci")
+    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
+    @MethodSource("sample")
+    void shouldContainAndReportEachKindOfFault(final Case setup, @TempDir final Path directory)
     {
         verify(setup, directory);
     }

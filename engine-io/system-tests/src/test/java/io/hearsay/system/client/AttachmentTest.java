@@ -25,6 +25,7 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -84,6 +85,7 @@ class AttachmentTest extends PollingFixture
         return Stream.of(Api.values()).flatMap(api -> Stream.of(Fault.values()).map(fault -> Arguments.of(api, fault)));
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @EnumSource
     void shouldWaitForAnEngineThatStartsLate(final Api api)
@@ -94,6 +96,7 @@ class AttachmentTest extends PollingFixture
         assertEquals(List.of(), List.copyOf(errors));
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @EnumSource
     void shouldWaitForTheSuccessorOfADeadEngine(final Api api)
@@ -105,6 +108,7 @@ class AttachmentTest extends PollingFixture
         assertWorks(connect(api));
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @EnumSource
     void shouldExplainThatTheEngineIsMissingOrNeverRuns(final Api api)
@@ -163,6 +167,7 @@ class AttachmentTest extends PollingFixture
         }
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @EnumSource
     void shouldNotSlowOtherNodesAfterAClientIsKilled(final Api api)

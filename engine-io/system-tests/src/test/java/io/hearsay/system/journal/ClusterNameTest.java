@@ -11,6 +11,7 @@ import io.hearsay.SubscriptionOptions;
 import io.hearsay.internal.sim.SimulatedDisk;
 import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.system.fixture.SimulatedFixture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -52,6 +53,7 @@ class ClusterNameTest extends SimulatedFixture
         renamed.close();
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @CsvSource({"interval, 0", "interval, 1", "interval, 2", "interval, 3", "interval, 4", "none, 0", "none, 1"})
     void shouldStartAfterAPowerFailureDuringTheFirstStart(final String sync, final int operationCount)

@@ -222,6 +222,7 @@ class DurableSubscriptionTest extends SimulatedFixture
     }
 
     /** Catching up does not observe topic rates, so the backlog exceeds all mailboxes. One restart ends a replay. */
+    @Tag("ci")
     @ParameterizedTest
     @ValueSource(ints = {0, 500, 800})
     void shouldLoseNothingOfABacklogThatOverflowsTheMailbox(final int restartCount)
@@ -786,6 +787,7 @@ class DurableSubscriptionTest extends SimulatedFixture
         assertEquals(List.of(2), numbers());
     }
 
+    @Tag("ci")
     @Test
     void shouldContinueAfterAGapIfTheDiskHangsWhileItIsBehind()
     {

@@ -22,6 +22,7 @@ import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.system.fixture.SimulatedFixture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -287,6 +288,7 @@ class DeploymentTest extends SimulatedFixture
         awaitError("have not responded: " + addresses.get(2) + ".");
     }
 
+    @Tag("ci")
     @Test
     void shouldFoundAClusterAloneOnlyAsASeed()
     {

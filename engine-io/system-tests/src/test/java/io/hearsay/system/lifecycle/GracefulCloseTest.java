@@ -192,6 +192,7 @@ class GracefulCloseTest extends PollingFixture
     }
 
     /** The slow links keep accepted messages in the publisher's ring or queue until the timeout expires. */
+    @Tag("ci")
     @ParameterizedTest
     @CsvSource({"typed, 1500", "typed, 1900", "attached, 1500", "attached, 1900", "polling, 1500", "polling, 1900"})
     void shouldReportGapForMessagesAbandonedAtCloseTimeout(final String api, final int kilobits)

@@ -15,6 +15,7 @@ import io.hearsay.NoResponderException;
 import io.hearsay.cache.NearCache;
 import io.hearsay.internal.simnet.LinkRate;
 import io.hearsay.system.fixture.SimulatedFixture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -124,6 +125,7 @@ class EndpointFairnessTest extends SimulatedFixture
         awaitTransfers();
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldDeliverSmallOneWayMessagesInOrderBesideDownloads(final boolean isFromDirectCallback)
@@ -178,6 +180,7 @@ class EndpointFairnessTest extends SimulatedFixture
         awaitTransfers();
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldDeclineOnlyUnexecutedRequestsIfEndpointsOvertakeEachOtherDuringAClose(final boolean isUpload)

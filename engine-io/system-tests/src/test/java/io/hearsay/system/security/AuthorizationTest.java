@@ -29,6 +29,7 @@ import io.hearsay.system.fixture.CompromisedMember;
 import io.hearsay.system.fixture.SimulatedFixture;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -228,6 +229,7 @@ class AuthorizationTest extends SimulatedFixture
         assertDenied("serve endpoint \"quote\"", reader::start);
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @CsvSource({"reader, abandon", "reader, overlap", "reader, fail", "writer, abandon", "writer, fail"})
     void shouldClearOnlyCachesThatTheMissedMemberMayInvalidate(final String name, final String action)
@@ -262,6 +264,7 @@ class AuthorizationTest extends SimulatedFixture
         assertEquals("cached", orders.getIfPresent("key"));
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @CsvSource({"reader, 0, false", "reader, 1, false", "writer, 0, true", "writer, 1, true"})
     void shouldApplyLagNoticesOnlyToCachesThatTheirSenderMayInvalidate(
@@ -330,6 +333,7 @@ class AuthorizationTest extends SimulatedFixture
         new CompromisedMember(from).send(id, PacketFlyweight.PULL_SYNC, body.byteArray());
     }
 
+    @Tag("ci")
     @Test
     void shouldAcceptRateOfSlowListenerOfMemberWithoutPermissions()
     {

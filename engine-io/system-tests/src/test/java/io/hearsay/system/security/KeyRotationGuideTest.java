@@ -26,6 +26,7 @@ import io.hearsay.internal.keys.KeyTable;
 import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.internal.sim.Simulation;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -57,6 +58,7 @@ class KeyRotationGuideTest
         simulation.close();
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldRotateKeyWithoutLoss(final boolean isKubernetesSecret) throws IOException

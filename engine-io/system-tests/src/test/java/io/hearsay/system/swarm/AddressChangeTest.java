@@ -37,6 +37,7 @@ class AddressChangeTest
         });
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldReconnectIdleNodesWhenTheSeedMovesWithAnotherNode(final boolean hasCertificates)
@@ -49,6 +50,7 @@ class AddressChangeTest
         });
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldKeepAllMembersWhenTwoNodesSwapAddresses(final boolean hasCertificates)
@@ -66,6 +68,7 @@ class AddressChangeTest
         });
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldReconnectNodesThatMovedWhileTheyWereOffline(final boolean hasCertificates)
@@ -82,6 +85,7 @@ class AddressChangeTest
         });
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldAdmitNodesThatMoveWhileTheyJoin(final boolean hasCertificates)
@@ -117,6 +121,7 @@ class AddressChangeTest
         });
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldContactANewNodeAtTheOldAddressOfTheSeed(final boolean hasCertificates)

@@ -90,6 +90,7 @@ class JournalScenarioTest
         });
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @CsvSource({"true, 0", "false, 0", "true, 15"})
     void shouldServeWholeRestoredStreamThatBeganAfterTheMemberJoined(final boolean isPaused, final int memberSeconds)
@@ -149,6 +150,7 @@ class JournalScenarioTest
         });
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @ValueSource(doubles = {0, 0.02})
     void shouldConfirmNewMessagesWhileServingTheJournal(final double loss)
@@ -170,6 +172,7 @@ class JournalScenarioTest
         });
     }
 
+    @Tag("ci")
     @Test
     void shouldServeEveryJournaledStreamWhilePublishingAtFullSpeed()
     {
@@ -251,6 +254,7 @@ class JournalScenarioTest
     }
 
     /** Small messages are published at the same time, so that they lie between the fragments. */
+    @Tag("ci")
     @ParameterizedTest
     @CsvSource({"false, 1", "true, 1", "false, 2"})
     void shouldResumeInsideLargeMessage(final boolean isGraceful, final int restartCount)
@@ -329,6 +333,7 @@ class JournalScenarioTest
     }
 
     /** All nodes crash, so the only remaining copies are in journals that end at different positions. */
+    @Tag("ci")
     @Test
     void shouldConvergeAfterOutageOfAllNodes()
     {
@@ -380,6 +385,7 @@ class JournalScenarioTest
     }
 
     /** The journal contains no message of the stream, so only the stored start position shows where to resume. */
+    @Tag("ci")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldStartAtJoinAndResumeThereAfterRestart(final boolean hasPublisherCrashed)
@@ -404,6 +410,7 @@ class JournalScenarioTest
         });
     }
 
+    @Tag("ci")
     @Test
     void shouldLeaveSpaceForRunningNodesInOriginTable()
     {
@@ -440,6 +447,7 @@ class JournalScenarioTest
         });
     }
 
+    @Tag("ci")
     @Test
     void shouldFetchOnlyUnjournaledMessagesAfterCrash()
     {
@@ -460,6 +468,7 @@ class JournalScenarioTest
         });
     }
 
+    @Tag("ci")
     @Test
     void shouldNotRedeliverSkippedMessagesAfterRestart()
     {
@@ -482,6 +491,7 @@ class JournalScenarioTest
         });
     }
 
+    @Tag("ci")
     @Test
     void shouldReportGapToSlowListenerForMessagesThatItsJournalSkipped()
     {
@@ -503,6 +513,7 @@ class JournalScenarioTest
         });
     }
 
+    @Tag("ci")
     @Test
     void shouldReportGapForMessagesThatEveryJournalSkipped()
     {

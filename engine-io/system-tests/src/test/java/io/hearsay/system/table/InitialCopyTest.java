@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -61,6 +62,7 @@ class InitialCopyTest extends SimulatedFixture
         assertTrue(read.apply(attach(start("engine")).table(TABLE)));
     }
 
+    @Tag("ci")
     @Test
     void shouldNameTheSilentSeedAfterWaitingLongEnoughForAFirstSeed()
     {
@@ -75,6 +77,7 @@ class InitialCopyTest extends SimulatedFixture
         assertEquals(45, secondsSince(startNs), 1);
     }
 
+    @Tag("ci")
     @Test
     void shouldAnswerOnAFirstSeedThatWaitsForAnotherSeed()
     {

@@ -35,6 +35,7 @@ class FlowIsolationTest extends SimulatedFixture
 
     private final Map<String, Integer> counts = new HashMap<>();
 
+    @Tag("ci")
     @ParameterizedTest
     @ValueSource(ints = {1, 8})
     void shouldPacePublishersToASlowListenerWithoutLoss(final int publisherCount)
@@ -110,6 +111,7 @@ class FlowIsolationTest extends SimulatedFixture
         assertTrue(beside >= alone * 0.8, () -> beside + " messages instead of " + alone);
     }
 
+    @Tag("ci")
     @Test
     void shouldPaceOneWayMessagesToASlowListener()
     {
@@ -131,6 +133,7 @@ class FlowIsolationTest extends SimulatedFixture
         await(() -> events.size() == 1_000, "all messages");
     }
 
+    @Tag("ci")
     @Test
     void shouldPaceManySlowListenersThatShareAnExecutor()
     {
@@ -260,6 +263,7 @@ class FlowIsolationTest extends SimulatedFixture
         await(() -> events.size() == 150, "all messages");
     }
 
+    @Tag("ci")
     @Test
     void shouldNotDeadlockWhenFullListenersPublishToEachOther()
     {

@@ -20,6 +20,7 @@ import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.HealthLine;
 import io.hearsay.system.fixture.SimulatedFixture;
 import org.agrona.CloseHelper;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -99,6 +100,7 @@ class MaxLagTest extends SimulatedFixture
         assertEquals(1, countErrors("This node is out of sync"), errors::toString);
     }
 
+    @Tag("ci")
     @Test
     void shouldLoseNothingForOtherReadersOfANodeWhoseClientHasStopped()
     {
@@ -196,6 +198,7 @@ class MaxLagTest extends SimulatedFixture
         assertFalse(hasWarning(Warning.Code.SLOW_LISTENER));
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldSlowDownForListenersThatTheMajorityOrMinMembersRequires(final boolean isMajority)
@@ -208,6 +211,7 @@ class MaxLagTest extends SimulatedFixture
         assertEquals(List.of(), gaps);
     }
 
+    @Tag("ci")
     @Test
     void shouldReportAnOverrunListenerOnItsNodeAndOnThePublisher() throws IOException
     {
@@ -247,6 +251,7 @@ class MaxLagTest extends SimulatedFixture
         assertEquals(List.of(), gaps);
     }
 
+    @Tag("ci")
     @Test
     void shouldNameThePublisherAndTheLagWhenMessagesAreLost()
     {

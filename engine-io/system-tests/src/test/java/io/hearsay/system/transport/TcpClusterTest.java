@@ -13,6 +13,7 @@ import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.net.AddressLiteral;
 import org.agrona.concurrent.AgentRunner;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ class TcpClusterTest extends TcpClusterFixture
         }
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldAdmitMembersWhileAnUnknownHostHoldsConnections(final boolean hasCertificates) throws IOException

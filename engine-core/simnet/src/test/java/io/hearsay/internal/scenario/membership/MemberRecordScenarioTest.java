@@ -18,6 +18,7 @@ import io.hearsay.internal.simnet.cluster.SimulatedClient;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import io.hearsay.internal.simnet.cluster.TableClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -84,6 +85,7 @@ class MemberRecordScenarioTest
         assertTrue(cluster.node(0).probesSent() >= 9, "The address must still be probed");
     }
 
+    @Tag("ci")
     @Test
     void shouldBoundRecordsAndProbesForInventedMembers()
     {

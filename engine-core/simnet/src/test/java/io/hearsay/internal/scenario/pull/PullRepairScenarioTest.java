@@ -81,6 +81,7 @@ class PullRepairScenarioTest
     }
 
     /** The nodes with odd indexes miss the backlog. With two zones, they are a whole zone. */
+    @Tag("ci")
     @ParameterizedTest
     @CsvSource({"3, 1, true", "3, 1, false", "6, 1, true", "3, 3, true", "4, 2, true"})
     void shouldFetchBacklogFromOthersWhileSilentPublisherCountsAsLive(

@@ -151,6 +151,7 @@ class SlowMemberScenarioTest
         assertNothingLost(load);
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @MethodSource("small")
     void shouldNotStallWhenMemberReturnsAfterEviction(final Layout layout)
@@ -187,6 +188,7 @@ class SlowMemberScenarioTest
         assertNothingLost(load);
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @MethodSource("small")
     void shouldStayOutOfSyncWithFewGapsUntilLinkRecovers(final Layout layout)
@@ -210,6 +212,7 @@ class SlowMemberScenarioTest
         assertEquals(3, load.cluster.node(0).client().memberCount());
     }
 
+    @Tag("ci")
     @Test
     void shouldDropMemberThatFillsTheLogBeforeItsLagReachesMaxLag()
     {

@@ -4,6 +4,7 @@ import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.simnet.cluster.SimulatedCluster;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
 import io.hearsay.internal.simnet.cluster.TableClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -17,6 +18,7 @@ class TableBudgetScenarioTest
 {
     private static final int MAX_CYCLE_WORK = 256 * 1024;
 
+    @Tag("ci")
     @ParameterizedTest
     @ValueSource(ints = {3_000, 30_000})
     void shouldBoundTheDutyCycleWhateverTheSizeOfTheTable(final int count)

@@ -10,6 +10,7 @@ import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.testing.ProtectedCluster;
 import io.hearsay.internal.crypto.testing.TestProtection;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -26,6 +27,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
  */
 class ReplayScenarioTest
 {
+    @Tag("ci")
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = Mode.EXCLUDE)
     void shouldRejectReplayInsideAndOutsideWindow(final Algorithm algorithm)

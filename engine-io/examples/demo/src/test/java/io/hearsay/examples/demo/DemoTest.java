@@ -64,6 +64,7 @@ class DemoTest
             out.toString(UTF_8).lines().toList().subList(2, 5));
     }
 
+    @Tag("ci")
     @Test
     void shouldDeliverBinaryFile() throws IOException
     {

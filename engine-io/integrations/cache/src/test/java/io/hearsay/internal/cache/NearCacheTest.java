@@ -27,6 +27,7 @@ import io.hearsay.cache.NearCache;
 import io.hearsay.cache.NearCacheStats;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.node.Node;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -212,6 +213,7 @@ class NearCacheTest extends HearsayFixture
         assertNull(cache.getIfPresent("k"));
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldRetryARejectedInvalidation(final boolean isWriterClosed)
@@ -269,6 +271,7 @@ class NearCacheTest extends HearsayFixture
         }
     }
 
+    @Tag("ci")
     @ParameterizedTest
     @CsvSource({"true, true, 999, 0", "false, false, 0, 1", "true, false, 0, 0", "false, true, 0, 0"})
     void shouldKeepTheOtherKeysOfAClassOnlyIfBothMembersHaveAKeyFunction(
