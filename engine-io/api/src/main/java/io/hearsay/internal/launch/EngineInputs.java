@@ -121,6 +121,10 @@ public final class EngineInputs
         {
             addedSeeds.clear();
         }
+        else if (EngineProperty.IDLE_STRATEGY.key().equals(key))
+        {
+            idleStrategy = null;
+        }
     }
 
     /** Adds seeds to those of earlier calls. Together, they override the value of the property. */

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
+import io.hearsay.Hearsay;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.options.EngineOption;
@@ -20,6 +21,7 @@ import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.keys.KeyFile;
 import io.hearsay.internal.crypto.protection.Keyring;
 import io.hearsay.internal.crypto.protection.KeyringEntry;
+import io.hearsay.internal.node.NodeBuilder;
 import org.agrona.concurrent.BusySpinIdleStrategy;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static io.hearsay.engine.TestEngines.inputs;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -49,6 +52,19 @@ class EngineContextTest
         {
             assertTrue(rejection.getMessage().contains(expectedText), rejection.getMessage());
         }
+    }
+
+    @Test
+    void shouldUseTheIdleStrategyThatWasSetLast()
+    {
+        final BusySpinIdleStrategy spinning = new BusySpinIdleStrategy();
+        final NodeBuilder builder = NodeBuilder.of(Hearsay.builder().idleStrategy(spinning));
+        assertEquals(spinning, builder.engineOptions().idleStrategy);
+
+        builder.insecure(true).option("hearsay.idleStrategy", "blocking");
+        builder.engineOptions().conclude();
+
+        assertFalse(builder.engineOptions().hasCustomIdling());
     }
 
     @Test
