@@ -28,6 +28,14 @@ public interface PacketHandler
     {
     }
 
+    /**
+     * Handles the orderly end of the idle connection to a {@linkplain PacketTransport#watch watched} address. The
+     * kernel causes that when a process ends. A firewall cannot, because it resets connections or drops their packets.
+     */
+    default void onClosed(final int address)
+    {
+    }
+
     /** Returns false if the transport should leave its remaining datagrams for the next poll. */
     default boolean acceptsMore()
     {

@@ -74,6 +74,47 @@ public interface PacketTransport extends AutoCloseable
     {
     }
 
+    /**
+     * Opens a new flow to a retained address, which a load balancer may send to another node, and returns the retained
+     * handle through which to use it. A transport without connections returns a new handle with its own local port,
+     * which {@link #resolve} never returns, and which lasts until it is released. A transport with connections replaces
+     * them, and returns the same handle. This method allocates.
+     *
+     * @return the handle, or {@link #NULL_ADDRESS} if no flow can be opened.
+     */
+    default int openFlow(final int address)
+    {
+        return NULL_ADDRESS;
+    }
+
+    /** Returns true if other nodes can {@linkplain #watch watch} this node. The result does not change. */
+    default boolean isWatchable()
+    {
+        return false;
+    }
+
+    /**
+     * Keeps an idle connection to the node at a retained address, and requests {@link PacketHandler#onClosed} when its
+     * process ends. A lost connection is replaced until {@link #unwatch} is called or the handle is released. Has no
+     * effect if the address is already watched, and allocates otherwise.
+     */
+    default void watch(final int address)
+    {
+    }
+
+    /** Ends a {@link #watch}, if there is one. */
+    default void unwatch(final int address)
+    {
+    }
+
+    /**
+     * Tries a new connection to the watch port of a retained address, and calls {@link PacketHandler#onUnreachable} if
+     * it is refused. The address need not be watched. Has no effect during an earlier attempt, and allocates otherwise.
+     */
+    default void checkPort(final int address)
+    {
+    }
+
     /** Formats an address, for example as {@code 10.0.0.5:7400}. This method allocates. */
     String describe(int address);
 

@@ -1,0 +1,25 @@
+package io.hearsay.internal.core.spi;
+
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The combined result of the discovery sources.
+ *
+ * @param addresses the addresses as <code>host:port</code>, which the engine has yet to validate.
+ * @param listsLocalNode is true if the sources also list this node's advertised address, which is omitted from the
+ *     addresses.
+ * @param vacantCount the number of listed host names without an address that do not exist, according to a DNS server.
+ * @param unknownCount the number of other entries without an address: invalid lines, and host names or whole sources
+ *     whose lookup has never succeeded. It is at least 1 if there are sources, but they list nothing.
+ * @param isComplete is true if the latest lookup of every source and host name has succeeded.
+ */
+public record SeedList(
+    List<String> addresses, boolean listsLocalNode, int vacantCount, int unknownCount, boolean isComplete)
+{
+    /** Returns a complete list. */
+    public static SeedList of(final String... addresses)
+    {
+        return new SeedList(Arrays.asList(addresses), false, 0, 0, true);
+    }
+}
