@@ -36,6 +36,9 @@
             ${hearsay.jvm.version.flags}
         </hearsay.jvm.flags>
 
+        <!-- The commit of the last release. CI compares the API with it, tests a rolling upgrade from it, and
+             requires @NullMarked in every main source file that it does not have. -->
+        <hearsay.baseline>3b442d1b4</hearsay.baseline>
         <!-- The repository root, regardless of which module is being built. -->
         <hearsay.root>${maven.multiModuleProjectDirectory}</hearsay.root>
         <!-- Modules without public packages set this phase to build the empty Javadoc jar that a release requires. -->
@@ -90,6 +93,9 @@
         <jnats.version>2.26.4</jnats.version>
         <jgroups.version>5.5.7.Final</jgroups.version>
 
+        <!-- Later versions of Error Prone do not run on JDK 17. -->
+        <errorprone.version>2.42.0</errorprone.version>
+        <nullaway.version>0.12.10</nullaway.version>
         <checkstyle.version>12.3.1</checkstyle.version>
         <checkstyle-plugin.version>3.6.0</checkstyle-plugin.version>
         <clean-plugin.version>3.5.0</clean-plugin.version>
@@ -263,6 +269,22 @@
         </dependencies>
     </dependencyManagement>
 
+    <!-- Every module can use @NullMarked, @Nullable and @GuardedBy. They are not needed at run time. -->
+    <dependencies>
+        <dependency>
+            <groupId>org.jspecify</groupId>
+            <artifactId>jspecify</artifactId>
+            <version>${jspecify.version}</version>
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
+            <groupId>com.google.errorprone</groupId>
+            <artifactId>error_prone_annotations</artifactId>
+            <version>${errorprone.version}</version>
+            <scope>provided</scope>
+        </dependency>
+    </dependencies>
+
     <build>
         <!-- Adds the license to every jar. -->
         <resources>
@@ -306,7 +328,9 @@
                         <!-- Tests are compiled on the class path, because modules share their test fixtures. -->
                         <useModulePath>false</useModulePath>
                         <compilerArgs>
-                            <arg>-Xlint:all</arg>
+                            <!-- Exported types mention annotations that are optional, and therefore not required
+                                 transitively. No annotation processor claims these annotations. -->
+                            <arg>-Xlint:all,-exports,-processing</arg>
                             <arg>-Werror</arg>
                             <!-- Linking each concatenation at its first use would lengthen a node's startup. -->
                             <arg>-XDstringConcat=inline</arg>
@@ -379,6 +403,8 @@
                             ${hearsay.jvm.flags} ${hearsay.test.flags} @{hearsay.test.agent}
                         </argLine>
                         <useModulePath>false</useModulePath>
+                        <!-- With -am, -Dtest=NAME also visits the modules that do not have the test. -->
+                        <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
                         <trimStackTrace>false</trimStackTrace>
                         <forkCount>${hearsay.test.forks}</forkCount>
                         <excludedGroups>${hearsay.excluded.groups}</excludedGroups>
@@ -592,7 +618,8 @@
                 <hearsay.ci.skip>false</hearsay.ci.skip>
             </properties>
         </profile>
-        <!-- mvn -Pci verify also runs Checkstyle, the Kotlin and JPA tests, and the tests that are tagged "ci". -->
+        <!-- mvn -Pci verify also runs Checkstyle, the null and lock checks, the Kotlin and JPA tests, and the tests
+             that are tagged "ci". -->
         <profile>
             <id>ci</id>
             <modules>
@@ -605,6 +632,66 @@
                 <hearsay.excluded.groups>long</hearsay.excluded.groups>
                 <hearsay.ci.skip>false</hearsay.ci.skip>
             </properties>
+            <build>
+                <plugins>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-clean-plugin</artifactId>
+                        <executions>
+                            <!-- Forces a compilation, because classes of a build without this profile are unchecked. -->
+                            <execution>
+                                <id>recompile</id>
+                                <phase>initialize</phase>
+                                <goals>
+                                    <goal>clean</goal>
+                                </goals>
+                                <configuration>
+                                    <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                                    <filesets>
+                                        <fileset>
+                                            <directory>${project.build.outputDirectory}</directory>
+                                            <includes>
+                                                <include>**/*.class</include>
+                                            </includes>
+                                        </fileset>
+                                    </filesets>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                    <plugin>
+                        <groupId>org.apache.maven.plugins</groupId>
+                        <artifactId>maven-compiler-plugin</artifactId>
+                        <executions>
+                            <!-- Error Prone also needs the compiler packages that .mvn/jvm.config exports. -->
+                            <execution>
+                                <id>default-compile</id>
+                                <configuration>
+                                    <compilerArgs combine.children="append">
+                                        <arg>-XDcompilePolicy=simple</arg>
+                                        <arg>--should-stop=ifError=FLOW</arg>
+                                        <!-- UnannotatedSubPackages ignores the @NullMarked of a package, so that only
+                                             the classes that have the annotation themselves are checked. -->
+                                        <arg>-Xplugin:ErrorProne -XepDisableAllChecks -Xep:GuardedBy:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:UnannotatedSubPackages=io.hearsay -XepOpt:NullAway:AcknowledgeRestrictiveAnnotations=true -XepOpt:NullAway:AssertsEnabled=true</arg>
+                                    </compilerArgs>
+                                    <annotationProcessorPaths>
+                                        <path>
+                                            <groupId>com.google.errorprone</groupId>
+                                            <artifactId>error_prone_core</artifactId>
+                                            <version>${errorprone.version}</version>
+                                        </path>
+                                        <path>
+                                            <groupId>com.uber.nullaway</groupId>
+                                            <artifactId>nullaway</artifactId>
+                                            <version>${nullaway.version}</version>
+                                        </path>
+                                    </annotationProcessorPaths>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
         </profile>
         <!-- mvn -Pcoverage writes the coverage of the tests to target/coverage. -->
         <profile>

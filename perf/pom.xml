@@ -186,7 +186,7 @@
                     <execution>
                         <id>default-compile</id>
                         <configuration>
-                            <annotationProcessorPaths>
+                            <annotationProcessorPaths combine.children="append">
                                 <path>
                                     <groupId>org.openjdk.jmh</groupId>
                                     <artifactId>jmh-generator-annprocess</artifactId>

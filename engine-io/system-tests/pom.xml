@@ -327,10 +327,11 @@
             </build>
         </profile>
         <profile>
-            <!-- mvn -q -Prun,upgrade -Dupgrade.baseline=COMMIT upgrades a cluster from that commit and rolls it back. -->
+            <!-- mvn -q -Prun,upgrade upgrades a cluster from the last release, or from -Dupgrade.baseline=COMMIT, and
+                 rolls it back. -->
             <id>upgrade</id>
             <properties>
-                <upgrade.baseline>HEAD</upgrade.baseline>
+                <upgrade.baseline>${hearsay.baseline}</upgrade.baseline>
                 <upgrade.main>-classpath %classpath io.hearsay.system.faults.UpgradeRun</upgrade.main>
             </properties>
             <build>
@@ -359,11 +360,11 @@
                 </plugins>
             </build>
         </profile>
-        <!-- mvn -q -Prun,api compares the public API with that of 1.0.0, or of -Dapi.baseline=COMMIT. -->
+        <!-- mvn -q -Prun,api compares the public API with that of the last release, or of -Dapi.baseline=COMMIT. -->
         <profile>
             <id>api</id>
             <properties>
-                <api.baseline>7e4ac3344</api.baseline>
+                <api.baseline>${hearsay.baseline}</api.baseline>
                 <api.main>-classpath %classpath io.hearsay.system.packaging.ApiCheck</api.main>
             </properties>
             <dependencies>

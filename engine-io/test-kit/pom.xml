@@ -27,12 +27,6 @@
             <artifactId>hearsay-simnet</artifactId>
         </dependency>
         <dependency>
-            <groupId>org.jspecify</groupId>
-            <artifactId>jspecify</artifactId>
-            <version>${jspecify.version}</version>
-            <optional>true</optional>
-        </dependency>
-        <dependency>
             <groupId>io.hearsay</groupId>
             <artifactId>hearsay-core</artifactId>
             <type>${hearsay.fixtures.type}</type>

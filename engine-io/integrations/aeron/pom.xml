@@ -23,12 +23,6 @@
             <artifactId>hearsay</artifactId>
         </dependency>
         <dependency>
-            <groupId>org.jspecify</groupId>
-            <artifactId>jspecify</artifactId>
-            <version>${jspecify.version}</version>
-            <optional>true</optional>
-        </dependency>
-        <dependency>
             <groupId>io.aeron</groupId>
             <artifactId>aeron-client</artifactId>
         </dependency>

@@ -51,19 +51,4 @@
             <artifactId>junit-jupiter</artifactId>
         </dependency>
     </dependencies>
-
-    <build>
-        <plugins>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-compiler-plugin</artifactId>
-                <configuration>
-                    <!-- The API mentions JSpecify, which "requires transitive" would make mandatory. -->
-                    <compilerArgs combine.children="append">
-                        <arg>-Xlint:-exports</arg>
-                    </compilerArgs>
-                </configuration>
-            </plugin>
-        </plugins>
-    </build>
 </project>

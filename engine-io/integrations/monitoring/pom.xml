@@ -63,19 +63,4 @@
             <artifactId>junit-jupiter</artifactId>
         </dependency>
     </dependencies>
-
-    <build>
-        <plugins>
-            <plugin>
-                <groupId>org.apache.maven.plugins</groupId>
-                <artifactId>maven-compiler-plugin</artifactId>
-                <configuration>
-                    <!-- Only other modules of Hearsay see the exported package. -->
-                    <compilerArgs combine.children="append">
-                        <arg>-Xlint:-exports</arg>
-                    </compilerArgs>
-                </configuration>
-            </plugin>
-        </plugins>
-    </build>
 </project>

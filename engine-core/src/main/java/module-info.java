@@ -5,6 +5,9 @@ module io.hearsay.core
 {
     requires transitive org.agrona;
 
+    requires static com.google.errorprone.annotations;
+    requires static org.jspecify;
+
     exports io.hearsay.internal.core.agent to io.hearsay, io.hearsay.runtime;
     exports io.hearsay.internal.core.counters to
         io.hearsay, io.hearsay.cli, io.hearsay.monitoring, io.hearsay.runtime, io.hearsay.spring;

@@ -5,7 +5,10 @@ module io.hearsay.crypto
 {
     requires transitive io.hearsay.core;
     requires jdk.security.auth;
+
+    requires static com.google.errorprone.annotations;
     requires static org.bouncycastle.provider;
+    requires static org.jspecify;
 
     exports io.hearsay.internal.crypto.certificate to io.hearsay.runtime;
     exports io.hearsay.internal.crypto.cipher to io.hearsay, io.hearsay.cli, io.hearsay.runtime;

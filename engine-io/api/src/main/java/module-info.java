@@ -10,6 +10,7 @@ module io.hearsay
     requires io.hearsay.runtime;
 
     requires static com.fasterxml.jackson.databind;
+    requires static com.google.errorprone.annotations;
     requires static java.sql;
     requires static org.jspecify;
     requires static tools.jackson.databind;

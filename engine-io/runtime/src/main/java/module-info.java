@@ -9,6 +9,8 @@ module io.hearsay.runtime
 
     requires static chronicle.bytes;
     requires static chronicle.core;
+    requires static com.google.errorprone.annotations;
+    requires static org.jspecify;
 
     exports io.hearsay.internal.authorization to io.hearsay;
     exports io.hearsay.internal.discovery to io.hearsay;

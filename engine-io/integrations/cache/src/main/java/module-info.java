@@ -6,6 +6,8 @@ module io.hearsay.cache
     requires transitive com.github.benmanes.caffeine;
     requires transitive io.hearsay;
     requires io.hearsay.runtime;
+
+    requires static com.google.errorprone.annotations;
     requires static org.jspecify;
 
     exports io.hearsay.cache;

@@ -10,6 +10,9 @@ module io.hearsay.monitoring
     requires io.prometheus.metrics.model;
     requires io.prometheus.writer.text;
 
+    requires static com.google.errorprone.annotations;
+    requires static org.jspecify;
+
     exports io.hearsay.internal.metrics to io.hearsay.cli, io.hearsay.spring;
 
     provides io.hearsay.internal.launch.MonitoringService with io.hearsay.internal.metrics.HttpMonitoring;

@@ -26,7 +26,8 @@ class ModulesTest
     /** The public types of a framework's adapter extend the types of that framework. */
     private static final JavaClasses LIBRARY = ALL_CLASSES.that(resideOutsideOfPackages("..spring..", "..hibernate.."));
 
-    private static final Layer CORE = new Layer(null, internal("core"), "java..", "org.agrona..");
+    private static final Layer CORE = new Layer(
+        null, internal("core"), "java..", "org.agrona..", "org.jspecify..", "com.google.errorprone.annotations..");
     private static final Layer CRYPTO = new Layer(
         CORE, internal("crypto|platform"),
         "javax.crypto..", "javax.security..", "com.sun.security..", "org.bouncycastle..");
@@ -35,7 +36,7 @@ class ModulesTest
         "javax.naming..", "net.openhft.chronicle..");
     private static final Layer API = new Layer(
         RUNTIME, "io.hearsay io.hearsay.engine " + internal("client|codec|launch|member|node"),
-        "javax.sql..", "org.jspecify..", "com.fasterxml.jackson..", "tools.jackson..");
+        "javax.sql..", "com.fasterxml.jackson..", "tools.jackson..");
     private static final Layer CACHE =
         new Layer(API, "io.hearsay.cache " + internal("cache"), "com.github.benmanes.caffeine..");
     private static final List<Layer> LAYERS = List.of(
