@@ -23,6 +23,8 @@ jobs:
         jdk: [17, 25]
     steps:
       - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The compatibility checks build the commit of the last release.
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
