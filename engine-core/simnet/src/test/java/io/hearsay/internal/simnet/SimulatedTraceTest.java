@@ -55,8 +55,9 @@ class SimulatedTraceTest
     {
         final SimulatedCluster cluster = new SimulatedCluster(4).start(2);
         final AssertionError error = assertThrows(AssertionError.class, () -> cluster.runUntil(() -> false, MS_NS));
-        assertTrue(error.getMessage().endsWith("mvn test -Dtest=SimulatedTraceTest#shouldPrintReplayCommand" +
-            " -Dsurefire.failIfNoSpecifiedTests=false -Dhearsay.sim.seed=4 -Dhearsay.sim.trace=trace.txt"),
+        assertTrue(error.getMessage().endsWith(
+            "mvn test -pl engine-core/simnet -am -Dtest=SimulatedTraceTest#shouldPrintReplayCommand" +
+            " -Dhearsay.sim.seed=4 -Dhearsay.sim.trace=trace.txt"),
             error.getMessage());
     }
 

@@ -18,7 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
  * Golden files for the current version of each file format, stored in <code>FORMAT.zip</code>. After an intentional
  * format change, increment the layout version and regenerate the files with this command:
  * <pre>
- * mvn -q test -Dtest='*GoldenTest' -Dsurefire.failIfNoSpecifiedTests=false -Dformats.write=true
+ * mvn -q test -pl engine-io/runtime -am -Dtest='*GoldenTest' -Dformats.write=true
  * </pre>
  */
 public final class GoldenFiles

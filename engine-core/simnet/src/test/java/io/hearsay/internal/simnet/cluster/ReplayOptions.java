@@ -1,5 +1,6 @@
 package io.hearsay.internal.simnet.cluster;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -59,8 +60,22 @@ final class ReplayOptions
     /** Returns the Maven command that replays the current test with a given seed. */
     static String command(final long seed)
     {
-        return "mvn test" + runningTest() + " -Dsurefire.failIfNoSpecifiedTests=false -D" + SEED_PROPERTY + "=" +
-            seed + " -D" + TRACE_PROPERTY + "=trace.txt";
+        return "mvn test" + runningModule() + runningTest() + " -D" + SEED_PROPERTY + "=" + seed +
+            " -D" + TRACE_PROPERTY + "=trace.txt";
+    }
+
+    /** Tests run in the directory of their module, and only the root of the repository contains <code>.mvn</code>. */
+    private static String runningModule()
+    {
+        final Path module = Path.of("").toAbsolutePath();
+        for (Path root = module.getParent(); root != null; root = root.getParent())
+        {
+            if (Files.isDirectory(root.resolve(".mvn")))
+            {
+                return " -pl " + root.relativize(module).toString().replace(File.separatorChar, '/') + " -am";
+            }
+        }
+        return "";
     }
 
     private static String runningTest()
