@@ -123,12 +123,22 @@ public interface TestCluster
     void seedNodes(String... names);
 
     /**
-     * Terminates a node and its executors without notifying its peers, like <code>kill -9</code>.
+     * Terminates a node and its executors, like <code>kill -9</code>. Its host keeps running, so the members that can
+     * reach that host remove the node within milliseconds.
      *
      * @param name the node name.
      * @throws IllegalArgumentException if there is no such node.
      */
     void kill(String name);
+
+    /**
+     * Terminates a node together with its host, like a power failure. The other members cannot distinguish that from a
+     * partition, and remove the node only after <code>peerTimeout</code>. Starting the node brings the host back.
+     *
+     * @param name the node name.
+     * @throws IllegalArgumentException if there is no such node.
+     */
+    void vanish(String name);
 
     /**
      * Stops all threads of a node, as a long garbage collection does. Returns immediately.

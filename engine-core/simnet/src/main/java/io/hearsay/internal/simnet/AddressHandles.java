@@ -55,6 +55,12 @@ final class AddressHandles
         return handle;
     }
 
+    /** Returns the handle of an address, or -1 if it has none. */
+    int find(final int address)
+    {
+        return table[slotOf(address)] - 1;
+    }
+
     /** Returns true if the handle is currently assigned to an address. */
     boolean isValid(final int handle)
     {

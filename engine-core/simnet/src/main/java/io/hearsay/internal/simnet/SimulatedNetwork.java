@@ -1,6 +1,7 @@
 package io.hearsay.internal.simnet;
 
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.SplittableRandom;
 
@@ -37,6 +38,10 @@ public final class SimulatedNetwork
 
     private static final long NEVER = -1;
 
+    /** The first retransmission timeout of TCP, and the limit at which a host abandons a closed connection. */
+    private static final long MIN_RETRANSMISSION_NS = 200_000_000L;
+    private static final long MAX_RETRANSMISSION_NS = 60_000_000_000L;
+
     final UnsafeBuffer receiveBuffer = new UnsafeBuffer(BufferUtil.allocateDirectAligned(1 << 16, 64));
 
     private final long seed;
@@ -46,6 +51,9 @@ public final class SimulatedNetwork
     private final Int2ObjectHashMap<InterfaceQueue> egress = new Int2ObjectHashMap<>();
     private final Int2ObjectHashMap<InterfaceQueue> ingress = new Int2ObjectHashMap<>();
     private final LinkTable links = new LinkTable();
+
+    /** The unbound addresses whose host is running, and therefore refuses packets. Any other is silent. */
+    private final BitSet refusing = new BitSet();
     private final NetworkRecorder recorder = new NetworkRecorder(addresses);
     private SimulatedTransport[] transports = new SimulatedTransport[16];
     private SimulatedLink defaultLink = SimulatedLink.LAN;
@@ -310,6 +318,62 @@ public final class SimulatedNetwork
         return addresses;
     }
 
+    /** Decides whether the host of an unbound address refuses what is sent there, or is silent, as by default. */
+    public void refuse(final String address, final boolean isRefusing)
+    {
+        refusing.set(addresses.indexOf(address), isRefusing);
+    }
+
+    void onExit(final int address)
+    {
+        refusing.set(address);
+        for (final SimulatedTransport transport : transports)
+        {
+            if (transport != null)
+            {
+                transport.onExit(address);
+            }
+        }
+    }
+
+    /** Tries a connection, and runs an action when its refusal arrives. */
+    void checkPort(final int from, final int to, final Runnable onRefused)
+    {
+        trySignal(from, to, () ->
+        {
+            if (refusing.get(to))
+            {
+                trySignal(to, from, onRefused);
+            }
+        });
+    }
+
+    /** Sends a TCP segment, retransmits it while it is lost, and runs an action when it arrives. */
+    void signal(final int from, final int to, final Runnable onArrival)
+    {
+        signal(from, to, onArrival, MIN_RETRANSMISSION_NS);
+    }
+
+    private void signal(final int from, final int to, final Runnable onArrival, final long timeoutNs)
+    {
+        if (!trySignal(from, to, onArrival) && timeoutNs < MAX_RETRANSMISSION_NS)
+        {
+            schedule(timeoutNs, () -> signal(from, to, onArrival, 2 * timeoutNs));
+        }
+    }
+
+    /** A packet of the kernel is subject to partitions, loss and delay. Returns false if it is lost. */
+    private boolean trySignal(final int from, final int to, final Runnable onArrival)
+    {
+        final SimulatedLink link = links.linkOf(from, to, defaultLink);
+        final boolean isLost = links.isBlocked(from, to) || happens(link.loss());
+        if (!isLost)
+        {
+            schedule(link.delay().next(random), onArrival);
+        }
+        return !isLost;
+    }
+
     void transmitMulticast(final int from, final byte[] packet)
     {
         final long sentNs = passInterface(egress.get(links.original(from)), packet.length);
@@ -401,6 +465,7 @@ public final class SimulatedNetwork
             throw new IllegalStateException("Cannot bind " + transport.address() + ": the address is already in use.");
         }
         transports[addressIndex] = transport;
+        refusing.clear(addressIndex);
     }
 
     void unbind(final SimulatedTransport transport, final int addressIndex)

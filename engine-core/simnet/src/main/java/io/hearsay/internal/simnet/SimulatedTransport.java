@@ -7,6 +7,7 @@ import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.IntHashSet;
 
 /**
  * The socket of one node in a {@link SimulatedNetwork}.
@@ -21,6 +22,10 @@ public final class SimulatedTransport implements PacketTransport
     private final SimulatedNetwork network;
     private final ArrayDeque<Datagram> receiveQueue = new ArrayDeque<>(4);
     private final AddressHandles handles = new AddressHandles();
+    private final ArrayDeque<Notification> notifications = new ArrayDeque<>(0);
+
+    /** The addresses whose exit this transport watches for. */
+    private final IntHashSet watched = new IntHashSet(0);
     private int addressIndex;
     private Consumer<byte[]> pollObserver;
     private Consumer<byte[]> sendObserver = (packet) -> {};
@@ -30,6 +35,11 @@ public final class SimulatedTransport implements PacketTransport
     private int maxMulticastLength = -1;
     private boolean isBackPressured;
     private boolean isClosed;
+
+    /** The end of a watch connection or a refusal, which waits to be polled. */
+    private record Notification(int address, boolean isRefusal)
+    {
+    }
 
     SimulatedTransport(final SimulatedNetwork network, final int addressIndex)
     {
@@ -104,7 +114,7 @@ public final class SimulatedTransport implements PacketTransport
     /** Returns true if a datagram is waiting to be polled. */
     public boolean isReadable()
     {
-        return !receiveQueue.isEmpty();
+        return !receiveQueue.isEmpty() || !notifications.isEmpty();
     }
 
     /** Sets an observer that receives each polled datagram just before the packet handler does. */
@@ -172,8 +182,67 @@ public final class SimulatedTransport implements PacketTransport
     @Override
     public void release(final int handle)
     {
-        requireValid(handle);
+        unwatch(handle);
         handles.free(handle);
+    }
+
+    @Override
+    public boolean isWatchable()
+    {
+        return true;
+    }
+
+    @Override
+    public void watch(final int handle)
+    {
+        requireValid(handle);
+        watched.add(handles.addressOf(handle));
+    }
+
+    @Override
+    public void unwatch(final int handle)
+    {
+        requireValid(handle);
+        watched.remove(handles.addressOf(handle));
+    }
+
+    @Override
+    public void checkPort(final int handle)
+    {
+        requireValid(handle);
+        final int address = handles.addressOf(handle);
+        network.checkPort(addressIndex, address, () -> enqueue(new Notification(address, true)));
+    }
+
+    /** Sends the end of the watch connection, if this transport has one to an address whose process has ended. */
+    void onExit(final int address)
+    {
+        if (watched.contains(address))
+        {
+            network.signal(address, addressIndex, () -> enqueue(new Notification(address, false)));
+        }
+    }
+
+    private void enqueue(final Notification notification)
+    {
+        if (!isClosed)
+        {
+            notifications.add(notification);
+            arrivalHandler.run();
+        }
+    }
+
+    private void dispatch(final Notification notification, final PacketHandler handler)
+    {
+        final int handle = handles.find(notification.address);
+        if (handle != NULL_ADDRESS && notification.isRefusal)
+        {
+            handler.onUnreachable(handle);
+        }
+        else if (watched.contains(notification.address))
+        {
+            handler.onClosed(handle);
+        }
     }
 
     @Override
@@ -186,7 +255,11 @@ public final class SimulatedTransport implements PacketTransport
     @Override
     public int poll(final PacketHandler handler, final int limit)
     {
-        int count = 0;
+        int count = notifications.size();
+        while (!notifications.isEmpty())
+        {
+            dispatch(notifications.remove(), handler);
+        }
         while (count < limit && handler.acceptsMore() && !receiveQueue.isEmpty())
         {
             final Datagram datagram = receiveQueue.poll();
@@ -244,13 +317,25 @@ public final class SimulatedTransport implements PacketTransport
         return length;
     }
 
+    /** Ends the process. Its host notifies the watchers, and refuses what is then sent to the port. */
     @Override
     public void close()
     {
         if (!isClosed)
         {
+            vanish();
+            network.onExit(addressIndex);
+        }
+    }
+
+    /** Closes this transport without any sign to other nodes, as if its host had lost power. */
+    public void vanish()
+    {
+        if (!isClosed)
+        {
             isClosed = true;
             receiveQueue.clear();
+            notifications.clear();
             network.unbind(this, addressIndex);
         }
     }

@@ -70,6 +70,7 @@ public final class Members
     private final Successors successors;
     private final MemberZones zones;
     private final UnreachableMembers unreachable;
+    private final WatchedPeers watched;
     private final long peerTimeoutNs;
     private final AtomicReference<MemberEntry> described = new AtomicReference<>();
 
@@ -104,7 +105,7 @@ public final class Members
         conflicts = new MemberConflicts(env);
         this.transport = transport;
         peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
-        announcer = new MemberAnnouncer(env, localNode, outbox, security, sharedOptions.addTo(self));
+        announcer = new MemberAnnouncer(env, localNode, outbox, security, addLocalAttributes(self));
         successors = new Successors(localNode, peers, store.origins(), transport);
         rows = new MemberRows(env, registry, peers, security, successors);
         list = new MemberList(env, localNode, store, peers, security, registry, rows, announcer);
@@ -112,6 +113,7 @@ public final class Members
         addresses = new MemberAddresses(localNode, peers, transport, registry, list::isReportedLeft, env.settings());
         zones = new MemberZones(localNode, peers);
         unreachable = new UnreachableMembers(clock, localNode, peers, announcer, this::isMissing);
+        watched = new WatchedPeers(env, peers, transport, registry);
         env.timer(TimerId.MEMBER_EVENTS).handler(this::appendEvents);
         peers.failureListener(this::onFailed);
         peers.departureListener(this::onDeparted);
@@ -197,6 +199,11 @@ public final class Members
         return peer == null || name.equals(address) ? name : name + " at " + address;
     }
 
+    private MemberEntry addLocalAttributes(final MemberEntry entry)
+    {
+        return sharedOptions.addTo(transport.isWatchable() ? entry.with(MemberEntry.WATCHABLE, "true") : entry);
+    }
+
     private void pollDescription()
     {
         if (described.get() != null)
@@ -211,7 +218,7 @@ public final class Members
         final MemberEntry entry = described.getAndSet(null);
         if (entry != null)
         {
-            announcer.replace(sharedOptions.addTo(entry));
+            announcer.replace(addLocalAttributes(entry));
             unreachable.onChange(); // The new entry does not list the unreachable members yet.
         }
         if (announcer.announce())
@@ -329,6 +336,7 @@ public final class Members
                 sharedOptions.reportDifferences(announcer.entry(), member.entry());
             }
             rows.onDescriptionChanged(member);
+            watched.onRecordChanged();
             if (!member.address().equals(previousAddress))
             {
                 onAddressChanged(member, previousAddress);
@@ -683,6 +691,21 @@ public final class Members
         conflicts.onGone(member);
         list.transition(member, list.absentState(member));
         onLivenessChanged();
+        if (member.state() == State.FAILED && member.id() != localNode.id())
+        {
+            EventLog.log(errorHandler, "Removing member " + describe(member.id()) + ", because " + causeOf(member));
+        }
+    }
+
+    private String causeOf(final KnownMember failed)
+    {
+        final Peer peer = peers.find(failed.id());
+        if (peer == null)
+        {
+            return "it has been replaced by another node ID.";
+        }
+        return peer.hasExited() ? "its host has reported that its process has ended." :
+            "it has not responded for " + EngineOption.PEER_TIMEOUT.unit().format(peerTimeoutNs) + ".";
     }
 
     private void onLivenessChanged()

@@ -77,7 +77,7 @@ public final class MemberRing
         return peers;
     }
 
-    int neighborCount()
+    public int neighborCount()
     {
         return Math.min(NEIGHBOR_COUNT, peers.size());
     }
@@ -91,12 +91,12 @@ public final class MemberRing
         return isChanged;
     }
 
-    Peer neighbor(final int index)
+    public Peer neighbor(final int index)
     {
         return peers.get(Math.floorMod(indexOf(peers, localPosition) - NEIGHBOR_COUNT / 2 + index, peers.size()));
     }
 
-    boolean isNeighbor(final Peer peer)
+    public boolean isNeighbor(final Peer peer)
     {
         for (int i = 0; i < neighborCount(); i++)
         {

@@ -39,6 +39,7 @@ public final class Peer extends Liveness<Peer>
     private long verificationNs;
     private boolean isVerified;
     private boolean hasDeparted;
+    private boolean hasExited;
     private boolean isRemoved;
     private long streamLeaseEndNs;
     /** Anti-amplification limit: the number of bytes that may be sent to the peer while its address is unverified. */
@@ -146,6 +147,23 @@ public final class Peer extends Liveness<Peer>
     public boolean hasDeparted()
     {
         return hasDeparted;
+    }
+
+    /** Returns true if the peer has failed because its process has ended. */
+    public boolean hasExited()
+    {
+        return hasExited;
+    }
+
+    void hasExited(final boolean value)
+    {
+        hasExited = value;
+    }
+
+    /** Returns true if the peer has departed, has exited or has been removed. Otherwise it may still be running. */
+    public boolean isGone()
+    {
+        return hasDeparted || hasExited || isRemoved;
     }
 
     /**

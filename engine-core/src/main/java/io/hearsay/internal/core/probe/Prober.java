@@ -49,6 +49,17 @@ public final class Prober
         return probes;
     }
 
+    /** Probes an address ahead of schedule. Returns false, and retries the running timer, if the socket is full. */
+    public boolean tryProbe(final int address)
+    {
+        final boolean isReady = sender.isReady(clock.nowNs());
+        if (isReady)
+        {
+            probeOrConnect(address);
+        }
+        return isReady;
+    }
+
     /** A node that does not respond may have restarted, in which case only a handshake can reach it. */
     private void probeOrConnect(final int address)
     {

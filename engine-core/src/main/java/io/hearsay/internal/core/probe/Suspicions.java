@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.probe;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 
 import io.hearsay.internal.core.env.CycleClock;
@@ -12,7 +13,7 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.pull.SyncWriter;
 import io.hearsay.internal.core.send.PacketSender;
-import org.agrona.collections.LongArrayQueue;
+import io.hearsay.internal.core.wire.RangeFlyweight;
 
 /**
  * Exchanges reports of unresponsive peers, so that nodes that do not monitor a peer start to probe it. A report is a
@@ -29,7 +30,11 @@ public final class Suspicions
     private final PeerTable peers;
     private final PacketSender sender;
     private final SyncWriter writer;
-    private final LongArrayQueue pending = new LongArrayQueue();
+    private final ArrayDeque<Report> pending = new ArrayDeque<>();
+
+    private record Report(long nodeId, long kind)
+    {
+    }
 
     public Suspicions(
         final Env env,
@@ -54,7 +59,7 @@ public final class Suspicions
         if (peers.livePeerCount() > MemberRing.NEIGHBOR_COUNT && sender.isReady(clock.nowNs()))
         {
             writer.begin();
-            writer.addSuspicion(id);
+            writer.addReport(id, RangeFlyweight.SUSPICION);
             writer.seal();
             writer.sendTo(peers.addressOf(id));
         }
@@ -63,11 +68,18 @@ public final class Suspicions
     private void onUnresponsive(final long id)
     {
         // In a smaller cluster, every node monitors every other node.
-        if (peers.livePeerCount() > MemberRing.NEIGHBOR_COUNT && id != pending.nullValue())
+        if (peers.livePeerCount() > MemberRing.NEIGHBOR_COUNT)
         {
-            pending.addLong(id);
+            pending.add(new Report(id, RangeFlyweight.SUSPICION));
             timer.wake();
         }
+    }
+
+    /** Reports the end of a peer's process, for the nodes that do not watch that peer. */
+    public void onExited(final long id)
+    {
+        pending.add(new Report(id, RangeFlyweight.EXIT));
+        timer.wake();
     }
 
     /** Handles a peer's report. */
@@ -97,7 +109,8 @@ public final class Suspicions
         writer.begin();
         for (int i = 0; i < MemberRing.NEIGHBOR_COUNT && !pending.isEmpty() && writer.hasCapacity(); i++)
         {
-            writer.addSuspicion(pending.pollLong());
+            final Report report = pending.remove();
+            writer.addReport(report.nodeId, report.kind);
         }
         writer.seal();
         final ArrayList<Peer> live = peers.ring().all();

@@ -100,10 +100,14 @@ public final class SyncWriter
         digestCount += 2;
     }
 
-    /** Adds the report that a node is unresponsive. Like a digest, it must be added before any stream. */
-    public void addSuspicion(final long nodeId)
+    /**
+     * Adds a report about a node. Like a digest, it must be added before any stream.
+     *
+     * @param kind {@link RangeFlyweight#SUSPICION} or {@link RangeFlyweight#EXIT}.
+     */
+    public void addReport(final long nodeId, final long kind)
     {
-        RangeFlyweight.put(buffer, at, nodeId, RangeFlyweight.SUSPICION, RangeFlyweight.SUSPICION);
+        RangeFlyweight.put(buffer, at, nodeId, kind, kind);
         at += RangeFlyweight.LENGTH;
         digestCount++;
     }

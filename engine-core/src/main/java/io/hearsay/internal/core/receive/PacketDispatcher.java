@@ -42,6 +42,11 @@ public final class PacketDispatcher
         probeReceiver.onUnreachable(address);
     }
 
+    void onClosed(final int address)
+    {
+        probeReceiver.onClosed(address);
+    }
+
     void onPacket(final Packet packet)
     {
         if (packet.peer != null)

@@ -78,6 +78,12 @@ public final class PacketReceiver implements PacketHandler
     }
 
     @Override
+    public void onClosed(final int address)
+    {
+        dispatcher.onClosed(address);
+    }
+
+    @Override
     public void onPacket(final int address, final MutableDirectBuffer buffer, final int offset, final int length)
     {
         wasAuthentic = false;

@@ -4,6 +4,7 @@ import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.lifecycle.Handover;
 import io.hearsay.internal.core.lifecycle.Readiness;
+import io.hearsay.internal.core.membership.ExitDetector;
 import io.hearsay.internal.core.membership.MemberSync;
 import io.hearsay.internal.core.node.LocalNode;
 import io.hearsay.internal.core.peer.Peer;
@@ -21,6 +22,7 @@ public final class SyncReceiver
     private final TableSync tableSync;
     private final MemberSync memberSync;
     private final Suspicions suspicions;
+    private final ExitDetector exits;
     private final StatusReceiver statusReceiver;
     private final SyncReplier replier;
     private final Handover handover;
@@ -32,6 +34,7 @@ public final class SyncReceiver
         final TableSync tableSync,
         final MemberSync memberSync,
         final Suspicions suspicions,
+        final ExitDetector exits,
         final StatusReceiver statusReceiver,
         final SyncReplier replier,
         final Handover handover,
@@ -42,6 +45,7 @@ public final class SyncReceiver
         this.tableSync = tableSync;
         this.memberSync = memberSync;
         this.suspicions = suspicions;
+        this.exits = exits;
         this.statusReceiver = statusReceiver;
         this.replier = replier;
         this.handover = handover;
@@ -75,6 +79,10 @@ public final class SyncReceiver
             else if (RangeFlyweight.first(buffer, at) == RangeFlyweight.SUSPICION)
             {
                 suspicions.onReport(RangeFlyweight.origin(buffer, at));
+            }
+            else if (RangeFlyweight.first(buffer, at) == RangeFlyweight.EXIT)
+            {
+                exits.onReport(RangeFlyweight.origin(buffer, at));
             }
             else if (RangeFlyweight.first(buffer, at) == RangeFlyweight.HANDOVER)
             {

@@ -3,6 +3,8 @@ package io.hearsay.internal.core.spi;
 import java.util.Arrays;
 import java.util.List;
 
+import org.jspecify.annotations.NullMarked;
+
 /**
  * The combined result of the discovery sources.
  *
@@ -14,6 +16,7 @@ import java.util.List;
  *     whose lookup has never succeeded. It is at least 1 if there are sources, but they list nothing.
  * @param isComplete is true if the latest lookup of every source and host name has succeeded.
  */
+@NullMarked
 public record SeedList(
     List<String> addresses, boolean listsLocalNode, int vacantCount, int unknownCount, boolean isComplete)
 {

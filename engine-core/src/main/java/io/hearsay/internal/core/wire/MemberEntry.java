@@ -69,6 +69,9 @@ public record MemberEntry(Map<String, String> attributes)
     /** The serial number of the member's certificate. It is not sent, but added to the member list by each engine. */
     public static final String SERIAL = "serial";
 
+    /** Is <code>true</code> if the member accepts the connections with which other nodes watch for its exit. */
+    public static final String WATCHABLE = "watchable";
+
     /** Is <code>none</code> if the member is a minimal implementation that does not replicate tables. */
     public static final String TABLES = "tables";
 
@@ -166,6 +169,11 @@ public record MemberEntry(Map<String, String> attributes)
     public long expiresMs()
     {
         return number(EXPIRES);
+    }
+
+    public boolean isWatchable()
+    {
+        return Boolean.parseBoolean(get(WATCHABLE));
     }
 
     /** Returns the member's tags, sorted by key. */

@@ -64,6 +64,9 @@ public final class RangeFlyweight
      */
     public static final long LAG = HANDOVER + 1;
 
+    /** The value that reports that the process of the node whose ID is in the origin field has ended. */
+    public static final long EXIT = LAG + 1;
+
     /** Length of the destination node ID that precedes the records of a PullRequest. */
     public static final int TO_LENGTH = Long.BYTES;
 

@@ -149,6 +149,12 @@ public final class DefaultTestCluster implements TestCluster
     }
 
     @Override
+    public void vanish(final String name)
+    {
+        host(name).vanish();
+    }
+
+    @Override
     public void pause(final String name, final Duration duration)
     {
         host(name).suspend(requireDuration("pause", duration));
@@ -337,6 +343,7 @@ public final class DefaultTestCluster implements TestCluster
     {
         final String address = simulation.newAddress();
         conditions.addAddress(address);
+        network.refuse(address, true);
         return address;
     }
 

@@ -204,7 +204,18 @@ public final class SimulatedHost implements Host
         mount = disk.mount(this);
     }
 
-    /** Ends the process without notifying its peers, like SIGKILL. Idempotent. */
+    /** Ends the process and its machine without any sign to the peers, like a power failure. Idempotent. */
+    public void vanish()
+    {
+        if (transport != null)
+        {
+            transport.vanish();
+        }
+        kill();
+        network.refuse(address, false);
+    }
+
+    /** Ends the process like SIGKILL, after which the machine closes its sockets. Idempotent. */
     public void kill()
     {
         if (!isDead)
