@@ -36,6 +36,24 @@ class SlowClientTest extends PollingFixture
     }
 
     @Test
+    void shouldWaitOnlyOnceForClientsThatStopPollingAtNearlyTheSamePosition()
+    {
+        attach(b).stall();
+        final Client second = attach(b);
+        publisher.publish(TOPIC, 10);
+        second.awaitReceived(10);
+        second.stall();
+
+        final Duration duration = time(() ->
+        {
+            publisher.publish(TOPIC, BACKLOG);
+            healthy.awaitReceived(10 + BACKLOG);
+        });
+
+        assertEquals(5, duration.toSeconds());
+    }
+
+    @Test
     void shouldSkipMessagesOfClientThatPollsTooSlowly()
     {
         final Client slow = attach(b).pollEvery(ofSeconds(15));

@@ -68,6 +68,41 @@ class HandoverTest extends PollingFixture
     }
 
     @Test
+    void shouldCopyFromAnotherSourceWhileTheReleasedSourceStaysForAnotherMember()
+    {
+        final Hearsay a = withTable("a");
+        join("b");
+        separate("b", "c");
+        startSlowly("c", 300_000, a, 3);
+        // Node d must begin its copy at node a, so it reaches node b only later.
+        simulation.network().block(host("b").address(), host("d").address());
+        final Hearsay d = startSlowly("d", 2_000_000, a, 4);
+        simulation.run(ofMillis(300));
+        simulation.network().unblock(host("b").address(), host("d").address());
+
+        closeInBackground("a", a);
+        await(() -> d.state() == Hearsay.State.RUNNING, "the initial sync");
+
+        assertTrue(d.member("a").isPresent(), "The copy continued only after the released source had left");
+        assertEquals(ENTRIES, d.table("limits").asMap().size());
+    }
+
+    @Test
+    void shouldIntroduceAJoiningNodeThatHasMissedTheFirstResponse()
+    {
+        final Hearsay a = withTable("a");
+        join("b");
+        simulation.network().block(host("a").address(), host("c").address());
+        final Hearsay c = build("c", context -> context).start();
+        simulation.run(ofMillis(10));
+        simulation.network().heal();
+
+        close(a);
+
+        assertHasTable(c);
+    }
+
+    @Test
     void shouldNotWaitForAMemberThatIsClosing()
     {
         final Hearsay a = withTable("a");
@@ -183,6 +218,25 @@ class HandoverTest extends PollingFixture
 
         assertEquals(10, events.size());
         assertEquals(List.of(), List.copyOf(errors));
+    }
+
+    @Test
+    void shouldNotStayToSupplyAMessageThatItHasNeverReceived()
+    {
+        final Hearsay a = join("a");
+        join("b");
+        final Hearsay publisher = join("c");
+        final String address = host("c").address();
+        simulation.network().filter((from, to, packet) -> !from.equals(address) || packet.length < 1_000);
+        publisher.topic("events").publish("x".repeat(1_000));
+        simulation.run(ofMillis(10));
+        separate("b", "c");
+        publisher.topic("events").publish("last");
+        simulation.run(ofMillis(10));
+        kill(publisher);
+        simulation.run(ofMillis(5_500)); // The publisher has been declared failed, but the gap has not been declared.
+
+        assertEquals(1, time(() -> close(a)).toSeconds());
     }
 
     @Test

@@ -71,6 +71,26 @@ class AckMajorityScenarioTest
         assertEquals(ProtocolParameters.FANOUT, triggeredSyncs);
     }
 
+    /** No window limits advertisements, so they could keep an overloaded member from ever draining its socket. */
+    @Test
+    void shouldNotAdvertiseToMemberWhosePathIsSuspended()
+    {
+        final SimulatedCluster cluster = new SimulatedCluster(5).start(2).awaitMembers();
+        cluster.node(1).pause(3 * SECOND_NS);
+        cluster.node(0).client().offer("suspends the path");
+        cluster.run(SECOND_NS);
+        cluster.mark();
+
+        for (int i = 0; i < 100; i++)
+        {
+            cluster.node(0).client().offer("message " + i);
+            cluster.run(10 * MS_NS);
+        }
+
+        assertEquals(0, cluster.node(0).since(CounterDescriptor.TRIGGERED_SYNCS_SENT));
+        cluster.settle(10 * SECOND_NS);
+    }
+
     @Test
     void shouldRepairMemberOutsideMajority()
     {
