@@ -35,6 +35,10 @@ class CheckersTest
     private static final long A = 1;
     private static final long B = 2;
     private static final long RENEWED_A = 3;
+    private static final Set<Rule> QUALITY_RULES = Set.of(
+        Rule.SLOW_DELIVERY, Rule.SLOW_RESPONSE, Rule.SLOW_RECEIPT, Rule.NEEDLESS_FAILURE, Rule.NEEDLESS_VERDICT,
+        Rule.NEEDLESS_WARNING, Rule.NEEDLESS_CACHE_CLEAR, Rule.NEEDLESS_CLIENT_ERROR, Rule.TOO_MANY_GAPS,
+        Rule.LIMIT_NOT_REPORTED);
 
     private final History history = new History();
     private final NodeHistory a = join("a", A, 0, null);
@@ -449,6 +453,16 @@ class CheckersTest
 
         final Set<Rule> broken = brokenRules();
         assertTrue(broken.contains(rule), broken::toString);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Rule.class)
+    void shouldEvaluateAllButTheQualityRulesUnderSevereFaults(final Rule rule)
+    {
+        history.onSevereFaults();
+        breach(rule).run();
+
+        assertEquals(!QUALITY_RULES.contains(rule), brokenRules().contains(rule));
     }
 
     private Runnable breach(final Rule rule)

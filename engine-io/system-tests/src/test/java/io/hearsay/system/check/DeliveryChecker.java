@@ -8,8 +8,11 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Checks that a subscriber receives each message after its start position exactly once, in the order of its
- * publisher and topic. A missing message is allowed only if the subscriber is notified of the gap.
+ * Checks that a subscriber receives each message after its start position exactly once, in the order of its publisher
+ * and topic. A missing message is allowed only if the subscriber is notified of the gap.
+ * <p>
+ * No message may be corrupt or unauthorized. A gap notification must lie between the messages before and after each
+ * loss.
  */
 record DeliveryChecker(History history, Consumer<Violation> report)
 {

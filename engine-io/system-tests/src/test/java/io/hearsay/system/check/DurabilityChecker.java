@@ -9,6 +9,9 @@ import io.hearsay.GapCause;
  * successful call, or a gap. A successful call may be repeated only after a crash or a disk fault during the shutdown,
  * or if it has outlasted the close timeout. The repeat is then marked. {@link TableChecker} checks the writes that
  * journals have to keep.
+ * <p>
+ * Failed calls do not count as repeats. A power failure may lose only the last second of table writes, and must not
+ * prevent a start.
  */
 record DurabilityChecker(History history, Consumer<Violation> report)
 {

@@ -15,6 +15,9 @@ import io.hearsay.internal.simnet.SimulatedTransport;
 /**
  * Checks that a node reports a failure to deliver or store data in its health status and its log, and that it becomes
  * healthy again when the failure ends.
+ * <p>
+ * The reported failures are a blocked listener, a node that does not deliver, a diverged replica and a member that
+ * limits a publisher. No internal exception may be logged.
  */
 record HealthChecker(History history, Consumer<Violation> report)
 {
@@ -35,8 +38,11 @@ record HealthChecker(History history, Consumer<Violation> report)
                 .ifPresent(bug -> report(Rule.INTERNAL_ERROR, node, bug + " " + Arrays.toString(bug.getStackTrace())));
         }
         history.survivors().forEach(this::checkFinalState);
-        history.faults.during(EnumSet.of(Fault.Kind.SLOW_LINK, Fault.Kind.SLOW_CPU), Interval.ALWAYS)
-            .forEach(this::checkDiagnosis);
+        if (history.checksQuality())
+        {
+            history.faults.during(EnumSet.of(Fault.Kind.SLOW_LINK, Fault.Kind.SLOW_CPU), Interval.ALWAYS)
+                .forEach(this::checkDiagnosis);
+        }
     }
 
     private Stream<Interval> blockedListeners(final NodeHistory node)

@@ -55,6 +55,7 @@ public final class History
     private int minMembers = 1;
     private long endNs;
     private boolean mayHavePurged;
+    private boolean hasSevereFaults;
 
     /** Creates the history of a simulation, in which threads run without delay. */
     public History()
@@ -135,9 +136,12 @@ public final class History
         new GapChecker(this, violations::add).check();
         new StartPositionChecker(this, violations::add).check();
         new DurabilityChecker(this, violations::add).check();
-        new IsolationChecker(this, violations::add).check();
         new PauseChecker(this, violations::add).check();
-        new SilenceChecker(this, violations::add).check();
+        if (checksQuality())
+        {
+            new IsolationChecker(this, violations::add).check();
+            new SilenceChecker(this, violations::add).check();
+        }
         new CacheChecker(this, violations::add).check();
         new OneWayChecker(this, violations::add).check();
         new OrderChecker(this, violations::add).check();
@@ -149,6 +153,18 @@ public final class History
         new RecoveryChecker(this, violations::add).check();
         new HealthChecker(this, violations::add).check();
         return violations;
+    }
+
+    /** Records that this run injects severe, overlapping faults, so that the quality rules are not evaluated. */
+    public void onSevereFaults()
+    {
+        hasSevereFaults = true;
+    }
+
+    /** Returns true if the checkers evaluate the quality rules, which {@link Rule} defines. */
+    boolean checksQuality()
+    {
+        return !hasSevereFaults;
     }
 
     /** Returns how often the checkers have applied each {@link Excuse}, including those that never applied. */

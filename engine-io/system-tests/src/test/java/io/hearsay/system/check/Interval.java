@@ -40,7 +40,7 @@ public record Interval(long startNs, long endNs)
         return overlaps(other.startNs, other.endNs);
     }
 
-    long lengthNs()
+    public long lengthNs()
     {
         return endNs - startNs;
     }

@@ -10,8 +10,24 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Determines when the lag limit allows a publisher to leave a member behind. The member must have trailed for
- * that long. Its deliveries show this for messages, and its faults stand in for table writes and ACKs.
+ * Determines when the lag limit allows a publisher to leave a member behind. The member must have trailed for that
+ * long. Its deliveries show this for messages, and its faults stand in for table writes and ACKs.
+ * <p>
+ * The limit is <code>maxLag</code>, or else 8 s. That default does not apply to slow listeners and delayed receipts. A
+ * member can be out of sync if one of its faults has lasted for the limit, or if it has been missing a message for that
+ * long after another member received it. The checkers allow the following for such a member. All other rules remain,
+ * including the convergence of tables.
+ * <ul>
+ * <li>A receipt may omit the member, if the omitted members are a minority and <code>minMembers</code> members remain.
+ * Before that, a receipt may wait for twice <code>maxLag</code>.</li>
+ * <li>The member and the publisher may log the lag, and a listener that is slow for <code>maxLag</code> may skip its
+ * backlog.</li>
+ * <li>The member may get a gap if the traffic can have filled the publisher's share of the log. From its second gap, it
+ * may skip messages that a log still has. It gets at most four gaps, and two more each time the traffic fills that
+ * share.</li>
+ * <li>The member may bypass its caches from half of the limit. Like every reachable member, it must not return an entry
+ * 500 ms after its invalidation was confirmed, plus the delay of a slow path.</li>
+ * </ul>
  */
 final class Lag
 {

@@ -8,9 +8,12 @@ import java.util.function.Consumer;
 import io.hearsay.Member;
 
 /**
- * Checks that each node's member list converges to the set of running nodes, that each message has a known sender,
- * and that a polling client receives a member's join event before that member's first message.
- * A member may be declared failed only because of a fault.
+ * Checks that each node's member list converges to the set of running nodes, that each message has a known sender, and
+ * that a polling client receives a member's join event before that member's first message. A member may be declared
+ * failed only because of a fault.
+ * <p>
+ * The member events must converge too, and must alternate between presence and absence. Only a crash or an outage
+ * explains a failure, and a clock step explains only the failure of the former ID.
  */
 record MembershipChecker(History history, Consumer<Violation> report)
 {
@@ -24,8 +27,12 @@ record MembershipChecker(History history, Consumer<Violation> report)
                 checkView(subscriber.node(), "the view of " + subscriber, present);
             }
         }
-        history.nodes.forEach(node -> node.listener().memberChanges().stream()
-            .filter(change -> change.event() == Member.Event.FAILED).forEach(change -> checkVerdict(node, change)));
+        if (history.checksQuality())
+        {
+            history.nodes.forEach(node -> node.listener().memberChanges().stream()
+                .filter(change -> change.event() == Member.Event.FAILED)
+                .forEach(change -> checkVerdict(node, change)));
+        }
         history.survivors().forEach(node -> checkView(node, "members()", node.snapshot().members()));
     }
 

@@ -10,6 +10,9 @@ import java.util.function.Consumer;
 /**
  * Checks that one-way messages arrive once and in the order of their topic, or that their sender is notified, which
  * needs a reason.
+ * <p>
+ * A message may be lost without a notification only if one of the two nodes crashes. The reasons for a notification are
+ * a stop, an outage and a new node ID.
  */
 record OneWayChecker(History history, Consumer<Violation> report)
 {

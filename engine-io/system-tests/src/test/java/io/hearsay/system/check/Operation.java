@@ -131,7 +131,7 @@ public final class Operation
     }
 
     /** Returns the period from the call until the outcome or the end of the process. */
-    Interval period()
+    public Interval period()
     {
         return new Interval(startNs, Math.max(startNs, Math.min(endNs, node.endNs())));
     }

@@ -8,6 +8,8 @@ import java.util.function.Consumer;
 /**
  * Checks that a broadcast follows its node's earlier table writes in the stream, and that the requests from one node to
  * one endpoint are executed in order. Concurrent calls have no order, and no fault excuses a violation.
+ * <p>
+ * The order of the stream is read from the publisher's log.
  */
 record OrderChecker(History history, Consumer<Violation> report)
 {

@@ -9,6 +9,10 @@ import java.util.function.Consumer;
  * Checks that a paused or crashed minority does not delay delivery among the other nodes while the publisher's share of
  * the log has space, and otherwise for about a second. Unlike {@link IsolationChecker}, it also covers flows with many
  * pending receipts. {@link GapChecker} checks that a short pause loses nothing.
+ * <p>
+ * The limit is 100 ms, plus the time that bursts and the network need, or 1.2 s if the publisher's share of the log can
+ * be full. It is checked only in simulations, and only if no other kind of fault was active in the last 5 s. A short
+ * pause lasts for less than 1 s.
  */
 record PauseChecker(History history, Consumer<Violation> report)
 {

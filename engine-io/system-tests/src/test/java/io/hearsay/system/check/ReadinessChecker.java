@@ -8,6 +8,10 @@ import io.hearsay.internal.core.spi.Warning;
 /**
  * Checks that a node first becomes <code>RUNNING</code> when it has the tables and has caught up, that every node
  * becomes <code>RUNNING</code>, and that <code>requestAny</code> prefers such members.
+ * <p>
+ * A node has the tables if it has the confirmed values of its seed. A node that closes within <code>closeTimeout</code>
+ * counts as a source of its entries for every member that it listed and could reach, unless that member was leaving
+ * too.
  */
 record ReadinessChecker(History history, Consumer<Violation> report)
 {

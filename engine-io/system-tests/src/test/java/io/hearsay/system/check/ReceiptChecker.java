@@ -17,8 +17,11 @@ import io.hearsay.GapCause;
 
 /**
  * A successful receipt means that every live member that is not catching up has the message or write. A receipt is
- * false if such a member was unreachable from the call until the confirmation, or if it never obtains the message.
- * With <code>maxLag</code>, a receipt may also omit a minority that is {@linkplain Lag out of sync}.
+ * false if such a member was unreachable from the call until the confirmation, or if it never obtains the message. With
+ * <code>maxLag</code>, a receipt may also omit a minority that is {@linkplain Lag out of sync}.
+ * <p>
+ * A member's listener may miss a confirmed message only in a local gap that covers this message. At least
+ * <code>minMembers</code> members must have been reachable.
  */
 record ReceiptChecker(History history, Consumer<Violation> report)
 {

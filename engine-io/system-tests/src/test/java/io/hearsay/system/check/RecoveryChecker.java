@@ -5,6 +5,9 @@ import java.util.function.Consumer;
 
 /**
  * Checks that throughput and idle traffic return to their previous levels after faults.
+ * <p>
+ * The first burst of messages may take 2 s. The next burst may take three times as long as before the faults, plus 100
+ * ms. The idle traffic between running nodes has a similar bound.
  */
 record RecoveryChecker(History history, Consumer<Violation> report)
 {

@@ -21,7 +21,6 @@ public final class Swarm
     private final long startNs = System.nanoTime();
     private final Totals totals = new Totals();
     private final List<Long> failed = new ArrayList<>();
-    private final QualityRates quality = new QualityRates();
     private final long firstSeed;
     private long count;
 
@@ -31,8 +30,8 @@ public final class Swarm
     }
 
     /**
-     * Prints one line per failed seed, the totals and a summary, and exits with 1 if a seed failed or a quality rule
-     * was violated too often. If only one seed runs, its violations and steps are printed in full.
+     * Prints one line per failed seed, the totals and a summary, and exits with 1 if a seed failed. If only one seed
+     * runs, its violations and steps are printed in full.
      *
      * @param args the minutes to run for (0 runs one seed), the first seed (0 takes it from the clock), the number of
      *     seeds, which replaces the time limit unless it is 0, and optionally the commit to compare with. A comparison
@@ -61,13 +60,12 @@ public final class Swarm
             System.out.print(swarm.totals);
         }
 
-        System.out.print(swarm.quality);
         System.out.println(swarm.summary() + " " + swarm.failed);
         if (!swarm.failed.isEmpty() && swarm.count > 1)
         {
             System.out.println("Replay with: mvn -q -Prun,swarm -Dswarm.minutes=0 -Dswarm.seed=" + swarm.failed.get(0));
         }
-        System.exit(swarm.failed.isEmpty() && swarm.quality.excessive().isEmpty() ? 0 : 1);
+        System.exit(swarm.failed.isEmpty() ? 0 : 1);
     }
 
     private Swarm run(final long maxCount, final long durationNs)
@@ -82,7 +80,6 @@ public final class Swarm
         }
         while (maxCount > 0 ? count < maxCount : System.nanoTime() - startNs < durationNs);
 
-        quality.addTo(totals);
         totals.add("seeds", count);
         totals.add("seeds that failed", failed.size());
         return this;
@@ -94,11 +91,6 @@ public final class Swarm
         {
             final Outcome outcome = Outcome.ofSeed(seed);
             totals.addAll(outcome.totals());
-            quality.add(seed, Outcome.isSevere(seed), outcome.counted().violations());
-            if (isReplay && !outcome.counted().violations().isEmpty())
-            {
-                System.out.println("Counted: " + outcome.counted() + outcome.steps());
-            }
             outcome.assertNoViolations();
         }
         catch (final AssertionError error)

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -22,6 +23,8 @@ import io.hearsay.system.check.Subscriber;
 /** The gaps, failures and traffic of a number of runs, as counts by name. */
 final class Totals
 {
+    private static final long SLOW_NS = TimeUnit.SECONDS.toNanos(1);
+
     private final Map<String, Long> counts = new TreeMap<>();
 
     static Totals of(final History history, final long datagrams)
@@ -34,6 +37,8 @@ final class Totals
         history.excuseCounts().forEach(totals::add);
         totals.add("one-way messages", history.oneWayMessages.size());
         totals.add("operations", history.operations.size());
+        totals.add("operations confirmed after more than 1 s", history.operations.stream()
+            .filter(operation -> operation.isConfirmed() && operation.period().lengthNs() > SLOW_NS).count());
         List.of("duplicates", "failed futures", "gaps").forEach(name -> totals.add(name, 0));
         history.operations.stream().map(Operation::failure).filter(Objects::nonNull).forEach(failure ->
         {
