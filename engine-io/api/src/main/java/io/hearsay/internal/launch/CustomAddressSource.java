@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 import io.hearsay.Discovery;
+import io.hearsay.internal.core.spi.SeedList;
 import io.hearsay.internal.discovery.AddressSource;
 import org.agrona.ErrorHandler;
 
@@ -20,11 +21,11 @@ final class CustomAddressSource implements AddressSource
     }
 
     @Override
-    public String[] addresses(final ErrorHandler errorHandler)
+    public SeedList lookUp(final ErrorHandler errorHandler)
     {
         try
         {
-            return registry.addresses().toArray(new String[0]);
+            return SeedList.of(registry.addresses().toArray(new String[0]));
         }
         catch (final RuntimeException ex)
         {

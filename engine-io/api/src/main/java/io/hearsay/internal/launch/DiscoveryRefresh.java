@@ -6,6 +6,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import io.hearsay.internal.core.spi.SeedList;
 import io.hearsay.internal.discovery.AddressSource;
 import io.hearsay.internal.host.Host;
 import org.agrona.ErrorHandler;
@@ -36,21 +37,22 @@ final class DiscoveryRefresh implements AutoCloseable
     /**
      * The combined result of all discovery sources.
      *
-     * @param seeds the distinct addresses from all seed sources, in configuration order.
+     * @param seeds the distinct addresses from all seed sources, in configuration order, and the sums of their counts.
+     *     The addresses may include this node's.
      * @param advertised the addresses that the advertise option resolves to, or an empty list if it is unset or
      *     unresolved.
-     * @param isComplete whether the latest lookup of every seed source succeeded.
      */
-    record Result(List<String> seeds, List<String> advertised, boolean isComplete)
+    record Result(SeedList seeds, List<String> advertised)
     {
         /**
-         * Returns true if two discovery results are equal. This method replaces the record's generated equals(), which
+         * Returns true if two discovery results are equal. This method replaces the records' generated equals(), which
          * leaks the class loader on JDK 17.
          */
         boolean matches(final Result other)
         {
-            return other != null && isComplete == other.isComplete && seeds.equals(other.seeds) &&
-                advertised.equals(other.advertised);
+            return other != null && advertised.equals(other.advertised) &&
+                seeds.addresses().equals(other.seeds.addresses()) && seeds.isComplete() == other.seeds.isComplete() &&
+                seeds.vacantCount() == other.seeds.vacantCount() && seeds.unknownCount() == other.seeds.unknownCount();
         }
     }
 
@@ -120,11 +122,7 @@ final class DiscoveryRefresh implements AutoCloseable
 
     private synchronized void publish(final boolean isForced)
     {
-        final List<SourcePoller.State> states = seeds.stream().map(SourcePoller::state).toList();
-        final Result result = new Result(
-            states.stream().flatMap(state -> state.addresses().stream()).distinct().toList(),
-            advertised.state().addresses(),
-            states.stream().allMatch(SourcePoller.State::isComplete));
+        final Result result = new Result(combineSeeds(), advertised.result().addresses());
         final long nowNs = host.nanoTime();
         if (isForced || !result.matches(last) || nowNs - lastNs >= REPEAT_INTERVAL_NS)
         {
@@ -132,6 +130,23 @@ final class DiscoveryRefresh implements AutoCloseable
             lastNs = nowNs;
             listener.accept(result);
         }
+    }
+
+    private SeedList combineSeeds()
+    {
+        final List<SeedList> results = seeds.stream().map(SourcePoller::result).toList();
+        final List<String> addresses = results.stream().flatMap(list -> list.addresses().stream()).distinct().toList();
+        int unknownCount = results.stream().mapToInt(SeedList::unknownCount).sum();
+        if (unknownCount == 0 && addresses.isEmpty() && !results.isEmpty())
+        {
+            unknownCount = 1; // Only a node without any source is meant to run alone.
+        }
+        return new SeedList(
+            addresses,
+            false,
+            results.stream().mapToInt(SeedList::vacantCount).sum(),
+            unknownCount,
+            results.stream().allMatch(SeedList::isComplete));
     }
 
     void awaitDeregistration()

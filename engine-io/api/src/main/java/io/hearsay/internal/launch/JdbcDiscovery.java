@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 
+import io.hearsay.internal.core.spi.SeedList;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.discovery.AddressSource;
 import org.agrona.ErrorHandler;
@@ -83,7 +84,7 @@ final class JdbcDiscovery implements AddressSource
     }
 
     @Override
-    public String[] addresses(final ErrorHandler errorHandler)
+    public SeedList lookUp(final ErrorHandler errorHandler)
     {
         try
         {
@@ -128,13 +129,14 @@ final class JdbcDiscovery implements AddressSource
         return "Check that the database is reachable and that its pool has a free connection.";
     }
 
-    private String[] lookUp(final Connection connection, final ErrorHandler errorHandler) throws SQLException
+    private SeedList lookUp(final Connection connection, final ErrorHandler errorHandler) throws SQLException
     {
         final String address = localAddress.get();
         final long nowS = readClock(connection);
         // An outage also ages the rows of live nodes. A node that may have missed one probes all addresses first.
         final boolean mayExpire = Math.abs(nowS - previousS) <= EXPIRY_S;
         final List<String> addresses = new ArrayList<>();
+        int conflictCount = 0;
         for (final Row row : register(connection, address, nowS))
         {
             if (Math.abs(nowS - row.seenS()) <= EXPIRY_S)
@@ -142,6 +144,7 @@ final class JdbcDiscovery implements AddressSource
                 addresses.add(row.address());
                 if (row.nodeId() != nodeId && address.equals(row.address()) && row.seenS() > registeredS)
                 {
+                    conflictCount++; // The other node's real address is unknown.
                     errorHandler.onError(new Warning(Warning.Code.MEMBER_CONFLICT, "Another running node has " +
                         "registered this node's address " + address + " in " + TABLE + ", so the two cannot reach " +
                         "each other. Set hearsay.advertise to an address that other machines can reach."));
@@ -157,7 +160,7 @@ final class JdbcDiscovery implements AddressSource
             }
         }
         previousS = nowS;
-        return addresses.toArray(String[]::new);
+        return new SeedList(addresses, false, 0, conflictCount, conflictCount == 0);
     }
 
     /** Writes this node's row, and returns the rows of the cluster. */

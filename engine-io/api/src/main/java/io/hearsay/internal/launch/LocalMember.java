@@ -5,19 +5,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
+import io.hearsay.internal.core.spi.SeedList;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.core.wire.MemberTags;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.net.AddressLiteral;
-import io.hearsay.internal.net.AdvertisedAddress;
 
 /** Keeps this node's member entry and seed list up to date as discovery results arrive. Thread-safe. */
 final class LocalMember
 {
     private final Host.Endpoint port;
     private final Consumer<MemberEntry> entryListener;
-    private final Consumer<String[]> seedListener;
+    private final Consumer<SeedList> seedListener;
     private final boolean isNamedByAddress;
     private MemberEntry entry;
     private DiscoveryRefresh.Result discovered;
@@ -32,7 +33,7 @@ final class LocalMember
         final MemberEntry entry,
         final Host.Endpoint port,
         final Consumer<MemberEntry> entryListener,
-        final Consumer<String[]> seedListener)
+        final Consumer<SeedList> seedListener)
     {
         this.entry = entry;
         this.port = port;
@@ -58,48 +59,56 @@ final class LocalMember
     {
         discovered = result;
         updateAddress();
-
-        // Remove this node's advertised addresses from the seed list. The engine normally recognizes a local address
-        // when it receives a probe that it sent there, but NAT may not route that probe back.
-        final List<InetSocketAddress> advertised =
-            result.advertised().stream().map(LocalMember::parse).filter(Objects::nonNull).toList();
-        final List<String> seeds = result.seeds().stream().filter(seed -> !advertised.contains(parse(seed))).toList();
-
-        // If discovery is incomplete and has found no other node, do not pass the seed list to the engine yet. The
-        // engine would wrongly conclude that it is the only member of the cluster.
-        if (result.isComplete() || seeds.stream().anyMatch(seed -> !AdvertisedAddress.isLocal(port.address(), seed)))
-        {
-            seedListener.accept(seeds.toArray(String[]::new));
-        }
+        submitSeeds();
     }
 
     /** Selects the address to advertise again, because the machine's addresses and routes can change at any time. */
     synchronized void recheckAddress()
     {
-        if (discovered != null)
+        if (discovered != null && updateAddress())
         {
-            updateAddress();
+            submitSeeds();
         }
     }
 
-    private void updateAddress()
+    /**
+     * Passes the seed list to the engine without this node's advertised addresses. The engine also recognizes a local
+     * address when it receives a probe that it sent there, but NAT may not route that probe back.
+     */
+    private void submitSeeds()
+    {
+        final List<InetSocketAddress> own =
+            Stream.concat(Stream.of(entry.get(MemberEntry.ADDRESS)), discovered.advertised().stream())
+            .map(LocalMember::parse).filter(Objects::nonNull).toList();
+        final SeedList all = discovered.seeds();
+        final List<String> others = all.addresses().stream().filter(seed -> !own.contains(parse(seed))).toList();
+        final boolean listsLocalNode = others.size() < all.addresses().size();
+        seedListener.accept(
+            new SeedList(others, listsLocalNode, all.vacantCount(), all.unknownCount(), all.isComplete()));
+    }
+
+    /** Returns true if the address has changed. */
+    private boolean updateAddress()
     {
         final String address = selectAddress();
-        if (!address.equals(entry.get(MemberEntry.ADDRESS)))
+        if (address.equals(entry.get(MemberEntry.ADDRESS)))
         {
-            entry = entry.with(MemberEntry.ADDRESS, address);
-            if (isNamedByAddress)
-            {
-                entry = entry.with(MemberEntry.NAME, address);
-            }
-            entryListener.accept(entry);
+            return false;
         }
+
+        entry = entry.with(MemberEntry.ADDRESS, address);
+        if (isNamedByAddress)
+        {
+            entry = entry.with(MemberEntry.NAME, address);
+        }
+        entryListener.accept(entry);
+        return true;
     }
 
     private String selectAddress()
     {
         // The transport depends on this selection to notice a change, even if another address is advertised.
-        final String local = port.advertisedAddress().apply(discovered.seeds());
+        final String local = port.advertisedAddress().apply(discovered.seeds().addresses());
         final List<String> advertised = discovered.advertised();
         if (advertised.isEmpty())
         {

@@ -2,15 +2,14 @@ package io.hearsay.internal.launch;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.Arrays;
-import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
 
+import io.hearsay.internal.core.spi.SeedList;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.discovery.AddressSource;
 import io.hearsay.internal.host.ErrorLogger;
@@ -33,6 +32,7 @@ final class SourcePoller implements Service
     static final long STALL_THRESHOLD_NS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long DEREGISTRATION_TIMEOUT_MS = 2_000;
+    private static final SeedList NO_RESULT = new SeedList(List.of(), false, 0, 1, false);
 
     private final AddressSource source;
     private final Runnable onResult;
@@ -45,20 +45,11 @@ final class SourcePoller implements Service
      * has already been reported as stalled.
      */
     private final AtomicReference<Long> lookupStartNs = new AtomicReference<>();
-    private volatile State state = new State(List.of(), false);
+    private volatile SeedList result = NO_RESULT;
     private volatile boolean isClosed;
     private volatile Thread thread;
     private CountDownLatch released;
-    private boolean hasLookupFailed;
     private long nextLookupNs;
-
-    /**
-     * The result of polling a discovery source: the addresses found, and whether the latest lookup completed without
-     * errors.
-     */
-    record State(List<String> addresses, boolean isComplete)
-    {
-    }
 
     SourcePoller(
         final AddressSource source,
@@ -74,9 +65,9 @@ final class SourcePoller implements Service
         this.host = host;
     }
 
-    State state()
+    SeedList result()
     {
-        return state;
+        return result;
     }
 
     void start(final CountDownLatch engineReleased)
@@ -172,7 +163,8 @@ final class SourcePoller implements Service
         firstLookup.countDown();
 
         long delayNs = source.refreshIntervalNs();
-        if (!state.isComplete() && (delayNs <= 0 || delayNs > RETRY_INTERVAL_NS))
+        final boolean isRetry = !result.isComplete() || result.vacantCount() > 0;
+        if (isRetry && (delayNs <= 0 || delayNs > RETRY_INTERVAL_NS))
         {
             delayNs = RETRY_INTERVAL_NS;
         }
@@ -216,40 +208,39 @@ final class SourcePoller implements Service
             return;
         }
 
-        hasLookupFailed = false;
         lookupStartNs.set(host.nanoTime());
         try
         {
-            final String[] addresses = source.addresses(this::onLookupError, this::onPartialResult);
-            state = new State(
-                Arrays.stream(addresses).map(String::valueOf).map(SourcePoller::hideUrl).toList(), !hasLookupFailed);
+            final SeedList found = source.lookUp(this::onLookupError, this::onPartialResult);
+            final List<String> addresses =
+                found.addresses().stream().map(String::valueOf).map(SourcePoller::hideUrl).toList();
+            result = new SeedList(addresses, false, found.vacantCount(), found.unknownCount(), found.isComplete());
         }
         catch (final RuntimeException | Error ex)
         {
-            state = new State(state.addresses(), false);
+            result = new SeedList(result.addresses(), false, result.vacantCount(), result.unknownCount(), false);
             countFailure.run();
             throw ex;
         }
         finally
         {
             lookupStartNs.set(null);
+            onResult.run();
         }
-        onResult.run();
     }
 
-    private void onPartialResult(final Collection<String> addresses)
+    /** Uses a partial result only if it is the first or adds an address, so that a refresh does not look failed. */
+    private void onPartialResult(final SeedList partial)
     {
-        final List<String> union = Stream.concat(state.addresses().stream(), addresses.stream()).distinct().toList();
-        if (!union.equals(state.addresses()))
+        if (result == NO_RESULT || !new HashSet<>(result.addresses()).containsAll(partial.addresses()))
         {
-            state = new State(union, false);
+            result = partial;
             onResult.run();
         }
     }
 
     private void onLookupError(final Throwable error)
     {
-        hasLookupFailed = true;
         countFailure.run();
         report(error);
     }

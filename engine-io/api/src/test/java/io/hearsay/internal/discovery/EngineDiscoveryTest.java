@@ -73,12 +73,7 @@ class EngineDiscoveryTest
         write(file);
         awaitPeers(2);
         assertEquals(List.of(), errors);
-        for (final GossipEngine engine : engines)
-        {
-            Await.until(
-                () -> engine.counter("rejected-misdirected") > 0, "the node to detect its own address in the file");
-            assertEquals(0, engine.counter("discovery-failures"));
-        }
+        engines.forEach(engine -> assertEquals(0, engine.counter("discovery-failures")));
     }
 
     @Test
@@ -93,7 +88,7 @@ class EngineDiscoveryTest
         engine.discover();
         awaitPeers(1);
         assertTrue(engine.counter("discovery-failures") >= 2);
-        assertTrue(errors.stream().anyMatch((error) -> error.getMessage().startsWith(file + ":1 is skipped")));
+        assertTrue(errors.stream().anyMatch((error) -> error.getMessage().startsWith(file + ":1 has an entry")));
     }
 
     @Test
@@ -122,13 +117,13 @@ class EngineDiscoveryTest
                 "_hearsay._udp.example", 0, new DnsQuery(server.address()),
                 name -> new InetAddress[]{Hosts.of("127.0.0.1")}, 1_000_000, SystemNanoClock.INSTANCE);
             server.service("_hearsay._udp.example", "node.example:9");
-            launch(context -> context.discovery(() -> List.of(service.addresses(errors::add))));
-            launch(context -> context.discovery(() -> List.of(service.addresses(errors::add))));
+            launch(context -> context.discovery(() -> service.lookUp(errors::add).addresses()));
+            launch(context -> context.discovery(() -> service.lookUp(errors::add).addresses()));
             final String[] targets = engines.stream()
                 .map((engine) -> "node.example" + engine.localAddress().substring(engine.localAddress().indexOf(':')))
                 .toArray(String[]::new);
             server.service("_hearsay._udp.example", targets);
-            launch(context -> context.discovery(() -> List.of(service.addresses(errors::add))));
+            launch(context -> context.discovery(() -> service.lookUp(errors::add).addresses()));
             awaitPeers(2);
             assertEquals(List.of(), errors, "No lookup may fail while the DNS server is running.");
         }

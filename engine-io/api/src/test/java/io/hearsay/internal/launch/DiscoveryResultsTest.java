@@ -1,14 +1,13 @@
 package io.hearsay.internal.launch;
 
-import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
+import io.hearsay.internal.core.spi.SeedList;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.discovery.AddressSource;
 import io.hearsay.internal.discovery.Discoveries;
@@ -28,7 +27,7 @@ class DiscoveryResultsTest
     private static final String B = "10.0.0.7:7400";
 
     private final List<IntSupplier> services = new ArrayList<>();
-    private final List<List<String>> seedLists = new ArrayList<>();
+    private final List<SeedList> seedLists = new ArrayList<>();
     private final List<Throwable> errors = new ArrayList<>();
     private final Source source = new Source();
     private AddressSource advertised = Discoveries.parseAdvertised("");
@@ -43,56 +42,78 @@ class DiscoveryResultsTest
     void shouldPassEmptyListIfNoSeedsAreConfigured()
     {
         start();
-        assertEquals(List.of(List.of()), seedLists);
+        assertEquals(List.of(SeedList.of()), seedLists);
         assertEquals(List.of(), services);
     }
 
     @Test
-    void shouldWithholdEmptyListUntilRetrySucceeds()
+    void shouldCountSourceAsUnknownUntilItListsAnAddress()
     {
         start(source);
         advance(SourcePoller.RETRY_INTERVAL_NS);
-        assertEquals(List.of(), seedLists);
+        assertEquals(List.of(new SeedList(List.of(), false, 0, 1, false)), seedLists);
         assertEquals(2, errors.size());
         assertEquals(2, failureCount);
 
         source.addresses = List.of();
         advance(SourcePoller.RETRY_INTERVAL_NS);
-        assertEquals(List.of(List.of()), seedLists);
+        assertEquals(new SeedList(List.of(), false, 0, 1, true), latest());
         assertEquals(List.of(), services);
+
+        source.addresses = List.of(SELF);
+        refresh.refreshNow();
+        assertEquals(new SeedList(List.of(), true, 0, 0, true), latest());
     }
 
     @Test
-    void shouldWithholdIncompleteListThatContainsOnlyThisNode()
+    void shouldAddUpCountsOfAllSources()
     {
-        start(errorHandler ->
-        {
-            errorHandler.onError(new IOException("one name is unresolved"));
-            return new String[]{SELF};
-        });
-        assertEquals(List.of(), seedLists);
-        assertEquals(1, errors.size());
-        assertEquals(1, failureCount);
+        start(
+            errorHandler -> new SeedList(List.of(SELF), false, 2, 0, true),
+            errorHandler -> new SeedList(List.of(A), false, 1, 3, false),
+            source);
+        assertEquals(new SeedList(List.of(A), true, 3, 4, false), latest());
+    }
+
+    @Test
+    void shouldRetryVacantNames()
+    {
+        final List<SeedList> results = new ArrayList<>(
+            List.of(new SeedList(List.of(SELF), false, 1, 0, true), SeedList.of(SELF, A)));
+        start(errorHandler -> results.remove(0));
+        assertEquals(new SeedList(List.of(), true, 1, 0, true), latest());
+        advance(SourcePoller.RETRY_INTERVAL_NS);
+        assertEquals(new SeedList(List.of(A), true, 0, 0, true), latest());
     }
 
     @Test
     void shouldMergeSourcesAndKeepAddressesOfFailingSource()
     {
         source.addresses = List.of(A, B);
-        start(errorHandler -> new String[]{B}, source);
+        source.intervalNs = 1;
+        start(errorHandler -> SeedList.of(B), source);
         source.addresses = null;
-        seedLists.clear();
+        advance(1);
 
+        assertEquals(new SeedList(List.of(B, A), false, 0, 0, false), latest());
         assertThrows(IllegalStateException.class, refresh::refreshNow);
-        assertEquals(List.of(List.of(B, A)), seedLists);
     }
 
     @Test
     void shouldPassPartialResultOfUnfinishedLookup()
     {
-        source.partial = List.of(A);
+        source.partial = new SeedList(List.of(A), false, 0, 4, false);
         start(source);
-        assertEquals(List.of(List.of(A)), seedLists);
+        assertEquals(source.partial, latest());
+    }
+
+    @Test
+    void shouldListFormerAddressAsAnotherNode()
+    {
+        start(errorHandler -> SeedList.of(SELF, A));
+        routedAddress = B;
+        member.recheckAddress();
+        assertEquals(SeedList.of(SELF, A), latest());
     }
 
     @Test
@@ -101,13 +122,14 @@ class DiscoveryResultsTest
         source.addresses = List.of(A);
         source.intervalNs = 1;
         start(source);
+        assertEquals(new SeedList(List.of(), false, 0, 1, false), seedLists.remove(0));
         advance(DiscoveryRefresh.REPEAT_INTERVAL_NS - 1);
         assertEquals(1, seedLists.size());
         advance(1);
         refresh.refreshNow();
         source.addresses = List.of(B);
         advance(1);
-        assertEquals(List.of(List.of(A), List.of(A), List.of(A), List.of(B)), seedLists);
+        assertEquals(List.of(SeedList.of(A), SeedList.of(A), SeedList.of(A), SeedList.of(B)), seedLists);
 
         refresh.close();
         advance(1);
@@ -118,8 +140,8 @@ class DiscoveryResultsTest
     void shouldExcludeAdvertisedAddressInAnyNotation()
     {
         advertised = Discoveries.parseAdvertised("[fd00:0::7]:7400");
-        start(errorHandler -> new String[]{"[fd00:0:0::7]:7400", "[fd00::7]:7401", "garbage"});
-        assertEquals(List.of(List.of("[fd00::7]:7401", "garbage")), seedLists);
+        start(errorHandler -> SeedList.of("[fd00:0:0::7]:7400", "[fd00::7]:7401", "garbage"));
+        assertEquals(new SeedList(List.of("[fd00::7]:7401", "garbage"), true, 0, 0, true), latest());
         assertEquals("[fd00::7]:7400", entry.get(MemberEntry.ADDRESS));
     }
 
@@ -127,7 +149,7 @@ class DiscoveryResultsTest
     void shouldAdvertiseNameOnceResolvedAndKeepTags()
     {
         advertised = source;
-        start(errorHandler -> new String[]{A, B});
+        start(errorHandler -> SeedList.of(A, B));
         member.tags(Map.of("zone", "1"));
         assertEquals(SELF, entry.get(MemberEntry.ADDRESS));
 
@@ -138,7 +160,7 @@ class DiscoveryResultsTest
         assertEquals(A, entry.get(MemberEntry.ADDRESS));
         assertEquals(A, entry.get(MemberEntry.NAME));
         assertEquals("zone=1", entry.get(MemberEntry.TAGS));
-        assertEquals(List.of(), seedLists.get(seedLists.size() - 1));
+        assertEquals(List.of(), latest().addresses());
     }
 
     @Test
@@ -180,10 +202,15 @@ class DiscoveryResultsTest
             new MemberEntry(Map.of()),
             new Host.Endpoint(null, "0.0.0.0:7400", seeds -> routedAddress),
             updated -> entry = updated,
-            seeds -> seedLists.add(List.of(seeds)));
+            seedLists::add);
         refresh = new DiscoveryRefresh(
             List.of(sources), advertised, member::onDiscovery, () -> failureCount++, errors::add, host);
         refresh.start(new CountDownLatch(1));
+    }
+
+    private SeedList latest()
+    {
+        return seedLists.get(seedLists.size() - 1);
     }
 
     private void advance(final long durationNs)
@@ -196,25 +223,28 @@ class DiscoveryResultsTest
     private static final class Source implements AddressSource
     {
         private final Thread testThread = Thread.currentThread();
-        private List<String> partial = List.of();
+        private SeedList partial;
         private List<String> addresses;
         private long intervalNs;
 
         @Override
-        public String[] addresses(final ErrorHandler errorHandler, final Consumer<Collection<String>> partialResults)
+        public SeedList lookUp(final ErrorHandler errorHandler, final Consumer<SeedList> partialResults)
         {
-            partialResults.accept(partial);
-            return addresses(errorHandler);
+            if (partial != null)
+            {
+                partialResults.accept(partial);
+            }
+            return lookUp(errorHandler);
         }
 
         @Override
-        public String[] addresses(final ErrorHandler errorHandler)
+        public SeedList lookUp(final ErrorHandler errorHandler)
         {
             if (addresses == null || Thread.currentThread() != testThread)
             {
                 throw new IllegalStateException("unavailable");
             }
-            return addresses.toArray(String[]::new);
+            return SeedList.of(addresses.toArray(String[]::new));
         }
 
         @Override

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static io.hearsay.engine.TestEngines.inputs;
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -241,7 +240,7 @@ class EngineContextTest
         assertEquals(7, inputs(context).settings.get(EngineOption.MIN_MEMBERS));
         assertEquals("blue", inputs(context).get(EngineProperty.CLUSTER));
         assertEquals("left", inputs(context).directory.getFileName().toString());
-        assertEquals(2, inputs(context).discovery.get(0).addresses(Assertions::fail).length);
+        assertEquals(2, inputs(context).discovery.get(0).lookUp(Assertions::fail).addresses().size());
     }
 
     @Test
@@ -249,13 +248,13 @@ class EngineContextTest
     {
         final Map<String, String> properties = Map.of(
             "hearsay.discovery", "203.0.113.9:7400,203.0.113.8:7400", "hearsay.advertise", "203.0.113.9:7400");
-        assertArrayEquals(
-            new String[]{"203.0.113.9:7400"},
-            inputs(context(properties).insecure(true).conclude()).advertised.addresses(Assertions::fail));
-        assertArrayEquals(
-            new String[]{"203.0.113.8:7400"},
+        assertEquals(
+            List.of("203.0.113.9:7400"),
+            inputs(context(properties).insecure(true).conclude()).advertised.lookUp(Assertions::fail).addresses());
+        assertEquals(
+            List.of("203.0.113.8:7400"),
             inputs(context(properties).insecure(true).advertise("203.0.113.8:7400").conclude())
-                .advertised.addresses(Assertions::fail));
+                .advertised.lookUp(Assertions::fail).addresses());
         assertRejected(context(Map.of()).insecure(true).advertise("here"), "hearsay.advertise=here", "host:port");
         assertRejected(
             context(Map.of("hearsay.discovery", "there")).insecure(true), "hearsay.discovery=there", "file:PATH");

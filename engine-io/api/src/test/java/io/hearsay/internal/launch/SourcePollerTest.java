@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import io.hearsay.engine.ManualHost;
+import io.hearsay.internal.core.spi.SeedList;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.discovery.AddressSource;
 import org.agrona.ErrorHandler;
@@ -34,7 +35,7 @@ class SourcePollerTest implements AddressSource
         assertInstanceOf(Warning.class, errors.get(0));
         assertTrue(errors.get(0).getMessage().contains(stallRemedy()), errors::toString);
         assertEquals(1, failureCount.get());
-        assertEquals(List.of("127.0.0.1:7400"), List.copyOf(poller.state().addresses()));
+        assertEquals(List.of("127.0.0.1:7400"), poller.result().addresses());
     }
 
     @Test
@@ -43,10 +44,10 @@ class SourcePollerTest implements AddressSource
         final AddressSource failing = new SourcePollerTest()
         {
             @Override
-            public String[] addresses(final ErrorHandler errorHandler)
+            public SeedList lookUp(final ErrorHandler errorHandler)
             {
                 errorHandler.onError(new IOException("The name was not found.", new UnknownHostException()));
-                return new String[0];
+                return SeedList.of();
             }
         };
         new SourcePoller(failing, () -> {}, () -> {}, errors::add, host).lookUp();
@@ -59,7 +60,7 @@ class SourcePollerTest implements AddressSource
 
     /** Performs a slow lookup, during which the engine's monitor checks the poller three times. */
     @Override
-    public String[] addresses(final ErrorHandler errorHandler)
+    public SeedList lookUp(final ErrorHandler errorHandler)
     {
         host.advance(SourcePoller.STALL_THRESHOLD_NS - 1);
         poller.reportIfStalled();
@@ -68,6 +69,6 @@ class SourcePollerTest implements AddressSource
         host.advance(1);
         poller.reportIfStalled();
         poller.reportIfStalled();
-        return new String[]{"127.0.0.1:7400"};
+        return SeedList.of("127.0.0.1:7400");
     }
 }

@@ -1,8 +1,8 @@
 package io.hearsay.internal.discovery;
 
-import java.util.Collection;
 import java.util.function.Consumer;
 
+import io.hearsay.internal.core.spi.SeedList;
 import org.agrona.ErrorHandler;
 
 /**
@@ -12,21 +12,22 @@ public interface AddressSource
 {
     /**
      * Returns seed addresses as {@code host:port} or {@code [v6]:port}. The result may include the local node. The
-     * engine validates each address, and counts, reports and skips invalid addresses.
+     * engine validates each address, and counts, reports and skips invalid addresses. The result also counts the
+     * entries that have no address.
      *
      * @param errorHandler receives failures that still allow a partial or previous result to be returned. Each call
      *     counts as a discovery failure. The handler must not be used after this method returns.
      * @throws RuntimeException if the lookup fails completely. The engine then keeps the previous result.
      */
-    String[] addresses(ErrorHandler errorHandler);
+    SeedList lookUp(ErrorHandler errorHandler);
 
     /**
-     * Returns seed addresses like {@link #addresses(ErrorHandler)}. Before a blocking lookup, the addresses found so
-     * far may be passed to <code>partialResults</code>, so that the caller can use them early.
+     * Returns seed addresses like {@link #lookUp(ErrorHandler)}. Before a blocking lookup, an incomplete result
+     * may be passed to <code>partialResults</code>, so that the caller can use its addresses early.
      */
-    default String[] addresses(final ErrorHandler errorHandler, final Consumer<Collection<String>> partialResults)
+    default SeedList lookUp(final ErrorHandler errorHandler, final Consumer<SeedList> partialResults)
     {
-        return addresses(errorHandler);
+        return lookUp(errorHandler);
     }
 
     /** Returns true if looking up the seed addresses can block, for example on DNS or file I/O. */

@@ -1,15 +1,11 @@
 package io.hearsay.internal.discovery;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.net.AddressLiteral;
+import io.hearsay.internal.core.spi.SeedList;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
@@ -34,8 +30,8 @@ final class DnsDiscovery implements AddressSource
     private final HostNames hosts;
     private final NanoClock clock;
     private List<DnsQuery.Target> targets;
-    private String[] cachedResult = new String[0];
-    private boolean isCached;
+    /** The latest result if its lookup reported no error, or null. */
+    private SeedList cachedResult;
     private long nextNs;
 
     DnsDiscovery(
@@ -83,30 +79,23 @@ final class DnsDiscovery implements AddressSource
     private static DnsDiscovery ofSystem(final String name, final int port)
     {
         return new DnsDiscovery(
-            Objects.requireNonNull(name, "name"), port, new DnsQuery(null), InetAddress::getAllByName,
+            Objects.requireNonNull(name, "name"), port, new DnsQuery(null), SystemResolver.INSTANCE,
             REFRESH_INTERVAL_NS, SystemNanoClock.INSTANCE);
     }
 
     @Override
-    public synchronized String[] addresses(final ErrorHandler errorHandler)
+    public synchronized SeedList lookUp(final ErrorHandler errorHandler)
     {
         final long nowNs = clock.nanoTime();
-        if (isCached && nextNs - nowNs > 0)
+        if (cachedResult != null && nextNs - nowNs > 0)
         {
-            return cachedResult.clone();
+            return cachedResult;
         }
 
-        final boolean[] isFailed = new boolean[1];
-        cachedResult = resolve((error) ->
-        {
-            isFailed[0] = true;
-            errorHandler.onError(error);
-        });
-        // Do not cache a failed lookup. Cache hits report no error, so the caller would mistake the stale or empty
-        // address list for a successful lookup.
-        isCached = !isFailed[0];
+        final SeedList result = resolve(errorHandler);
+        cachedResult = result.isComplete() && result.vacantCount() == 0 ? result : null;
         nextNs = nowNs + intervalNs;
-        return cachedResult.clone();
+        return result;
     }
 
     @Override
@@ -117,31 +106,24 @@ final class DnsDiscovery implements AddressSource
         return Math.min(RETRY_INTERVAL_NS, intervalNs);
     }
 
-    private String[] resolve(final ErrorHandler errorHandler)
+    private SeedList resolve(final ErrorHandler errorHandler)
     {
+        boolean isCurrent = true;
         if (port == SERVICE)
         {
             try
             {
                 targets = query.targets(name);
-                hosts.retain(targets.stream().map(DnsQuery.Target::host).toList());
             }
             catch (final IOException ex)
             {
+                isCurrent = false;
                 errorHandler.onError(ex);
             }
         }
 
-        final Set<String> found = new LinkedHashSet<>();
-        for (final DnsQuery.Target target : targets)
-        {
-            final InetAddress[] addresses = hosts.hosts(target.host(), errorHandler);
-            for (final InetAddress address : addresses == null ? new InetAddress[0] : addresses)
-            {
-                found.add(AddressLiteral.format(new InetSocketAddress(address, target.port())));
-            }
-        }
-        return found.toArray(new String[0]);
+        final List<String> rawAddresses = targets.stream().map(target -> target.host() + ":" + target.port()).toList();
+        return hosts.resolve(rawAddresses, targets.isEmpty() ? 1 : 0, isCurrent, errorHandler, partial -> {});
     }
 
     @Override

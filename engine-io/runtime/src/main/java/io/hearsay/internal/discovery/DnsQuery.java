@@ -16,15 +16,14 @@ import javax.naming.directory.InitialDirContext;
 import io.hearsay.internal.net.AddressLiteral;
 
 /**
- * Looks up SRV records through JNDI, which uses UDP and falls back to TCP for truncated responses. Names must be fully
+ * Queries DNS servers through JNDI, which uses UDP and falls back to TCP for truncated responses. Names must be fully
  * qualified, because the hosts file, the search list and caches are bypassed. Queries are thread-safe, and block for
  * several seconds if no server responds.
  */
 final class DnsQuery
 {
-    private static final String TYPE = "SRV";
     private static final String TIMEOUT_MS = "1000";
-    private static final String TRIES = "3";
+    private static final int SRV_TRIES = 3;
 
     private final Hashtable<String, String> environment = new Hashtable<>();
 
@@ -36,7 +35,6 @@ final class DnsQuery
         environment.put(Context.INITIAL_CONTEXT_FACTORY, "com.sun.jndi.dns.DnsContextFactory");
         environment.put(Context.PROVIDER_URL, server == null ? "dns:" : "dns://" + server + "/");
         environment.put("com.sun.jndi.dns.timeout.initial", TIMEOUT_MS);
-        environment.put("com.sun.jndi.dns.timeout.retries", TRIES);
     }
 
     /** The target of an SRV record (RFC 2782). The host name is fully qualified and has no trailing dot. */
@@ -48,7 +46,7 @@ final class DnsQuery
     List<Target> targets(final String name) throws IOException
     {
         final List<Target> found = new ArrayList<>();
-        for (final String text : records(name))
+        for (final String text : services(name))
         {
             final String[] fields = text.split(" "); // The SRV fields are priority, weight, port and target.
             final int port = fields.length == 4 ? AddressLiteral.parsePort(fields[2], 0) : 0;
@@ -66,14 +64,43 @@ final class DnsQuery
         return found;
     }
 
-    private List<String> records(final String name) throws IOException
+    /** Returns false if the response is NXDOMAIN, and throws an exception for any other error or for a timeout. */
+    boolean exists(final String name) throws IOException
     {
+        try
+        {
+            records(name, "A", 1); // Discovery retries, and the names after this one should not have to wait.
+            return true;
+        }
+        catch (final NameNotFoundException ignore)
+        {
+            return false;
+        }
+    }
+
+    private List<String> services(final String name) throws IOException
+    {
+        try
+        {
+            return records(name, "SRV", SRV_TRIES);
+        }
+        catch (final NameNotFoundException ex)
+        {
+            throw new IOException(name + HostNames.NOT_FOUND, ex);
+        }
+    }
+
+    private List<String> records(final String name, final String type, final int tries)
+        throws IOException, NameNotFoundException
+    {
+        final Hashtable<String, String> settings = new Hashtable<>(environment);
+        settings.put("com.sun.jndi.dns.timeout.retries", Integer.toString(tries));
         final List<String> found = new ArrayList<>();
         DirContext context = null;
         try
         {
-            context = new InitialDirContext(environment);
-            final Attribute attribute = context.getAttributes(name, new String[]{TYPE}).get(TYPE);
+            context = new InitialDirContext(settings);
+            final Attribute attribute = context.getAttributes(name, new String[]{type}).get(type);
             final NamingEnumeration<?> values = attribute == null ? null : attribute.getAll();
             while (values != null && values.hasMore())
             {
@@ -83,7 +110,7 @@ final class DnsQuery
         }
         catch (final NameNotFoundException ex)
         {
-            throw new IOException(name + HostNames.NOT_FOUND, ex);
+            throw ex;
         }
         catch (final CommunicationException ex)
         {

@@ -2,28 +2,27 @@ package io.hearsay.internal.discovery;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import io.hearsay.internal.core.spi.SeedList;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.net.AddressLiteral;
 import io.hearsay.internal.shm.FileFailure;
 import org.agrona.ErrorHandler;
 
 /**
- * Discovers seeds from a UTF-8 text file that is reread every second. Each line contains <code>host:port</code> or
- * <code>[v6]:port</code>, and <code>#</code> starts a comment. Invalid lines are reported once per change of the file.
- * While the file is unreadable or too large, its previous contents remain in use. Lookups are synchronized and may
- * block.
+ * Discovers seeds from a UTF-8 text file that is reread every second. Entries have the form
+ * <code>host:port</code> or <code>[v6]:port</code>, and are separated by line breaks or commas. A <code>#</code> starts
+ * a comment. Invalid entries are reported once per change of the file. While the file is unreadable or too large, its
+ * previous contents remain in use. Lookups are synchronized and may block.
  */
 final class FileDiscovery implements AddressSource
 {
@@ -31,8 +30,8 @@ final class FileDiscovery implements AddressSource
     static final int MAX_LENGTH = 1 << 24;
 
     /**
-     * Maximum number of invalid lines in the discovery file that are reported individually. The limit keeps a bad file
-     * from filling the error log, which holds only a few hundred entries.
+     * Maximum number of invalid entries in the discovery file that are reported individually. The limit keeps a bad
+     * file from filling the error log, which holds only a few hundred entries.
      */
     static final int MAX_REPORTED = 16;
 
@@ -42,8 +41,11 @@ final class FileDiscovery implements AddressSource
 
     private final Path path;
     private final HostNames names;
-    private byte[] content = new byte[0];
+    /** The contents at the latest successful read, or null before the first. */
+    private byte[] content;
     private List<String> rawAddresses = List.of();
+    /** The number of invalid entries. A file that has never been read counts as one. */
+    private int unknownCount = 1;
 
     FileDiscovery(final Path path, final NameLookup lookup)
     {
@@ -54,39 +56,38 @@ final class FileDiscovery implements AddressSource
     /** Creates a discovery source that reads peer addresses from a file. The file does not have to exist yet. */
     static FileDiscovery of(final Path path)
     {
-        return new FileDiscovery(path, InetAddress::getAllByName);
+        return new FileDiscovery(path, SystemResolver.INSTANCE);
     }
 
     @Override
-    public String[] addresses(final ErrorHandler errorHandler)
+    public SeedList lookUp(final ErrorHandler errorHandler)
     {
-        return addresses(errorHandler, partial -> {});
+        return lookUp(errorHandler, partial -> {});
     }
 
     @Override
-    public synchronized String[] addresses(
-        final ErrorHandler errorHandler, final Consumer<Collection<String>> partialResults)
+    public synchronized SeedList lookUp(final ErrorHandler errorHandler, final Consumer<SeedList> partialResults)
     {
+        boolean isCurrent = true;
         try
         {
             final byte[] next = read();
             if (!Arrays.equals(content, next))
             {
                 content = next;
-                rawAddresses = parse(new String(next, StandardCharsets.UTF_8), errorHandler);
-                names.retain(rawAddresses.stream().filter(HostNames::hasHostName)
-                    .map((raw) -> raw.substring(0, AddressLiteral.portColon(raw))).toList());
+                parse(new String(next, StandardCharsets.UTF_8), errorHandler);
             }
         }
         catch (final IOException ex)
         {
+            isCurrent = false;
             errorHandler.onError(
                 new IOException(
                     path + " cannot be read, so discovery keeps the previous addresses: " + FileFailure.describe(ex),
                     ex));
         }
 
-        return names.addresses(rawAddresses, errorHandler, partialResults);
+        return names.resolve(rawAddresses, unknownCount, isCurrent, errorHandler, partialResults);
     }
 
     @Override
@@ -108,7 +109,7 @@ final class FileDiscovery implements AddressSource
         }
     }
 
-    private List<String> parse(final String text, final ErrorHandler errorHandler)
+    private void parse(final String text, final ErrorHandler errorHandler)
     {
         final List<String> found = new ArrayList<>();
         int number = 0;
@@ -118,26 +119,31 @@ final class FileDiscovery implements AddressSource
         {
             number++;
             final int comment = line.indexOf('#');
-            final String rawAddress = (comment < 0 ? line : line.substring(0, comment)).strip();
-            if (AddressLiteral.parse(rawAddress, 1) != null || HostNames.hasHostName(rawAddress))
+            for (final String entry : (comment < 0 ? line : line.substring(0, comment)).split(","))
             {
-                found.add(rawAddress);
-            }
-            else if (!rawAddress.isEmpty() && ++invalidCount <= MAX_REPORTED)
-            {
-                // The wrong file can contain secrets, and the status page shows the first line of an error.
-                final String shown = rawAddress.substring(0, Math.min(MAX_SHOWN, rawAddress.length()));
-                errorHandler.onError(new Warning(Warning.Code.DISCOVERY_FAILED,
-                    path + ":" + number + " is skipped because it is not a valid host:port address.\nIt is: " + shown));
+                final String rawAddress = entry.strip();
+                if (AddressLiteral.parse(rawAddress, 1) != null || HostNames.hasHostName(rawAddress))
+                {
+                    found.add(rawAddress);
+                }
+                else if (!rawAddress.isEmpty() && ++invalidCount <= MAX_REPORTED)
+                {
+                    // The wrong file can contain secrets, and the status page shows the first line of an error.
+                    final String shown = rawAddress.substring(0, Math.min(MAX_SHOWN, rawAddress.length()));
+                    errorHandler.onError(new Warning(Warning.Code.DISCOVERY_FAILED, path + ":" + number +
+                        " has an entry that is skipped because it is not a valid host:port address. Save the file as " +
+                        "UTF-8, and separate the addresses with line breaks or commas.\nIt is: " + shown));
+                }
             }
         }
         if (invalidCount > MAX_REPORTED)
         {
             errorHandler.onError(new Warning(Warning.Code.DISCOVERY_FAILED,
-                path + ": " + (invalidCount - MAX_REPORTED) + " more lines with invalid addresses were skipped."));
+                path + ": " + (invalidCount - MAX_REPORTED) + " more invalid addresses were skipped."));
         }
 
-        return found;
+        rawAddresses = found;
+        unknownCount = invalidCount;
     }
 
     @Override

@@ -6,11 +6,14 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Collection;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
+import io.hearsay.internal.core.spi.SeedList;
 import io.hearsay.internal.net.AddressLiteral;
 import org.agrona.ErrorHandler;
 
@@ -24,6 +27,8 @@ final class HostNames
 
     private final NameLookup lookup;
     private final Map<String, InetAddress[]> lastFound = new ConcurrentHashMap<>();
+    /** The names that have never had an address, and that did not exist at their latest lookup. */
+    private final Set<String> vacantNames = ConcurrentHashMap.newKeySet();
 
     HostNames(final NameLookup lookup)
     {
@@ -41,78 +46,108 @@ final class HostNames
     /**
      * Resolves a list of addresses that may contain host names. So that a slow DNS lookup does not delay the other
      * addresses, <code>partialResults</code> receives the literal IP addresses first. It is called again whenever a
-     * host name resolves for the first time.
+     * host name resolves for the first time. Names that are not in the list are evicted.
+     *
+     * @param unknownCount the number of further entries of the source, which have no address.
+     * @param isCurrent is false if the list may be outdated, because the source could not be read.
      */
-    String[] addresses(
+    SeedList resolve(
         final Collection<String> rawAddresses,
+        final int unknownCount,
+        final boolean isCurrent,
         final ErrorHandler errorHandler,
-        final Consumer<Collection<String>> partialResults)
+        final Consumer<SeedList> partialResults)
     {
-        if (rawAddresses.stream().anyMatch(HostNames::hasHostName))
+        final Set<String> names = new LinkedHashSet<>();
+        rawAddresses.stream().filter(HostNames::hasHostName).map(HostNames::hostName).forEach(names::add);
+        lastFound.keySet().retainAll(names);
+        vacantNames.retainAll(names);
+        if (!names.isEmpty())
         {
-            partialResults.accept(rawAddresses.stream().filter(rawAddress -> !hasHostName(rawAddress)).toList());
+            partialResults.accept(snapshot(rawAddresses, unknownCount, false));
         }
 
-        final Set<String> found = new LinkedHashSet<>();
-        for (final String rawAddress : rawAddresses)
+        boolean isComplete = isCurrent && unknownCount == 0;
+        for (final String name : names)
         {
             final int resolvedCount = lastFound.size();
-            add(rawAddress, found, errorHandler);
+            isComplete &= lookUp(name, errorHandler);
             if (lastFound.size() > resolvedCount)
             {
-                partialResults.accept(found);
+                partialResults.accept(snapshot(rawAddresses, unknownCount, false));
             }
         }
-
-        return found.toArray(new String[0]);
+        return snapshot(rawAddresses, unknownCount, isComplete);
     }
 
-    /**
-     * Resolves an address and adds its IP addresses to <code>found</code>. A literal IP address is added unchanged, and
-     * a host name with no known addresses is omitted.
-     */
-    private void add(final String rawAddress, final Set<String> found, final ErrorHandler errorHandler)
+    /** Applies the results so far to a list. An entry without a host name is included unchanged. */
+    private SeedList snapshot(final Collection<String> rawAddresses, final int unknownCount, final boolean isComplete)
     {
-        if (!hasHostName(rawAddress))
+        final Set<String> found = new LinkedHashSet<>();
+        int vacantCount = 0;
+        int unresolvedCount = 0;
+        for (final String rawAddress : new LinkedHashSet<>(rawAddresses))
         {
-            found.add(rawAddress);
-            return;
-        }
+            if (!hasHostName(rawAddress))
+            {
+                found.add(rawAddress);
+                continue;
+            }
 
-        final int colon = AddressLiteral.portColon(rawAddress);
-        final InetAddress[] hosts = hosts(rawAddress.substring(0, colon), errorHandler);
-        final int port = AddressLiteral.parsePort(rawAddress, colon + 1);
-        for (final InetAddress host : hosts == null ? new InetAddress[0] : hosts)
-        {
-            found.add(AddressLiteral.format(new InetSocketAddress(host, port)));
+            final String name = hostName(rawAddress);
+            final InetAddress[] hosts = lastFound.get(name);
+            if (hosts != null)
+            {
+                final int port = AddressLiteral.parsePort(rawAddress, name.length() + 1);
+                Stream.of(hosts).forEach(host -> found.add(AddressLiteral.format(new InetSocketAddress(host, port))));
+            }
+            else if (vacantNames.contains(name))
+            {
+                vacantCount++;
+            }
+            else
+            {
+                unresolvedCount++;
+            }
         }
+        return new SeedList(List.copyOf(found), false, vacantCount, unknownCount + unresolvedCount, isComplete);
     }
 
-    /** Returns a host's addresses. If the lookup fails, returns the previous result, or null if there is none. */
-    InetAddress[] hosts(final String name, final ErrorHandler errorHandler)
+    /** Looks up a name, and returns true if it has either resolved or been found vacant. */
+    private boolean lookUp(final String name, final ErrorHandler errorHandler)
     {
+        vacantNames.remove(name);
         try
         {
-            final InetAddress[] hosts = lookup.lookUp(name);
-            lastFound.put(name, hosts);
-            return hosts;
+            lastFound.put(name, lookup.lookUp(name));
+            return true;
         }
         catch (final UnknownHostException ex)
         {
-            // Wrap the JDK's exception, whose message may contain only the host name.
-            errorHandler.onError(new IOException(name + NOT_FOUND, ex));
-            return lastFound.get(name);
+            // The JDK's message may contain only the host name. A vacant name is reported too, as it may be misspelled.
+            String message = name + NOT_FOUND;
+            try
+            {
+                if (!lastFound.containsKey(name) && lookup.isNonexistent(name))
+                {
+                    vacantNames.add(name);
+                }
+            }
+            catch (final IOException queryFailure)
+            {
+                message += " The name may exist, because " + queryFailure.getMessage();
+            }
+            errorHandler.onError(new IOException(message, ex));
         }
         catch (final IOException ex)
         {
             errorHandler.onError(ex);
-            return lastFound.get(name);
         }
+        return vacantNames.contains(name);
     }
 
-    /** Evicts the cached results of all host names that are not in the given collection. */
-    void retain(final Collection<String> names)
+    private static String hostName(final String rawAddress)
     {
-        lastFound.keySet().retainAll(names);
+        return rawAddress.substring(0, AddressLiteral.portColon(rawAddress));
     }
 }

@@ -1,12 +1,11 @@
 package io.hearsay.internal.discovery;
 
-import java.net.InetAddress;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import io.hearsay.internal.core.spi.SeedList;
 import org.agrona.ErrorHandler;
 
 /**
@@ -37,19 +36,19 @@ final class StaticDiscovery implements AddressSource
      */
     static StaticDiscovery of(final String... rawAddresses)
     {
-        return new StaticDiscovery(InetAddress::getAllByName, rawAddresses);
+        return new StaticDiscovery(SystemResolver.INSTANCE, rawAddresses);
     }
 
     @Override
-    public String[] addresses(final ErrorHandler errorHandler)
+    public SeedList lookUp(final ErrorHandler errorHandler)
     {
-        return addresses(errorHandler, partial -> {});
+        return lookUp(errorHandler, partial -> {});
     }
 
     @Override
-    public String[] addresses(final ErrorHandler errorHandler, final Consumer<Collection<String>> partialResults)
+    public SeedList lookUp(final ErrorHandler errorHandler, final Consumer<SeedList> partialResults)
     {
-        return names.addresses(Arrays.asList(rawAddresses), errorHandler, partialResults);
+        return names.resolve(Arrays.asList(rawAddresses), 0, true, errorHandler, partialResults);
     }
 
     @Override

@@ -65,22 +65,6 @@ public final class AdvertisedAddress
     }
 
     /**
-     * Returns true if a datagram sent to <code>address</code> would arrive at this node's socket, whose bind address is
-     * <code>bound</code>.
-     */
-    public static boolean isLocal(final String bound, final String address)
-    {
-        final InetSocketAddress socket = AddressLiteral.parse(bound, 1);
-        final InetSocketAddress other = AddressLiteral.parse(address, 1);
-        if (socket == null || other == null)
-        {
-            return bound.equals(address);
-        }
-        return socket.equals(other) || socket.getPort() == other.getPort() && socket.getAddress().isAnyLocalAddress() &&
-            (other.getAddress().isLoopbackAddress() || LocalAddress.isLocal(other.getAddress()));
-    }
-
-    /**
      * Selects the local address that this node advertises to peers. An address that has led to a seed is preferred for
      * as long as it is suitable. While the machine has no usable address, the previous selection remains.
      */

@@ -196,7 +196,7 @@ public final class LocalAddress
         return AddressLiteral.format(address);
     }
 
-    static boolean isLocal(final InetAddress address)
+    private static boolean isLocal(final InetAddress address)
     {
         try
         {

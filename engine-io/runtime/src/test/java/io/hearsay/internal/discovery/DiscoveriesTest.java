@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,7 +37,7 @@ class DiscoveriesTest
         assertArrayEquals(
             new String[]{"10.0.0.6:7400", "[::1]:7401", "10.0.0.7:7400"},
             Discoveries.parse("10.0.0.6:7400,file:" + file + ",[::1]:7401").stream()
-                .flatMap(source -> Stream.of(source.addresses(errors::add))).toArray());
+                .flatMap(source -> source.lookUp(errors::add).addresses().stream()).toArray());
     }
 
     @ParameterizedTest

@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import io.hearsay.internal.core.spi.SeedList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -151,6 +152,21 @@ class DnsDiscoveryTest
     }
 
     @Test
+    void shouldCountServiceAsUnknownUntilItHasTargets() throws IOException
+    {
+        final DnsDiscovery discovery = discovery("_hearsay._udp.example", 0);
+        assertEquals(new SeedList(List.of(), false, 0, 1, false), discovery.lookUp(errors::add));
+
+        hosts("a.example", "10.0.0.6");
+        server.service("_hearsay._udp.example", "a.example:7400");
+        assertEquals(SeedList.of("10.0.0.6:7400"), discovery.lookUp(errors::add));
+
+        server.responseCode(NameServer.SERVER_FAILURE);
+        nowNs += INTERVAL_NS;
+        assertEquals(new SeedList(List.of("10.0.0.6:7400"), false, 0, 0, false), discovery.lookUp(errors::add));
+    }
+
+    @Test
     void shouldRejectInvalidPort()
     {
         assertThrows(IllegalArgumentException.class, () -> DnsDiscovery.of("a.example", 0));
@@ -179,6 +195,6 @@ class DnsDiscoveryTest
 
     private Set<String> resolve(final DnsDiscovery discovery)
     {
-        return Set.of(discovery.addresses(errors::add));
+        return Set.copyOf(discovery.lookUp(errors::add).addresses());
     }
 }

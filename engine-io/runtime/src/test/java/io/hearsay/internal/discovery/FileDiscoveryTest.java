@@ -1,6 +1,5 @@
 package io.hearsay.internal.discovery;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,6 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.hearsay.internal.core.spi.SeedList;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,17 +44,26 @@ class FileDiscoveryTest
     }
 
     @Test
+    void shouldAcceptCommasBetweenAddresses() throws IOException
+    {
+        Files.writeString(file, "10.0.0.6:7400,10.0.0.7:7400 , [fd00::7]:7400, # a, b\n10.0.0.8:7400,\n");
+        assertEquals(
+            SeedList.of("10.0.0.6:7400", "10.0.0.7:7400", "[fd00::7]:7400", "10.0.0.8:7400"),
+            discovery.lookUp(errors::add));
+        assertEquals(List.of(), errors);
+    }
+
+    @Test
     void shouldSkipInvalidLinesAndReportThemOnce() throws IOException
     {
         Files.write(file, "10.0.0.6:7400\n10.0.0.7\n\n\u00fc\n10.0.0.8:7400\n10.0.0.9:0".getBytes("ISO-8859-1"));
         assertAddresses("10.0.0.6:7400", "10.0.0.8:7400");
         assertEquals(3, errors.size());
-        assertTrue(errors.get(0).getMessage().startsWith(file + ":2 is skipped"), errors.get(0).getMessage());
-        assertTrue(errors.get(1).getMessage().startsWith(file + ":4 is skipped"), errors.get(1).getMessage());
-        assertTrue(
-            errors.get(2).getMessage().contains(
-                ":6 is skipped because it is not a valid host:port address.\nIt is: 10.0.0.9:0"));
-        assertAddresses("10.0.0.6:7400", "10.0.0.8:7400");
+        assertTrue(errors.get(0).getMessage().startsWith(file + ":2 has an entry"), errors.get(0).getMessage());
+        assertTrue(errors.get(1).getMessage().startsWith(file + ":4 has an entry"), errors.get(1).getMessage());
+        assertTrue(errors.get(2).getMessage().matches(".*:6 has an entry that is skipped .*\nIt is: 10.0.0.9:0"));
+        assertEquals(
+            new SeedList(List.of("10.0.0.6:7400", "10.0.0.8:7400"), false, 0, 3, false), discovery.lookUp(errors::add));
         assertEquals(3, errors.size(), "An unchanged file must not be reported again.");
     }
 
@@ -68,7 +77,7 @@ class FileDiscoveryTest
         final String last = errors.get(FileDiscovery.MAX_REPORTED).getMessage();
         assertEquals(
             file + ": " + (invalidCount - FileDiscovery.MAX_REPORTED) +
-            " more lines with invalid addresses were skipped.", last);
+            " more invalid addresses were skipped.", last);
     }
 
     @Test
@@ -97,12 +106,12 @@ class FileDiscoveryTest
     @Test
     void shouldKeepPreviousAddressesWhileFileIsUnreadable() throws IOException
     {
-        assertAddresses();
+        assertEquals(new SeedList(List.of(), false, 0, 1, false), discovery.lookUp(errors::add));
         assertEquals(1, errors.size());
         Files.writeString(file, "10.0.0.6:7400");
         assertAddresses("10.0.0.6:7400");
         Files.delete(file);
-        assertAddresses("10.0.0.6:7400");
+        assertEquals(new SeedList(List.of("10.0.0.6:7400"), false, 0, 0, false), discovery.lookUp(errors::add));
         Files.createDirectory(file);
         assertAddresses("10.0.0.6:7400");
         assertEquals(3, errors.size());
@@ -143,6 +152,6 @@ class FileDiscoveryTest
 
     private void assertAddresses(final String... expected)
     {
-        assertArrayEquals(expected, discovery.addresses(errors::add));
+        assertEquals(List.of(expected), discovery.lookUp(errors::add).addresses());
     }
 }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -25,12 +26,15 @@ public final class NameServer implements AutoCloseable
     static final int NO_ERROR = 0;
     static final int SERVER_FAILURE = 2;
     static final int NO_SUCH_NAME = 3;
+    static final int REFUSED = 5;
 
+    private static final int A = 1;
     private static final int SRV = 33;
     private static final int HEADER_LENGTH = 12;
     private static final int MAX_UDP_LENGTH = 512;
 
     private final Map<String, List<byte[]>> records = new ConcurrentHashMap<>();
+    private final Set<String> failingNames = ConcurrentHashMap.newKeySet();
     private final String address;
     private final DatagramSocket datagrams;
     private final ServerSocket connections;
@@ -73,6 +77,17 @@ public final class NameServer implements AutoCloseable
     void responseCode(final int code)
     {
         responseCode = code;
+    }
+
+    void host(final String name, final String literal)
+    {
+        records.put(key(name, A), List.of(Hosts.of(literal).getAddress()));
+    }
+
+    /** Responds to the queries for one name with SERVFAIL. */
+    void fail(final String name)
+    {
+        failingNames.add(name);
     }
 
     public void service(final String name, final String... targets) throws IOException
@@ -172,7 +187,8 @@ public final class NameServer implements AutoCloseable
         final int type = query.getShort();
         final int queryEnd = query.position() + Short.BYTES;
         final List<byte[]> found = records.get(key(name.toString(), type));
-        final int code = responseCode != NO_ERROR || found != null ? responseCode : NO_SUCH_NAME;
+        final int forcedCode = failingNames.contains(name.toString()) ? SERVER_FAILURE : responseCode;
+        final int code = forcedCode != NO_ERROR || found != null ? forcedCode : NO_SUCH_NAME;
 
         final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         final DataOutputStream out = new DataOutputStream(bytes);
