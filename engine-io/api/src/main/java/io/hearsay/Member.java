@@ -145,4 +145,15 @@ public interface Member
     {
         return state() == State.ALIVE || state() == State.SUSPECT;
     }
+
+    /**
+     * Returns whether this member has announced that it is {@linkplain Hearsay.State#RUNNING running}: it has the
+     * tables and is healthy. A change causes no event, so take the member from {@link Hearsay#members()}.
+     *
+     * @return false if the member is syncing, degraded, closing or not {@linkplain #isPresent() present}.
+     */
+    default boolean isReady()
+    {
+        return isPresent();
+    }
 }

@@ -51,6 +51,7 @@ public final class SimulatedNetwork
     private final Int2ObjectHashMap<InterfaceQueue> egress = new Int2ObjectHashMap<>();
     private final Int2ObjectHashMap<InterfaceQueue> ingress = new Int2ObjectHashMap<>();
     private final LinkTable links = new LinkTable();
+    private final AddressTranslation translation = new AddressTranslation();
 
     /** The unbound addresses whose host is running, and therefore refuses packets. Any other is silent. */
     private final BitSet refusing = new BitSet();
@@ -324,6 +325,21 @@ public final class SimulatedNetwork
         refusing.set(addresses.indexOf(address), isRefusing);
     }
 
+    /** Makes an address a load balancer, which sends each new flow to a random one of the given addresses. */
+    public void balance(final String service, final Collection<String> backends)
+    {
+        translation.addService(addresses.indexOf(service), backends.stream().mapToInt(addresses::indexOf).toArray());
+    }
+
+    /** Returns the address of an ephemeral port, whose datagrams take the paths of the transport's own address. */
+    int openPort(final int host, final int number)
+    {
+        final String name = addresses.name(host);
+        final int port = addresses.indexOf(name.substring(0, name.lastIndexOf(':') + 1) + number + "/" + host);
+        translation.addPort(port, host);
+        return port;
+    }
+
     void onExit(final int address)
     {
         refusing.set(address);
@@ -388,7 +404,8 @@ public final class SimulatedNetwork
 
     void transmit(final int from, final int to, final byte[] packet)
     {
-        route(from, to, packet, passInterface(egress.get(links.original(from)), packet.length));
+        final long sentNs = passInterface(egress.get(links.original(translation.hostOf(from))), packet.length);
+        route(from, translation.destination(from, to, random), packet, sentNs);
     }
 
     private long passInterface(final InterfaceQueue queue, final int length)
@@ -396,8 +413,10 @@ public final class SimulatedNetwork
         return queue == null ? nowNs : queue.offer(nowNs, length);
     }
 
-    private void route(final int from, final int to, final byte[] packet, final long sentNs)
+    private void route(final int source, final int destination, final byte[] packet, final long sentNs)
     {
+        final int from = translation.hostOf(source);
+        final int to = translation.hostOf(destination);
         record(NetworkEvent.SENT, from, to, packet);
         if (sentNs == InterfaceQueue.DROPPED)
         {
@@ -433,9 +452,9 @@ public final class SimulatedNetwork
         if (happens(link.duplication()))
         {
             record(NetworkEvent.DUPLICATED, from, to, packet);
-            dispatch(link, Math.max(sentNs, departureNs), from, to, packet.clone());
+            dispatch(link, Math.max(sentNs, departureNs), new Datagram(source, destination, packet.clone()));
         }
-        dispatch(link, Math.max(sentNs, departureNs), from, to, packet);
+        dispatch(link, Math.max(sentNs, departureNs), new Datagram(source, destination, packet));
     }
 
     /** Queues a datagram on a bandwidth-limited path. Returns the departure time, or NEVER if the queue is full. */
@@ -476,9 +495,11 @@ public final class SimulatedNetwork
         }
     }
 
-    private void dispatch(
-        final SimulatedLink link, final long departureNs, final int from, final int to, final byte[] packet)
+    private void dispatch(final SimulatedLink link, final long departureNs, final Datagram datagram)
     {
+        final int from = datagram.from();
+        final int to = datagram.to();
+        final byte[] packet = datagram.packet();
         long delayNs = link.delay().next(random);
         if (happens(link.reordering()))
         {
@@ -491,12 +512,13 @@ public final class SimulatedNetwork
             packet[bit >>> 3] ^= (byte)(1 << (bit & 7));
             record(NetworkEvent.CORRUPTED, from, to, packet);
         }
-        events.add(departureNs + delayNs, new Datagram(from, to, packet));
+        events.add(departureNs + delayNs, datagram);
     }
 
     private void arrive(final Datagram datagram)
     {
-        final long receivedNs = passInterface(ingress.get(links.original(datagram.to())), datagram.packet().length);
+        final int host = links.original(translation.hostOf(datagram.to()));
+        final long receivedNs = passInterface(ingress.get(host), datagram.packet().length);
         if (receivedNs == InterfaceQueue.DROPPED)
         {
             record(NetworkEvent.QUEUE_FULL, datagram.from(), datagram.to(), datagram.packet());
@@ -513,14 +535,17 @@ public final class SimulatedNetwork
 
     private void receive(final Datagram datagram)
     {
-        final int to = datagram.to();
+        final int to = translation.hostOf(datagram.to());
+        final int source = translation.source(datagram.from(), datagram.to());
         final SimulatedTransport transport = to < transports.length ? transports[to] : null;
         final NetworkEvent event;
         if (transport == null)
         {
             event = NetworkEvent.UNREACHABLE;
+            refuseFlow(datagram.from(), to);
         }
-        else if (transport.enqueue(datagram))
+        else if (transport.enqueue(
+            source == datagram.from() ? datagram : new Datagram(source, datagram.to(), datagram.packet())))
         {
             event = NetworkEvent.ARRIVED;
         }
@@ -531,6 +556,17 @@ public final class SimulatedNetwork
         record(event, datagram.from(), to, datagram.packet());
     }
 
+    /** Only the connected socket of a flow receives "port unreachable". */
+    private void refuseFlow(final int port, final int to)
+    {
+        final int host = translation.hostOf(port);
+        final SimulatedTransport sender = host != port && refusing.get(to) ? transports[host] : null;
+        if (sender != null)
+        {
+            trySignal(to, host, () -> sender.onRefused(port));
+        }
+    }
+
     private boolean happens(final double probability)
     {
         return probability > 0 && random.nextDouble() < probability;
@@ -538,6 +574,6 @@ public final class SimulatedNetwork
 
     private void record(final NetworkEvent event, final int from, final int to, final byte[] packet)
     {
-        recorder.record(nowNs, event, from, to, packet);
+        recorder.record(nowNs, event, translation.hostOf(from), translation.hostOf(to), packet);
     }
 }

@@ -7,6 +7,7 @@ import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Int2IntHashMap;
 import org.agrona.collections.IntHashSet;
 
 /**
@@ -19,6 +20,9 @@ import org.agrona.collections.IntHashSet;
  */
 public final class SimulatedTransport implements PacketTransport
 {
+    private static final int FIRST_EPHEMERAL_PORT = 49_152;
+    private static final int EPHEMERAL_PORT_COUNT = 1_024;
+
     private final SimulatedNetwork network;
     private final ArrayDeque<Datagram> receiveQueue = new ArrayDeque<>(4);
     private final AddressHandles handles = new AddressHandles();
@@ -26,6 +30,10 @@ public final class SimulatedTransport implements PacketTransport
 
     /** The addresses whose exit this transport watches for. */
     private final IntHashSet watched = new IntHashSet(0);
+
+    /** The destination of each open flow, by the address of its local port. */
+    private final Int2IntHashMap remoteByPort = new Int2IntHashMap(SimulatedAddresses.NONE);
+    private int flowCount;
     private int addressIndex;
     private Consumer<byte[]> pollObserver;
     private Consumer<byte[]> sendObserver = (packet) -> {};
@@ -183,6 +191,11 @@ public final class SimulatedTransport implements PacketTransport
     public void release(final int handle)
     {
         unwatch(handle);
+        final int address = handles.addressOf(handle);
+        if (remoteByPort.remove(address) != SimulatedAddresses.NONE)
+        {
+            receiveQueue.removeIf(datagram -> datagram.to() == address);
+        }
         handles.free(handle);
     }
 
@@ -211,7 +224,35 @@ public final class SimulatedTransport implements PacketTransport
     {
         requireValid(handle);
         final int address = handles.addressOf(handle);
-        network.checkPort(addressIndex, address, () -> enqueue(new Notification(address, true)));
+        network.checkPort(addressIndex, remoteOf(address), () -> onRefused(address));
+    }
+
+    /** The handle of a flow stands for its local port. */
+    @Override
+    public int openFlow(final int handle)
+    {
+        requireValid(handle);
+        int port;
+        do
+        {
+            port = network.openPort(addressIndex, FIRST_EPHEMERAL_PORT + flowCount++ % EPHEMERAL_PORT_COUNT);
+        }
+        while (remoteByPort.containsKey(port));
+
+        remoteByPort.put(port, handles.addressOf(handle));
+        final int flow = handles.handleOf(port);
+        handles.retain(flow);
+        return flow;
+    }
+
+    private int remoteOf(final int address)
+    {
+        return remoteByPort.getOrDefault(address, address);
+    }
+
+    void onRefused(final int address)
+    {
+        enqueue(new Notification(address, true));
     }
 
     /** Sends the end of the watch connection, if this transport has one to an address whose process has ended. */
@@ -249,7 +290,7 @@ public final class SimulatedTransport implements PacketTransport
     public String describe(final int handle)
     {
         requireValid(handle);
-        return network.addresses().name(handles.addressOf(handle));
+        return network.addresses().name(remoteOf(handles.addressOf(handle)));
     }
 
     @Override
@@ -263,7 +304,8 @@ public final class SimulatedTransport implements PacketTransport
         while (count < limit && handler.acceptsMore() && !receiveQueue.isEmpty())
         {
             final Datagram datagram = receiveQueue.poll();
-            final int handle = handles.handleOf(datagram.from());
+            final boolean isForFlow = remoteByPort.containsKey(datagram.to());
+            final int handle = handles.handleOf(isForFlow ? datagram.to() : datagram.from());
             final byte[] packet = datagram.packet();
             network.receiveBuffer.putBytes(0, packet);
             if (pollObserver != null)
@@ -310,6 +352,10 @@ public final class SimulatedTransport implements PacketTransport
         {
             network.transmitMulticast(addressIndex, copy);
         }
+        else if (remoteByPort.containsKey(handles.addressOf(handle)))
+        {
+            network.transmit(handles.addressOf(handle), remoteOf(handles.addressOf(handle)), copy);
+        }
         else
         {
             network.transmit(addressIndex, handles.addressOf(handle), copy);
@@ -348,6 +394,10 @@ public final class SimulatedTransport implements PacketTransport
 
     boolean enqueue(final Datagram datagram)
     {
+        if (datagram.to() != addressIndex && remoteByPort.get(datagram.to()) != datagram.from())
+        {
+            return true; // The flow has been closed, or is connected to another address.
+        }
         if (receiveQueue.size() >= receiveCapacity)
         {
             return false;

@@ -1,10 +1,9 @@
 package io.hearsay.internal.core.discovery;
 
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
@@ -21,6 +20,7 @@ import io.hearsay.internal.core.node.Topology;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.spi.SeedList;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.MemberEntry;
 import org.agrona.ErrorHandler;
@@ -56,9 +56,8 @@ public final class AddressBook
     private final Members members;
     private final SilentSeeds silentSeeds;
     private final long rotationIntervalNs;
-    private final AtomicReference<String[]> discovered = new AtomicReference<>();
-    /** The latest address list from discovery, or null if discovery has not returned a list yet. */
-    private String[] discoveryResult;
+    private final AtomicReference<SeedList> discovered = new AtomicReference<>();
+    private SeedList discoveryResult = SeedList.UNKNOWN;
     private long rotationNs;
     private long batchEndNs;
     private final Object2IntHashMap<String> handleByMemberAddress =
@@ -68,7 +67,7 @@ public final class AddressBook
     private boolean isFormerChanged;
     /** The number of addresses in the latest list for which the peer table had no space. */
     private int rejectedCount;
-    private volatile String[] latestSubmitted;
+    private volatile SeedList latestSubmitted;
     private volatile boolean areAllApplied;
 
     public AddressBook(
@@ -90,18 +89,15 @@ public final class AddressBook
         rotationIntervalNs = PROBES_PER_ROTATION * env.settings().get(EngineOption.PROBE_INTERVAL);
     }
 
-    /**
-     * Submits the latest address list from discovery. The array must not be modified afterward. Any thread may call
-     * this method, but calls must not overlap.
-     */
-    public void discovered(final String[] rawAddresses)
+    /** Submits the latest result of discovery. Any thread may call this method, but calls must not overlap. */
+    public void discovered(final SeedList seeds)
     {
         // Pass the address list to the engine thread only if the list has changed, or if the engine could not add some
         // of the addresses last time. This avoids the allocations of parsing the same list again.
-        if (!areAllApplied || !Arrays.equals(rawAddresses, latestSubmitted))
+        if (!areAllApplied || !seeds.matches(latestSubmitted))
         {
-            latestSubmitted = Objects.requireNonNull(rawAddresses);
-            discovered.set(rawAddresses);
+            latestSubmitted = seeds;
+            discovered.set(seeds);
         }
     }
 
@@ -137,7 +133,7 @@ public final class AddressBook
 
     private int onCycle()
     {
-        final String[] update = discovered.getAndSet(null);
+        final SeedList update = discovered.getAndSet(null);
         if (update != null)
         {
             discoveryResult = update;
@@ -162,16 +158,16 @@ public final class AddressBook
         }
         batchEndNs = clock.nowNs() +
             Math.max(0, members.registry().currentCount() - Topology.MAX_DIRECT_MEMBERS) * BATCH_NS_PER_MEMBER;
-        final String[] seeds = discoveryResult == null ? new String[0] : discoveryResult;
-        final MemberAddresses.Selection selection = members.addresses().select(Arrays.asList(seeds));
-        String[] all = seeds;
-        int configuredCount = seeds.length;
+        final List<String> seeds = discoveryResult.addresses();
+        final MemberAddresses.Selection selection = members.addresses().select(seeds);
+        List<String> all = seeds;
+        int configuredCount = seeds.size();
         if (!selection.expected().isEmpty())
         {
-            final Set<String> distinct = new LinkedHashSet<>(Arrays.asList(seeds));
+            final Set<String> distinct = new LinkedHashSet<>(seeds);
             configuredCount = distinct.size();
             distinct.addAll(selection.expected());
-            all = distinct.toArray(new String[0]);
+            all = new ArrayList<>(distinct);
         }
         int changes = apply(all, configuredCount, selection);
         if (rejectedCount > 0)
@@ -180,6 +176,11 @@ public final class AddressBook
             peers.evictIdlePeers(clock.nowNs());
             changes += apply(all, configuredCount, selection);
             counters.add(CounterDescriptor.REJECTED_OVER_LIMIT, rejectedCount);
+        }
+        if (update != null)
+        {
+            members.onDiscovery(
+                seeds, update.isComplete() && update.unknownCount() == 0 && peers.discovery().unusableCount() == 0);
         }
         return changes;
     }
@@ -192,11 +193,12 @@ public final class AddressBook
      *
      * @param configuredCount the number of addresses at the start of the list that come from discovery.
      */
-    private int apply(final String[] rawAddresses, final int configuredCount, final MemberAddresses.Selection selection)
+    private int apply(
+        final List<String> rawAddresses, final int configuredCount, final MemberAddresses.Selection selection)
     {
         int changes = 0;
-        boolean isConclusive = discoveryResult != null;
-        final int count = rawAddresses.length;
+        int unusableCount = 0;
+        final int count = rawAddresses.size();
         final int start = count <= MAX_PROBE_BURST ? 0 : (int)Long.remainderUnsigned(localNode.id(), count);
         peers.discovery().beginUpdate(count);
         areAllApplied = true;
@@ -207,13 +209,13 @@ public final class AddressBook
         for (int i = 0; i < count; i++)
         {
             final int index = i < count - start ? start + i : start + i - count;
-            final String raw = rawAddresses[index];
+            final String raw = rawAddresses.get(index);
             final int address = transport.resolve(raw);
             if (address == PacketTransport.NULL_ADDRESS)
             {
                 areAllApplied = false;
                 report(raw);
-                isConclusive = false;
+                unusableCount += index < configuredCount ? 1 : 0;
                 continue;
             }
 
@@ -238,7 +240,7 @@ public final class AddressBook
         silentSeeds.onListApplied();
         selection.remembered().forEach(this::remember);
         formerAddresses.forEach(this::remember);
-        return changes + peers.discovery().endUpdate(isConclusive);
+        return changes + peers.discovery().endUpdate(discoveryResult, unusableCount);
     }
 
     private void remember(final String raw)

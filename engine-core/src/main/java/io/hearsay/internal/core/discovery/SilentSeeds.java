@@ -73,6 +73,18 @@ public final class SilentSeeds
         return address < states.length && (state(address) == State.VACATED || state(address) == State.UNREACHED);
     }
 
+    /** Returns true if a live member, which may be this node, advertises a seed's address. */
+    boolean isAdvertised(final int seed)
+    {
+        return advertised.get(seed);
+    }
+
+    /** Returns true if the last member that advertised a seed's address is absent. */
+    boolean isVacated(final int seed)
+    {
+        return vacated.get(seed);
+    }
+
     /** Records a seed of the list that is being applied, and what the member records show about its address. */
     void onListed(final int address, final boolean isAdvertised, final boolean isVacated)
     {

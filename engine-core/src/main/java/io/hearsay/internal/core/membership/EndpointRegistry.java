@@ -2,7 +2,7 @@ package io.hearsay.internal.core.membership;
 
 import org.agrona.DirectBuffer;
 
-/** Adds the endpoints that clients serve to this node's member record. */
+/** Applies the clients' endpoints and requests to this node's member record. */
 public interface EndpointRegistry
 {
     /** Replaces a client's endpoints. Returns false if the advertisement is malformed or exceeds the record. */
@@ -13,6 +13,9 @@ public interface EndpointRegistry
 
     /** Handles a client's finding that another member advertises an endpoint without the permission to serve it. */
     void onUnauthorizedServer(long nodeId, String endpoint);
+
+    /** Announces that the members that are missing now are permanently gone. */
+    void forgetMissingMembers();
 
     /** Returns true while the latest change has yet to enter the broadcast stream. */
     boolean isAnnouncing();

@@ -11,6 +11,7 @@ import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.probe.Prober;
 import io.hearsay.internal.core.probe.Suspicions;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.wire.MemberEntry;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -175,7 +176,7 @@ public final class ExitDetector
 
         if (prober.tryProbe(peer.address()))
         {
-            if (!check.isRefused && members.entryOf(peer.id()).isWatchable())
+            if (!check.isRefused && members.entryOf(peer.id()).is(MemberEntry.WATCHABLE))
             {
                 transport.checkPort(peer.address());
             }

@@ -78,6 +78,11 @@ final class KnownMember
     private boolean isCurrent;
     private boolean isRecent;
     private boolean isOnlyRecovered;
+    private boolean isCounted;
+    private boolean isReachedByOthers;
+
+    /** The latest time at which discovery listed the member's address. */
+    private long listedNs = Long.MIN_VALUE;
     private int row = CounterTable.NO_ROW;
 
     /** The latest event for clients, or null if the member is not listed. */
@@ -152,6 +157,7 @@ final class KnownMember
         wasLive = false;
         isRecent = false;
         isOnlyRecovered = false;
+        listedNs = Long.MIN_VALUE;
     }
 
     long learnedNs()
@@ -369,6 +375,38 @@ final class KnownMember
     void isOnlyRecovered(final boolean value)
     {
         isOnlyRecovered = value;
+    }
+
+    /** Returns true if the member counts toward the size of the cluster; see {@link MissingMembers}. */
+    boolean isCounted()
+    {
+        return isCounted;
+    }
+
+    void isCounted(final boolean value)
+    {
+        isCounted = value;
+    }
+
+    /** Returns true while {@link Witnesses} presumes that other members reach this member. */
+    boolean isReachedByOthers()
+    {
+        return isReachedByOthers;
+    }
+
+    void isReachedByOthers(final boolean value)
+    {
+        isReachedByOthers = value;
+    }
+
+    long listedNs()
+    {
+        return listedNs;
+    }
+
+    void listedNs(final long timeNs)
+    {
+        listedNs = timeNs;
     }
 
     int row()

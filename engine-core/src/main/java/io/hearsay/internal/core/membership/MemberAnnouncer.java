@@ -2,6 +2,7 @@ package io.hearsay.internal.core.membership;
 
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.EngineField;
+import io.hearsay.internal.core.counters.Minority;
 import io.hearsay.internal.core.counters.NodeState;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
@@ -35,6 +36,9 @@ final class MemberAnnouncer implements EndpointRegistry
     private MemberEntry entry;
     private byte[] description;
     private NodeState state = NodeState.NONE;
+    private boolean isMinority;
+    private boolean awaitsSeeds;
+    private long forgottenMs;
     private long changedNs = CycleClock.NEVER;
 
     /** The node ID under which this node last published its record. */
@@ -125,6 +129,13 @@ final class MemberAnnouncer implements EndpointRegistry
     }
 
     @Override
+    public void forgetMissingMembers()
+    {
+        forgottenMs = Math.max(forgottenMs + 1, clock.nowMs());
+        replace(entry);
+    }
+
+    @Override
     public boolean isAnnouncing()
     {
         return needsReceipt && !isLeaving;
@@ -152,6 +163,7 @@ final class MemberAnnouncer implements EndpointRegistry
             state = current;
             isDue = true;
         }
+        pollStanding();
         timer.armDeferrable(STATE_INTERVAL_NS);
 
         if (outbox.isBroken())
@@ -167,11 +179,36 @@ final class MemberAnnouncer implements EndpointRegistry
         version = Math.max(clock.nowUs(), announcedId == localNode.id() ? version + 1 : 1);
         announcedId = localNode.id();
         announcedNs = clock.nowNs();
-        description = security.describe(announcedId, version,
-            endpoints.addTo(state == NodeState.NONE ? entry : entry.with(MemberEntry.STATE, state.label())));
+        description = security.describe(announcedId, version, endpoints.addTo(addStanding(entry)));
         outbox.add(buffer, MemberRecordFlyweight.put(buffer, announcedId, version, 0, 0, description));
         isDue = false;
         return true;
+    }
+
+    private void pollStanding()
+    {
+        final boolean isNowMinority = Minority.isIn(counters);
+        final boolean nowAwaitsSeeds = counters.get(EngineField.AWAITED_SEEDS) > 0;
+        if (isNowMinority != isMinority || nowAwaitsSeeds != awaitsSeeds)
+        {
+            isMinority = isNowMinority;
+            awaitsSeeds = nowAwaitsSeeds;
+            isDue = true;
+        }
+    }
+
+    private MemberEntry addStanding(final MemberEntry described)
+    {
+        MemberEntry result = described.with(MemberEntry.MINORITY, Boolean.toString(isMinority));
+        if (state != NodeState.NONE)
+        {
+            result = result.with(MemberEntry.STATE, state.label());
+        }
+        if (awaitsSeeds)
+        {
+            result = result.with(MemberEntry.AWAITS_SEEDS, "true");
+        }
+        return forgottenMs == 0 ? result : result.with(MemberEntry.FORGOTTEN, Long.toString(forgottenMs));
     }
 
     /** Appends the queued records to the broadcast stream, and returns the work count. */

@@ -52,6 +52,8 @@ public final class MemberList implements MemberSource
     private final MemberRegistry registry;
     private final MemberRows rows;
     private final MemberAnnouncer announcer;
+    private final MissingMembers missing;
+    private final Witnesses witnesses;
 
     /** The listed members in the order of their first events, which a snapshot preserves. */
     private final Set<KnownMember> listed = new LinkedHashSet<>();
@@ -60,7 +62,6 @@ public final class MemberList implements MemberSource
     private final ArrayDeque<KnownMember> absent = new ArrayDeque<>();
     private final ArrayDeque<MemberChange> backlog = new ArrayDeque<>();
     private int liveCount;
-    private long peakNs;
     private boolean isLeaving;
 
     MemberList(
@@ -71,7 +72,9 @@ public final class MemberList implements MemberSource
         final SecurityPolicy security,
         final MemberRegistry registry,
         final MemberRows rows,
-        final MemberAnnouncer announcer)
+        final MemberAnnouncer announcer,
+        final MissingMembers missing,
+        final Witnesses witnesses)
     {
         clock = env.clock();
         timer = env.timer(TimerId.MEMBER_EVENTS);
@@ -83,6 +86,8 @@ public final class MemberList implements MemberSource
         this.registry = registry;
         this.rows = rows;
         this.announcer = announcer;
+        this.missing = missing;
+        this.witnesses = witnesses;
     }
 
     /** A node that shuts down marks each peer that has acknowledged its departure as left, which is not an event. */
@@ -103,6 +108,10 @@ public final class MemberList implements MemberSource
             return;
         }
 
+        if (next == State.FAILED && member.isCounted())
+        {
+            witnesses.onFailing(member);
+        }
         member.state(next);
         member.stateNs(clock.nowNs());
         if (next.isPresent())
@@ -118,19 +127,8 @@ public final class MemberList implements MemberSource
 
         // Update the member count last, so that a monitoring tool finds a status row for every counted member.
         liveCount += (next == State.LIVE ? 1 : 0) - (previous == State.LIVE ? 1 : 0);
-        updatePeak();
         counters.set(EngineField.MEMBERS, liveCount);
-    }
-
-    /** Publishes the recent maximum of the member count, from which health notices detect the loss of members. */
-    void updatePeak()
-    {
-        if (liveCount >= counters.get(EngineField.PEAK_MEMBERS) ||
-            liveCount > 1 && clock.nowNs() - peakNs >= Members.LISTED_NS)
-        {
-            peakNs = clock.nowNs();
-            counters.set(EngineField.PEAK_MEMBERS, liveCount);
-        }
+        missing.check(member);
     }
 
     private void reportPresent(final KnownMember member)

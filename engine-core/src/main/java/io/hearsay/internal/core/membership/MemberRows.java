@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
@@ -26,6 +27,8 @@ import io.hearsay.internal.core.wire.MemberEntry;
  */
 final class MemberRows
 {
+    private static final Set<String> LOCAL_ATTRIBUTES = Set.of(MemberEntry.SERIAL, MemberEntry.REACHED_BY_OTHERS);
+
     private final CycleClock clock;
     private final MemberRegistry registry;
     private final PeerTable peers;
@@ -58,14 +61,18 @@ final class MemberRows
     {
         if (member.row() != CounterTable.NO_ROW)
         {
-            // The serial number comes first, so that a member can neither replace it nor push it out.
+            // The local attributes come first, so that a member can neither replace them nor push them out.
             final Map<String, String> attributes = new LinkedHashMap<>();
             if (member.serial() != null)
             {
                 attributes.put(MemberEntry.SERIAL, member.serial());
             }
+            if (member.isReachedByOthers())
+            {
+                attributes.put(MemberEntry.REACHED_BY_OTHERS, "true");
+            }
             member.entry().attributes().forEach((name, value) ->
-                attributes.putIfAbsent(name, name.equals(MemberEntry.SERIAL) ? "" : value));
+                attributes.putIfAbsent(name, LOCAL_ATTRIBUTES.contains(name) ? "" : value));
             descriptions.put(member.row(), member.id(), new MemberEntry(attributes).value());
         }
     }

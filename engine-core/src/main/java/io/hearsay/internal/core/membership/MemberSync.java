@@ -68,6 +68,7 @@ public final class MemberSync
     private final long recentlyAbsentNs;
     private final ArrayDeque<Transfer> transfers = new ArrayDeque<>();
     private final ExpandableArrayBuffer record = new ExpandableArrayBuffer();
+    private final Witnesses.Lookup lookup = this::lookUp;
 
     /** The stream whose messages are being read. */
     private Origin source;
@@ -137,6 +138,12 @@ public final class MemberSync
         return !hasMatched || members.hasUnreachedMember() || !members.presumed().isEmpty();
     }
 
+    /** Returns true if clients do not list an older member yet, so that they might regard this node as the oldest. */
+    public boolean hasUndecidedOlderMember()
+    {
+        return members.hasUndecidedOlderMember();
+    }
+
     /** Returns true if two nodes have proven the same identity, or if neither has proven one. */
     public boolean haveSameIdentity(final long firstId, final long secondId)
     {
@@ -191,8 +198,8 @@ public final class MemberSync
             (registry.digest() != digestAtRequest ? MIN_REQUEST_INTERVAL_NS : requestIntervalNs);
     }
 
-    /** Requests one member's record from a peer, unless another such request may still be in flight. */
-    private void lookUp(final Peer peer, final long nodeId)
+    /** Requests one member's record from a peer. Returns false if another such request may still be in flight. */
+    private boolean lookUp(final Peer peer, final long nodeId)
     {
         if (clock.nowNs() - lookedUpNs >= Math.max(MIN_LOOKUP_INTERVAL_NS, 2 * peer.rttNs()) &&
             sender.isReady(clock.nowNs()))
@@ -201,8 +208,10 @@ public final class MemberSync
             if (sendRequest(peer, 1))
             {
                 lookedUpNs = clock.nowNs();
+                return true;
             }
         }
+        return false;
     }
 
     private void putRange(final int index, final long value, final long bucket)
@@ -295,6 +304,7 @@ public final class MemberSync
     /** Sends the next requested records. Peers are served round-robin. */
     private int onCycle()
     {
+        members.witnesses().onCycle(lookup);
         if (!transfers.isEmpty())
         {
             timer.retry();
@@ -334,7 +344,8 @@ public final class MemberSync
     {
         if (member.hasRecord())
         {
-            final int flags = transfer.includesHistory && !member.isCurrent() ? MemberRecordFlyweight.HISTORY : 0;
+            final int history = transfer.includesHistory && !member.isCurrent() ? MemberRecordFlyweight.HISTORY : 0;
+            final int flags = members.missing().contains(member) ? history | MemberRecordFlyweight.MISSING : history;
             transfer.outbox.add(record, member.encode(record, flags, clock.nowNs()));
         }
     }
@@ -362,6 +373,9 @@ public final class MemberSync
         final boolean isHistory = MemberRecordFlyweight.hasFlag(buffer, offset, MemberRecordFlyweight.HISTORY);
         final boolean isRecovered = !source.isPointToPoint() && !hasLeft && members.presumed().isHistorical(id);
         final long publishedNs = source.latestNs();
+        final boolean isMissing = MemberRecordFlyweight.hasFlag(buffer, offset, MemberRecordFlyweight.MISSING);
+        // A broadcast may be old, and does not show whether its publisher is still live.
+        final long peerId = source.isPointToPoint() ? source.publisher() : 0;
         final Consumer<Boolean> apply = isAuthentic ->
         {
             final boolean isMerged = isAuthentic && (isRecovered ?
@@ -370,8 +384,13 @@ public final class MemberSync
             if (!isMerged)
             {
                 counters.increment(CounterDescriptor.RECORDS_REJECTED);
+                return;
             }
-            else if (isHistory)
+            if (peerId != 0)
+            {
+                members.onPeerView(peerId, id, absenceNs == 0 && !hasLeft, isMissing);
+            }
+            if (isHistory)
             {
                 historyRecoveryCount = members.recoveryCount();
             }

@@ -71,6 +71,8 @@ public final class Members
     private final MemberZones zones;
     private final UnreachableMembers unreachable;
     private final WatchedPeers watched;
+    private final MissingMembers missing;
+    private final Witnesses witnesses;
     private final long peerTimeoutNs;
     private final AtomicReference<MemberEntry> described = new AtomicReference<>();
 
@@ -108,11 +110,13 @@ public final class Members
         announcer = new MemberAnnouncer(env, localNode, outbox, security, addLocalAttributes(self));
         successors = new Successors(localNode, peers, store.origins(), transport);
         rows = new MemberRows(env, registry, peers, security, successors);
-        list = new MemberList(env, localNode, store, peers, security, registry, rows, announcer);
+        missing = new MissingMembers(env, peers, registry, successors, announcer);
+        witnesses = new Witnesses(env, peers, missing, rows, announcer);
+        list = new MemberList(env, localNode, store, peers, security, registry, rows, announcer, missing, witnesses);
         presumed = new PresumedMembers(env, localNode, store.origins(), peers, registry, list);
         addresses = new MemberAddresses(localNode, peers, transport, registry, list::isReportedLeft, env.settings());
         zones = new MemberZones(localNode, peers);
-        unreachable = new UnreachableMembers(clock, localNode, peers, announcer, this::isMissing);
+        unreachable = new UnreachableMembers(clock, localNode, peers, announcer, this::isAwaited);
         watched = new WatchedPeers(env, peers, transport, registry);
         env.timer(TimerId.MEMBER_EVENTS).handler(this::appendEvents);
         peers.failureListener(this::onFailed);
@@ -166,6 +170,23 @@ public final class Members
     public MemberAddresses addresses()
     {
         return addresses;
+    }
+
+    MissingMembers missing()
+    {
+        return missing;
+    }
+
+    Witnesses witnesses()
+    {
+        return witnesses;
+    }
+
+    /** Records the addresses that discovery lists, and whether all of its lookups have succeeded. */
+    public void onDiscovery(final List<String> listedAddresses, final boolean isComplete)
+    {
+        missing.onDiscovery(listedAddresses, isComplete);
+        checkAll();
     }
 
     /** Returns the number of times that a failed member has become live again. */
@@ -306,6 +327,28 @@ public final class Members
         return true;
     }
 
+    /** Handles a peer's present view of a member whose record has just been merged. */
+    void onPeerView(final long peerId, final long id, final boolean isLive, final boolean isMissing)
+    {
+        final KnownMember member = registry.find(id);
+        if (member == null || member.isLive())
+        {
+            return;
+        }
+
+        if (isLive)
+        {
+            member.isCounted(true);
+        }
+        else if (isMissing)
+        {
+            missing.onMissingElsewhere(member);
+        }
+        missing.check(member);
+        witnesses.onRecord(peerId, member, isLive);
+        urgent.add(member);
+    }
+
     /** Checks a peer soon if another node's record of that peer contradicts the local verdict. */
     private void compareVerdicts(final Peer peer, final boolean isAbsent, final long absenceNs)
     {
@@ -326,6 +369,7 @@ public final class Members
         final KnownMember known = registry.find(id);
         final KnownMember member = known == null ? registry.register(id, clock.nowNs(), aliveNs) : known;
         final String previousAddress = member.address();
+        final long previousForgottenMs = member.entry().forgottenMs();
         firstRecordCount += member.version() == 0 ? 1 : 0;
         final boolean wasListedWithoutRecord = member.wasLive() && !member.hasRecord();
         if (registry.merge(member, version, description))
@@ -337,6 +381,10 @@ public final class Members
             }
             rows.onDescriptionChanged(member);
             watched.onRecordChanged();
+            if (member.entry().forgottenMs() > previousForgottenMs)
+            {
+                missing.onForgotten(member.entry().forgottenMs());
+            }
             if (!member.address().equals(previousAddress))
             {
                 onAddressChanged(member, previousAddress);
@@ -506,6 +554,7 @@ public final class Members
         observe(member, isLive);
         zones.assign(member);
         updateState(member, isLive);
+        missing.check(member);
         conflicts.check(member);
         successors.suspectPredecessor(member, clock.nowNs());
         if (peers.expected().contains(member.id()) && successors.hasActiveSuccessor(member))
@@ -520,7 +569,6 @@ public final class Members
         else
         {
             rows.write(member); // The time of the last packet changes without a transition.
-            list.updatePeak();
         }
     }
 
@@ -583,7 +631,7 @@ public final class Members
     }
 
     /** Returns true if a member is not live, although this node still expects a response from it. */
-    private boolean isMissing(final KnownMember member)
+    private boolean isAwaited(final KnownMember member)
     {
         return !member.isLive() && member.isRecent() && !list.isReportedLeft(member) && !successors.isReplaced(member);
     }
@@ -663,6 +711,22 @@ public final class Members
         return false;
     }
 
+    /** Returns true if an older member is live for a peer, and is neither live nor failed here yet. */
+    boolean hasUndecidedOlderMember()
+    {
+        final List<KnownMember> all = registry.all();
+        for (int i = 0; i < all.size(); i++)
+        {
+            final KnownMember member = all.get(i);
+            if (member.isCounted() && !member.isLive() && member.state() != State.FAILED &&
+                member.entry().startedMs() <= announcer.entry().startedMs())
+            {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private boolean isLive(final long id)
     {
         final Peer peer = peers.find(id);
@@ -682,6 +746,7 @@ public final class Members
             sharedOptions.reportDifferences(announcer.entry(), member.entry());
         }
         list.transition(member, State.LIVE);
+        missing.onJoined(member);
         onLivenessChanged();
     }
 
@@ -722,5 +787,6 @@ public final class Members
         rows.free(member);
         list.onRecordDiscarded(member.id(), member.entry());
         registry.unregister(member);
+        missing.check(member);
     }
 }

@@ -10,6 +10,7 @@ import io.hearsay.internal.core.peer.MemberRing;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.wire.MemberEntry;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -107,7 +108,8 @@ final class WatchedPeers
 
         // A load balancer may send the connection to another node, whose exit proves nothing about this one.
         final int address = peer.address();
-        final boolean isActive = member.entry().isWatchable() && member.address().equals(transport.describe(address));
+        final boolean isActive =
+            member.entry().is(MemberEntry.WATCHABLE) && member.address().equals(transport.describe(address));
         peers.pin(address);
         watches.add(new Watch(peer, address, member, member.version(), isActive));
         if (isActive)

@@ -30,6 +30,9 @@ public final class ProtocolParameters
     /** The number of evicted origins that are remembered for duplicate detection. */
     public static final int ORIGIN_TOMBSTONES = 65_536;
 
+    /** The time for which a new node waits for every seed, before it may conclude that the cluster is new. */
+    public static final long SEED_TIMEOUT_NS = 30_000_000_000L;
+
     private ProtocolParameters()
     {
     }

@@ -5,6 +5,9 @@ import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.Settings;
+import io.hearsay.internal.core.spi.SeedList;
 
 /**
  * Updates the peer table with the address list from discovery. Schedules probes for new addresses, and removes unused
@@ -18,9 +21,11 @@ public final class DiscoveredAddresses
     private final ProbeSchedule probes;
     private final EngineCounters counters;
     private final int maxPeers;
+    private final boolean isSingleMemberEnough;
     /** The addresses passed to {@link #discover} since the last call to {@link #beginUpdate}. */
     private final BitSet listed = new BitSet();
-    private boolean hasConclusiveResult;
+    private SeedList list = SeedList.UNKNOWN;
+    private int unusableCount;
 
     DiscoveredAddresses(
         final KnownAddresses addresses,
@@ -28,14 +33,15 @@ public final class DiscoveredAddresses
         final PeerRegistry registry,
         final ProbeSchedule probes,
         final EngineCounters counters,
-        final int maxPeers)
+        final Settings settings)
     {
         this.addresses = addresses;
         this.localAddresses = localAddresses;
         this.registry = registry;
         this.probes = probes;
         this.counters = counters;
-        this.maxPeers = maxPeers;
+        maxPeers = settings.getInt(EngineOption.MAX_PEERS);
+        isSingleMemberEnough = settings.getInt(EngineOption.MIN_MEMBERS) == 1;
     }
 
     /**
@@ -126,12 +132,13 @@ public final class DiscoveredAddresses
      * Finishes updating the peer table with a new address list from discovery. Removes the previously discovered
      * addresses that are absent from the new list.
      *
-     * @param isConclusive false if discovery has not returned a list yet, or if the list contains unusable addresses.
+     * @param newUnusableCount the number of addresses in the list that the transport cannot use.
      * @return the number of removed addresses.
      */
-    public int endUpdate(final boolean isConclusive)
+    public int endUpdate(final SeedList newList, final int newUnusableCount)
     {
-        hasConclusiveResult = isConclusive;
+        list = newList;
+        unusableCount = newUnusableCount;
         int removedCount = 0;
         for (int address = addresses.discovered.nextSetBit(0);
             address >= 0;
@@ -156,6 +163,7 @@ public final class DiscoveredAddresses
         addresses.discovered.clear(address);
         addresses.remembered.clear(address);
         addresses.aliases.remove(address);
+        addresses.flows.onUnlisted(address);
         if (addresses.peer(address) == null)
         {
             localAddresses.remove(address);
@@ -173,13 +181,31 @@ public final class DiscoveredAddresses
     /** Returns true if the configured discovery lists this node itself. */
     public boolean isSeed()
     {
-        return localAddresses.wasAnyLocal(addresses.configured);
+        return list.listsLocalNode() || localAddresses.wasAnyLocal(addresses.configured);
     }
 
     /** Returns true if the configured discovery lists any address. */
     public boolean hasConfiguredAddress()
     {
         return !addresses.configured.isEmpty();
+    }
+
+    /** Returns the latest result of discovery. */
+    public SeedList list()
+    {
+        return list;
+    }
+
+    /** Returns the number of addresses in {@link #list()} that the transport cannot use. */
+    public int unusableCount()
+    {
+        return unusableCount;
+    }
+
+    /** Returns the first address of the configured discovery at or after a handle, or NULL_ADDRESS. */
+    public int nextConfigured(final int from)
+    {
+        return addresses.configured.nextSetBit(from);
     }
 
     public int silentSeedCount()
@@ -209,9 +235,9 @@ public final class DiscoveredAddresses
         return addresses.configured.stream().filter(address -> !localAddresses.wasLocal(address));
     }
 
-    /** Returns true if discovery has returned an address list and all addresses in the latest list are valid. */
+    /** Returns true if the latest lookups have succeeded, and everything that they list is a usable address. */
     public boolean hasConclusiveResult()
     {
-        return hasConclusiveResult;
+        return list.isComplete() && unusableCount == 0 && (list.unknownCount() == 0 || isSingleMemberEnough);
     }
 }

@@ -40,6 +40,7 @@ final class KnownAddresses
      */
     final Int2ObjectHashMap<Peer> aliases = new Int2ObjectHashMap<>();
 
+    final SeedFlows flows = new SeedFlows();
     private final BitSet candidates = new BitSet();
     private Peer[] peerByAddress = new Peer[MIN_LENGTH];
     private Peer[] peers = new Peer[4];

@@ -54,12 +54,19 @@ final class LocalAddresses
     void remove(final int address)
     {
         everLocal.clear(address);
+        expire(address);
+    }
+
+    /** Ends an address's mark early, and returns true if it had one. */
+    boolean expire(final int address)
+    {
         final int index = addresses.indexOf(address);
         if (index >= 0)
         {
             addresses.removeAt(index);
             untilNs.removeAt(index);
         }
+        return index >= 0;
     }
 
     /**

@@ -77,7 +77,7 @@ final class PeerRegistry
 
     boolean contains(final int address)
     {
-        return addresses.isDiscovered(address) || addresses.peer(address) != null;
+        return addresses.isDiscovered(address) || addresses.peer(address) != null || addresses.flows.isFlow(address);
     }
 
     void pin(final int address)
@@ -135,7 +135,7 @@ final class PeerRegistry
     {
         final boolean wasVerified = takeOver(address);
         final Peer peer = new Peer(sender, address, sentPackets, waiting);
-        if (addresses.isDiscovered(address) || wasVerified)
+        if (addresses.isDiscovered(address) || addresses.flows.isFlow(address) || wasVerified)
         {
             verify(peer, address);
         }
@@ -148,6 +148,10 @@ final class PeerRegistry
     {
         final boolean wasVerified = peer.isVerified();
         verify(peer, address);
+        if (addresses.flows.isFlow(address))
+        {
+            addAlias(addresses.flows.seedOf(address), peer);
+        }
         if (peer.address() == address)
         {
             return;

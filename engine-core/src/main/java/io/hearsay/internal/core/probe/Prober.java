@@ -60,6 +60,25 @@ public final class Prober
         return isReady;
     }
 
+    /** Returns true if the first contact with a node takes a handshake. */
+    public boolean needsHandshake()
+    {
+        return security.usesSessions();
+    }
+
+    /** Contacts whichever node an address leads to. */
+    public void contact(final int address)
+    {
+        if (needsHandshake())
+        {
+            security.connect(address);
+        }
+        else
+        {
+            probe(address, null, 0);
+        }
+    }
+
     /** A node that does not respond may have restarted, in which case only a handshake can reach it. */
     private void probeOrConnect(final int address)
     {

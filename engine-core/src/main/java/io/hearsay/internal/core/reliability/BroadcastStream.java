@@ -4,6 +4,8 @@ import java.util.function.BooleanSupplier;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
+import io.hearsay.internal.core.counters.Minority;
 import io.hearsay.internal.core.counters.ReceiptFailure;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
@@ -11,7 +13,6 @@ import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.log.SendWindow;
-import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -41,7 +42,6 @@ public final class BroadcastStream extends OutboundStream
     private final PeerTable peers;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
-    private final int minMembers;
     private final PacketSender sender;
     private final MemberCounts memberCounts = new MemberCounts();
     private BooleanSupplier isJoining = () -> false;
@@ -72,7 +72,6 @@ public final class BroadcastStream extends OutboundStream
         clock = env.clock();
         counters = env.counters();
         errorHandler = env.errorHandler();
-        minMembers = env.settings().getInt(EngineOption.MIN_MEMBERS);
         this.sender = sender;
     }
 
@@ -137,7 +136,7 @@ public final class BroadcastStream extends OutboundStream
     /** Returns the number of reliable broadcasts that could be lost if this node stopped now. */
     long unconfirmedCount()
     {
-        return unsettledCount() + (peers.expectsOtherNodes() ? isolatedCount : 0);
+        return unsettledCount() + (peers.expectsOtherNodes() || mayBePartitioned() ? isolatedCount : 0);
     }
 
     /**
@@ -229,7 +228,13 @@ public final class BroadcastStream extends OutboundStream
     @Override
     int minInSyncCount()
     {
-        return minMembers - 1;
+        return requiredCount() - 1;
+    }
+
+    /** Returns the number of members, including this node, that must have a message. */
+    private int requiredCount()
+    {
+        return Math.max(1, (int)counters.get(EngineField.REQUIRED_MEMBERS));
     }
 
     @Override
@@ -298,14 +303,19 @@ public final class BroadcastStream extends OutboundStream
             }
         }
         memberCounts.add(numberOf(last), memberCount);
-        if (isConfirmed && memberCount >= minMembers && refusing != null && mayBeTableWrite(settled() + 1))
+        final boolean isSufficient = isConfirmed && memberCount >= requiredCount();
+        if (!isAcked && (!isConfirmed || members().isEmpty() && mayBePartitioned()))
+        {
+            onIsolated(last, isConfirmed);
+        }
+        if (isSufficient && refusing != null && mayBeTableWrite(settled() + 1))
         {
             lastRefused = numberOf(last);
             counters.add(CounterDescriptor.DELIVERY_TIMEOUTS, count);
             ReceiptFailure.TABLE_REFUSED.record(counters, refusing.id());
             return true;
         }
-        if (isConfirmed && memberCount >= minMembers)
+        if (isSufficient)
         {
             counters.add(CounterDescriptor.MESSAGES_CONFIRMED, count);
             return true;
@@ -313,18 +323,25 @@ public final class BroadcastStream extends OutboundStream
         lastUnconfirmed = numberOf(last);
         recordFailure(last);
         counters.add(CounterDescriptor.DELIVERY_TIMEOUTS, isConfirmed ? 0 : count);
-        if (!isConfirmed && !isAcked)
-        {
-            final long lostCount = isOnTopic(settled() + 1, BatchFlyweight.MEMBER_TOPIC) ? 0 : count;
-            if (isolatedCount == 0 && lostCount > 0)
-            {
-                errorHandler.onError(new Warning(Warning.Code.UNACKNOWLEDGED, NO_ACK_ERROR));
-            }
-            hasStoppedWaiting = true;
-            isolatedCount += lostCount;
-            lastIsolated = last;
-        }
         return true;
+    }
+
+    private boolean mayBePartitioned()
+    {
+        return counters.get(EngineField.MISSING_MEMBERS) > 0 || peers.mayBePartitioned();
+    }
+
+    /** Records messages that no other member has, although another member may be running. */
+    private void onIsolated(final long last, final boolean isConfirmed)
+    {
+        final long lostCount = isOnTopic(settled() + 1, BatchFlyweight.MEMBER_TOPIC) ? 0 : last - settled();
+        if (!isConfirmed && isolatedCount == 0 && lostCount > 0)
+        {
+            errorHandler.onError(new Warning(Warning.Code.UNACKNOWLEDGED, NO_ACK_ERROR));
+        }
+        hasStoppedWaiting |= !isConfirmed;
+        isolatedCount += lostCount;
+        lastIsolated = last;
     }
 
     private boolean mayBeTableWrite(final long sequence)
@@ -342,6 +359,11 @@ public final class BroadcastStream extends OutboundStream
 
     private void recordFailure(final long last)
     {
+        if (Minority.isIn(counters))
+        {
+            ReceiptFailure.MINORITY.record(counters, 0);
+            return;
+        }
         for (int i = 0; i < members().size(); i++)
         {
             final PeerProgress progress = members().get(i).broadcastProgress();

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.List;
 
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The combined result of the discovery sources.
@@ -20,6 +21,16 @@ import org.jspecify.annotations.NullMarked;
 public record SeedList(
     List<String> addresses, boolean listsLocalNode, int vacantCount, int unknownCount, boolean isComplete)
 {
+    /** Stands for the result until discovery has returned one. */
+    public static final SeedList UNKNOWN = new SeedList(List.of(), false, 0, 1, false);
+
+    /** Replaces the generated <code>equals</code>, which is slow to link and leaks the class loader on JDK 17. */
+    public boolean matches(final @Nullable SeedList other)
+    {
+        return other != null && addresses.equals(other.addresses) && listsLocalNode == other.listsLocalNode &&
+            vacantCount == other.vacantCount && unknownCount == other.unknownCount && isComplete == other.isComplete;
+    }
+
     /** Returns a complete list. */
     public static SeedList of(final String... addresses)
     {

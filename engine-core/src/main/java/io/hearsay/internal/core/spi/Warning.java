@@ -15,6 +15,7 @@ public final class Warning extends IllegalStateException
     {
         // Discovery and the network
         NO_CONTACT(Level.WARNING),
+        TOO_FEW_SEEDS(Level.ERROR),
         NEW_CLUSTER(Level.WARNING),
         OLDER_CLUSTER(Level.WARNING),
         EXCLUDED(Level.ERROR),
@@ -25,6 +26,7 @@ public final class Warning extends IllegalStateException
         LOW_PATH_MTU(Level.ERROR),
 
         // Membership
+        MINORITY(Level.ERROR),
         MEMBER_NEVER_REACHED(Level.ERROR),
         MEMBER_CONFLICT(Level.ERROR),
         OPTIONS_DIFFER(Level.WARNING),

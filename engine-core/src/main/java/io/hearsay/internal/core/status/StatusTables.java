@@ -117,7 +117,9 @@ public final class StatusTables
     private void updatePeerRow(final int address)
     {
         final boolean isSilentSeed = silentSeeds.contains(address);
-        if (!peers.contains(address) || peers.wasLocal(address) || peers.isAlias(address) && !isSilentSeed)
+        final boolean isIdleFlow = peers.flows().isFlow(address) && peers.at(address) == null;
+        if (!peers.contains(address) || isIdleFlow || peers.wasLocal(address) ||
+            peers.isAlias(address) && !isSilentSeed)
         {
             peerRows.free(address);
             return;

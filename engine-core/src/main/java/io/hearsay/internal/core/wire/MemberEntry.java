@@ -72,6 +72,18 @@ public record MemberEntry(Map<String, String> attributes)
     /** Is <code>true</code> if the member accepts the connections with which other nodes watch for its exit. */
     public static final String WATCHABLE = "watchable";
 
+    /** Whether the member is in a minority. A member with this attribute steps down as the oldest when it has to. */
+    public static final String MINORITY = "minority";
+
+    /** Is <code>true</code> while a seed must not start a cluster, because too few of its seeds respond. */
+    public static final String AWAITS_SEEDS = "awaits-seeds";
+
+    /** The latest time at which the member was told to forget the missing members, in milliseconds since the epoch. */
+    public static final String FORGOTTEN = "forgotten";
+
+    /** Marks a failed member that others may still reach. It is not sent, but added to the list by each engine. */
+    public static final String REACHED_BY_OTHERS = "reached-by-others";
+
     /** Is <code>none</code> if the member is a minimal implementation that does not replicate tables. */
     public static final String TABLES = "tables";
 
@@ -171,9 +183,16 @@ public record MemberEntry(Map<String, String> attributes)
         return number(EXPIRES);
     }
 
-    public boolean isWatchable()
+    /** Returns true if an attribute has the value <code>true</code>. */
+    public boolean is(final String attribute)
     {
-        return Boolean.parseBoolean(get(WATCHABLE));
+        return Boolean.parseBoolean(get(attribute));
+    }
+
+    /** Returns the value of {@link #FORGOTTEN}, or 0. */
+    public long forgottenMs()
+    {
+        return number(FORGOTTEN);
     }
 
     /** Returns the member's tags, sorted by key. */

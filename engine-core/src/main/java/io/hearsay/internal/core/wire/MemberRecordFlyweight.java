@@ -38,6 +38,9 @@ public final class MemberRecordFlyweight
     /** Flag: the record is part of the response to a request for former members. */
     public static final int HISTORY = 2;
 
+    /** Flag: the member has failed, but the sender still counts it toward the size of the cluster. */
+    public static final int MISSING = 4;
+
     private static final long MS_NS = 1_000_000L;
     private static final long MAX_ABSENCE_MS = 0xFFFF_FFFFL;
 

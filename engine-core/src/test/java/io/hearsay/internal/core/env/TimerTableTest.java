@@ -106,6 +106,6 @@ class TimerTableTest
     private int runAt(final long timeNs)
     {
         clock.update(timeNs, 0);
-        return timers.run(TimerId.SEED_RETRY, TimerId.STATUS);
+        return timers.run(TimerId.ADDRESSES, TimerId.STATUS);
     }
 }

@@ -19,6 +19,7 @@ import io.hearsay.engine.SharedTable;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.Permissions;
 import io.hearsay.internal.core.table.TableLimits;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
@@ -203,6 +204,18 @@ public final class EngineClient implements GossipClient
     public int minMembers()
     {
         return attachment().current().minMembers();
+    }
+
+    /** Returns a field of the engine file, or 0 if the client is not connected. */
+    public long field(final EngineField field)
+    {
+        return attachment().current().view.field(field);
+    }
+
+    /** Makes the members that this engine reaches stop counting the missing ones. Returns the result of an offer. */
+    public long forgetMissingMembers()
+    {
+        return attachment().offer(MAIN_RING, Requests.EMPTY, 0, 0, BatchFlyweight.MEMBER_TOPIC, RELIABLE);
     }
 
     private long settledPosition()

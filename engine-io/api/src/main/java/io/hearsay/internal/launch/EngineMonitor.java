@@ -4,7 +4,10 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineField;
+import io.hearsay.internal.core.counters.NodeState;
 import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.engine.CounterReader;
 import io.hearsay.internal.engine.EngineResources;
 import io.hearsay.internal.engine.FileTasks;
 import io.hearsay.internal.host.Host;
@@ -12,6 +15,7 @@ import io.hearsay.internal.host.Service;
 import io.hearsay.internal.host.ServiceTask;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.shm.HeartbeatMonitor;
+import io.hearsay.internal.status.HealthLine;
 
 /**
  * Runs an engine's {@link FileTasks}, and periodically checks for an agent that is not run, deleted engine files,
@@ -88,6 +92,7 @@ final class EngineMonitor implements Service
             {
                 checkDeadlineNs = host.nanoTime() + INTERVAL_NS;
                 member.recheckAddress();
+                checkState();
                 if (host == Host.REAL) // The other checks concern real files and threads.
                 {
                     checkAgent();
@@ -119,6 +124,18 @@ final class EngineMonitor implements Service
     {
         signal.await(token, durationNs);
         Thread.interrupted(); // An interrupt would close the channel of the next file.
+    }
+
+    /** Other members need the state to select the oldest member. An owner publishes it through the engine file. */
+    private void checkState()
+    {
+        final CounterReader counters = resources.counterReader();
+        if (NodeState.of(counters.get(EngineField.NODE_STATE)) == NodeState.NONE)
+        {
+            final boolean hasProblem = !HealthLine.engineProblems(counters::get, () -> "").isEmpty();
+            final NodeState healthy = counters.get(EngineField.SYNCED) == 0 ? NodeState.SYNCING : NodeState.RUNNING;
+            member.state(hasProblem ? NodeState.DEGRADED : healthy);
+        }
     }
 
     private void checkDirectory()

@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
+import io.hearsay.internal.core.counters.NodeState;
 import io.hearsay.internal.core.spi.SeedList;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.core.wire.MemberTags;
@@ -53,6 +54,16 @@ final class LocalMember
     {
         entry = entry.with(MemberEntry.TAGS, MemberTags.encode(tags));
         entryListener.accept(entry);
+    }
+
+    /** Announces the state of an engine that no node owns. */
+    synchronized void state(final NodeState state)
+    {
+        if (!state.label().equals(entry.get(MemberEntry.STATE)))
+        {
+            entry = entry.with(MemberEntry.STATE, state.label());
+            entryListener.accept(entry);
+        }
     }
 
     synchronized void onDiscovery(final DiscoveryRefresh.Result result)

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 import io.hearsay.Member;
+import io.hearsay.internal.core.counters.NodeState;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.status.Amounts;
 import io.hearsay.internal.status.MemberStatus;
@@ -110,6 +111,18 @@ public record MemberSnapshot(
                 .map(member -> member.name() + ", " + Amounts.nodeId(member.nodeId()) + ", " +
                 (member.identity().isEmpty() ? "at " + member.address() : member.identity()))
                 .collect(Collectors.joining("; "))));
+    }
+
+    /** Returns true if a member's record shows the state RUNNING. */
+    static boolean isRunning(final MemberEntry entry)
+    {
+        return entry.get(MemberEntry.STATE).equals(NodeState.RUNNING.label());
+    }
+
+    @Override
+    public boolean isReady()
+    {
+        return isPresent() && isRunning(entry);
     }
 
     @Override

@@ -9,6 +9,9 @@ import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.CloseReason;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.MessageHandler;
+import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.core.counters.EngineField;
+import io.hearsay.internal.core.counters.Minority;
 
 /**
  * Runs the polling loop of a command-line tool's {@link GossipClient}. The loop ends when the work is complete,
@@ -206,9 +209,14 @@ final class ClientConsole
         return count == 1 ? "1 line was" : count + " lines were";
     }
 
-    /** Explains why a message does not satisfy <code>minMembers</code>, or returns null if that is not the case. */
+    /** Explains why too few members have a message, or returns null if that is not the case. */
     static String explainTooFewMembers(final GossipClient client, final long position)
     {
+        final EngineClient engine = (EngineClient)client;
+        if (engine.field(EngineField.MISSING_MEMBERS) > engine.field(EngineField.MEMBERS))
+        {
+            return Minority.explain(engine::field) + ".";
+        }
         final int memberCount = client.memberCount(position);
         if (memberCount == 0 || memberCount >= client.minMembers())
         {

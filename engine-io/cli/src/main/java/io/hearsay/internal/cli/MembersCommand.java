@@ -1,16 +1,22 @@
 package io.hearsay.internal.cli;
 
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 
+import io.hearsay.engine.GossipClient;
+import io.hearsay.internal.client.EngineClient;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.status.Amounts;
 import io.hearsay.internal.status.MemberStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /** Lists the nodes of the cluster. */
 @Command(
@@ -18,8 +24,8 @@ import picocli.CommandLine.Mixin;
     mixinStandardHelpOptions = true,
     description = {
         "List the cluster members known to an engine.",
-        "state: alive, suspect (not responding), left (shut down gracefully) or failed (timed out). Departed " +
-            "members remain listed for one hour.",
+        "state: alive, suspect (not responding), left (shut down gracefully) or failed (exited or timed out). " +
+            "Departed members remain listed for one hour.",
         "seen: time since the member's last packet.",
         "cannot reach: nodes that the member reports as unreachable, which helps to locate a partition.",
         "serial, expires, crl: with certificates, the serial number and the remaining time of the member's " +
@@ -28,6 +34,12 @@ import picocli.CommandLine.Mixin;
         "Example: hearsay members --watch"})
 final class MembersCommand implements Callable<Integer>
 {
+    private static final double CHECK_SECONDS = 0.02;
+    private static final int MAX_CHECKS = 250;
+
+    @Spec
+    private CommandSpec spec;
+
     @Mixin
     private StatusView view;
 
@@ -35,6 +47,43 @@ final class MembersCommand implements Callable<Integer>
     public Integer call() throws IOException
     {
         return view.show((status, isJson) -> lines(status.members(), System.currentTimeMillis(), isJson));
+    }
+
+    @Command(
+        name = "forget",
+        mixinStandardHelpOptions = true,
+        description = {
+            "Stop counting the members that are missing, on this node and on the members that it reaches.",
+            "This ends a minority after most hosts have been lost. Use it only if those members are permanently " +
+                "gone: if they are still running, both sides confirm writes."})
+    int forget() throws IOException
+    {
+        final PrintWriter out = spec.commandLine().getOut();
+        try (GossipClient attached = GossipClient.attach(view.running(), ClientConsole.context().publishOnly(true)))
+        {
+            final EngineClient client = (EngineClient)attached;
+            final long count = client.field(EngineField.MISSING_MEMBERS);
+            if (count == 0 && client.field(EngineField.MEMBERS) < client.minMembers())
+            {
+                throw new IllegalStateException("Forgetting members has no effect, because hearsay.minMembers is " +
+                    client.minMembers() + ". Start more members, or restart the nodes with a lower value.");
+            }
+
+            boolean isWaiting = count > 0 && client.forgetMissingMembers() >= 0;
+            for (int i = 0; isWaiting && i < MAX_CHECKS; i++)
+            {
+                isWaiting = !view.pause(CHECK_SECONDS) && client.field(EngineField.MISSING_MEMBERS) > 0;
+            }
+            if (!client.isConnected() || client.field(EngineField.MISSING_MEMBERS) > 0)
+            {
+                throw new IllegalStateException("The engine still counts missing members. Check that it is running, " +
+                    "and that no other member can reach them.");
+            }
+            out.println(count == 0 ? "No member is missing." :
+                "Forgot " + count + (count == 1 ? " missing member." : " missing members."));
+            out.flush();
+            return 0;
+        }
     }
 
     static List<String> lines(final List<MemberStatus> members, final long nowMs, final boolean isJson)

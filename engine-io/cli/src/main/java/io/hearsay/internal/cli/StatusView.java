@@ -139,6 +139,12 @@ final class StatusView
         return lines.size();
     }
 
+    /** Returns the directory of the selected engine, which must be running. */
+    Path running() throws IOException
+    {
+        return target.running();
+    }
+
     private List<String> render(final Path path, final Report report) throws IOException
     {
         try (EngineStatus status = EngineStatus.open(path))

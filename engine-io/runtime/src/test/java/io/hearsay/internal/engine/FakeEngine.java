@@ -95,7 +95,7 @@ public final class FakeEngine implements Agent
             TableFile.create(Disk.REAL, path, (int)EngineOption.TABLE_LENGTH.min(), 1),
             null,
             EngineOption.CLOSE_TIMEOUT.defaultValue(),
-            (int)EngineOption.MIN_MEMBERS.defaultValue());
+            1);
         protocol = new ProtocolAgent(
             this, () -> this.nodeId, this::attach, this::detach, this::abandon, () -> {}, () -> hasLeft,
             () -> Long.MAX_VALUE);

@@ -13,6 +13,7 @@ import io.hearsay.internal.client.MemberMap;
 import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.LimitCause;
+import io.hearsay.internal.core.counters.Minority;
 import io.hearsay.internal.core.counters.ReceiptFailure;
 import io.hearsay.internal.node.callback.MessageGap;
 import io.hearsay.internal.shm.ReceiptOutcome;
@@ -108,6 +109,7 @@ public final class Diagnosis
                 explainLimit() + " The message may still be delivered.";
         }
 
+        final ReceiptFailure failure = ReceiptFailure.of(counters.applyAsLong(CounterDescriptor.RECEIPT_FAILURE_CAUSE));
         final int memberCount = ReceiptOutcome.memberCount(outcome);
         final int minMembers = client.api().minMembers();
         if (memberCount > 0 && memberCount < minMembers)
@@ -116,10 +118,13 @@ public final class Diagnosis
                 " including this node, but hearsay.minMembers is " + minMembers +
                 "). Check that the other members are running and reachable.";
         }
-        return "Delivery was not confirmed: " + (outcome == ReceiptOutcome.UNKNOWN ?
-            "the node was disconnected from its engine" :
-            ReceiptFailure.of(counters.applyAsLong(CounterDescriptor.RECEIPT_FAILURE_CAUSE))
-                .explain(describe(counters.applyAsLong(CounterDescriptor.RECEIPT_FAILURE_MEMBER)))) + ".";
+        if (outcome == ReceiptOutcome.UNKNOWN)
+        {
+            return "Delivery was not confirmed: the node was disconnected from its engine.";
+        }
+        final String detail = failure == ReceiptFailure.MINORITY ?
+            Minority.explain(client::field) : describe(counters.applyAsLong(CounterDescriptor.RECEIPT_FAILURE_MEMBER));
+        return "Delivery was not confirmed: " + failure.explain(detail) + ".";
     }
 
     /** Ends a sentence, and adds the cause that limits the broadcasts if the engine knows it. */

@@ -1,0 +1,235 @@
+package io.hearsay.internal.core.membership;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
+import io.hearsay.internal.core.counters.Minority;
+import io.hearsay.internal.core.env.CycleClock;
+import io.hearsay.internal.core.env.Env;
+import io.hearsay.internal.core.env.Timer;
+import io.hearsay.internal.core.env.TimerId;
+import io.hearsay.internal.core.membership.KnownMember.State;
+import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.peer.Peer;
+import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.spi.EventLog;
+import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.core.wire.MemberEntry;
+import org.agrona.ErrorHandler;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Counts the <em>missing</em> members, which have failed but may still be running, and publishes the number of members
+ * that this node requires. A node that has fewer is in a {@link Minority}.
+ * <p>
+ * A member counts once it has been live, here or for a peer. It stops counting when there is evidence that it is gone,
+ * when an operator says so, or after a minute in which this node was not in a minority.
+ */
+@NullMarked
+final class MissingMembers
+{
+    /** An address that discovery has removed earlier than this before a failure says nothing about that failure. */
+    private static final long MAX_DELISTED_NS = 60_000 * CycleClock.MS_NS;
+    private static final long FORGET_NS = 60_000 * CycleClock.MS_NS;
+
+    private final CycleClock clock;
+    private final Timer announcementTimer;
+    private final EngineCounters counters;
+    private final ErrorHandler errorHandler;
+    private final PeerTable peers;
+    private final MemberRegistry registry;
+    private final Successors successors;
+    private final MemberAnnouncer announcer;
+    private final int minMembers;
+    private final long peerTimeoutNs;
+
+    /** The time since which each member has been missing. */
+    private final Map<KnownMember, Long> sinceNs = new IdentityHashMap<>();
+    private Set<String> listedAddresses = Set.of();
+    private boolean isListComplete;
+
+    /** The time at which the latest minority ended, or NEVER while it lasts. */
+    private long majorityNs;
+
+    MissingMembers(
+        final Env env,
+        final PeerTable peers,
+        final MemberRegistry registry,
+        final Successors successors,
+        final MemberAnnouncer announcer)
+    {
+        clock = env.clock();
+        announcementTimer = env.timer(TimerId.ANNOUNCEMENT);
+        counters = env.counters();
+        errorHandler = env.errorHandler();
+        this.peers = peers;
+        this.registry = registry;
+        this.successors = successors;
+        this.announcer = announcer;
+        minMembers = env.settings().getInt(EngineOption.MIN_MEMBERS);
+        peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
+        counters.set(EngineField.REQUIRED_MEMBERS, minMembers);
+    }
+
+    boolean contains(final KnownMember member)
+    {
+        return sinceNs.containsKey(member);
+    }
+
+    /** Records the addresses that discovery lists. Only a complete list shows that an address has been removed. */
+    void onDiscovery(final List<String> addresses, final boolean isComplete)
+    {
+        listedAddresses = new HashSet<>(addresses);
+        isListComplete = isComplete;
+    }
+
+    /**
+     * Handles a member that a peer counts as missing. A joining node adopts that, because it has no other sign of the
+     * partition. Any other node has its own count, which a peer that was cut off for long must not overrule.
+     */
+    void onMissingElsewhere(final KnownMember member)
+    {
+        if (clock.nowNs() - peers.firstContactNs() < 2 * peerTimeoutNs)
+        {
+            member.isCounted(true);
+        }
+    }
+
+    /** Forgets the members that were missing when an operator requested that. */
+    void onForgotten(final long timeMs)
+    {
+        final long timeNs = clock.nowNs() - Math.max(0, clock.nowMs() - timeMs - 1) * CycleClock.MS_NS;
+        for (final KnownMember member : new ArrayList<>(sinceNs.keySet()))
+        {
+            if (sinceNs.getOrDefault(member, CycleClock.NEVER) <= timeNs)
+            {
+                remove(member);
+            }
+        }
+        publish();
+    }
+
+    /** Must follow the member's transition to the state LIVE. */
+    void onJoined(final KnownMember member)
+    {
+        for (final KnownMember other : new ArrayList<>(sinceNs.keySet()))
+        {
+            if (hasNameOf(member, other) || successors.isReplaced(other))
+            {
+                remove(other);
+            }
+        }
+        publish();
+    }
+
+    /** Updates the count with a member's state. It must follow a failure before any receipt settles. */
+    void check(final KnownMember member)
+    {
+        if (listedAddresses.contains(member.address()))
+        {
+            member.listedNs(clock.nowNs());
+        }
+
+        if (member.isLive())
+        {
+            member.isCounted(true);
+            sinceNs.remove(member);
+        }
+        else if (member.state() == State.LEFT || !member.isRegistered())
+        {
+            remove(member);
+        }
+        else if (member.state() == State.FAILED && member.isCounted())
+        {
+            checkFailed(member);
+        }
+        publish();
+    }
+
+    private void checkFailed(final KnownMember member)
+    {
+        final boolean isNew = !contains(member);
+        if (isNew)
+        {
+            sinceNs.put(member, clock.nowNs());
+        }
+
+        final long missingNs = sinceNs.getOrDefault(member, clock.nowNs());
+        final boolean isExpired =
+            clock.nowNs() - Math.max(majorityNs, Math.max(missingNs, member.aliveNs())) >= FORGET_NS;
+        final boolean isDelisted = isListComplete && !listedAddresses.contains(member.address()) &&
+            member.listedNs() >= missingNs - MAX_DELISTED_NS;
+        if (isExpired || isDelisted || hasEnded(member) || isNew && hasNamesake(member))
+        {
+            remove(member);
+        }
+    }
+
+    private boolean hasEnded(final KnownMember member)
+    {
+        final Peer peer = peers.find(member.id());
+        final boolean isFormerSelf = member.address().equals(announcer.entry().get(MemberEntry.ADDRESS));
+        return peer != null && peer.hasExited() || isFormerSelf || successors.isReplaced(member);
+    }
+
+    private boolean hasNamesake(final KnownMember member)
+    {
+        return registry.all().stream().anyMatch(other -> other.isLive() && hasNameOf(other, member));
+    }
+
+    /** Members that have long run side by side merely share a name, as do unnamed replicas with one certificate. */
+    private boolean hasNameOf(final KnownMember successor, final KnownMember member)
+    {
+        final MemberEntry entry = member.entry();
+        final String configured = entry.get(MemberEntry.NAME);
+        return !configured.isEmpty() && !configured.equals(member.address()) &&
+            entry.name().equals(successor.entry().name()) && successor.entry().startedMs() > entry.startedMs() &&
+            successor.learnedNs() >= member.aliveNs() - 2 * peerTimeoutNs;
+    }
+
+    private void remove(final KnownMember member)
+    {
+        member.isCounted(false);
+        sinceNs.remove(member);
+    }
+
+    private void publish()
+    {
+        final int missingCount = sinceNs.size();
+        if (minMembers == 0)
+        {
+            // Without a missing member, a message needs no other member, because all of them may have just joined.
+            final long half = (counters.get(EngineField.MEMBERS) + missingCount + 1) / 2;
+            counters.set(EngineField.MISSING_MEMBERS, missingCount);
+            counters.set(EngineField.REQUIRED_MEMBERS, Math.min(missingCount, half));
+        }
+
+        final boolean isMinority = Minority.isIn(counters);
+        if (isMinority != (majorityNs == CycleClock.NEVER))
+        {
+            majorityNs = isMinority ? CycleClock.NEVER : clock.nowNs();
+            announcementTimer.wake();
+            report(isMinority);
+        }
+    }
+
+    /** With an explicit <code>minMembers</code>, every cluster begins as a minority, which is not worth a warning. */
+    private void report(final boolean isMinority)
+    {
+        if (isMinority && !sinceNs.isEmpty())
+        {
+            errorHandler.onError(new Warning(Warning.Code.MINORITY, "Receipts fail and caches are bypassed, because " +
+                Minority.explain(counters::get) + "."));
+        }
+        else if (!isMinority && minMembers != 1)
+        {
+            EventLog.log(errorHandler, "This node has enough members to confirm messages.");
+        }
+    }
+}
