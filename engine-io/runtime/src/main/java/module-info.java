@@ -6,6 +6,7 @@ module io.hearsay.runtime
     requires transitive io.hearsay.core;
     requires transitive io.hearsay.crypto;
     requires java.naming;
+    requires jdk.net; // It provides the keepalive options of TCP sockets.
 
     requires static chronicle.bytes;
     requires static chronicle.core;

@@ -91,6 +91,20 @@ public interface HearsayBuilder
     }
 
     /**
+     * Sets whether the end of a member's process is detected immediately, instead of after the
+     * {@linkplain #peerTimeout peer timeout}. Members watch each other through idle TCP connections, so a node that
+     * uses UDP also listens on the TCP port with the same number.
+     *
+     * @param isEnabled false to leave that TCP port free. The node then neither watches other members nor can be
+     *     watched. The default is true.
+     * @return this builder.
+     */
+    default HearsayBuilder exitDetection(final boolean isEnabled)
+    {
+        return option(EngineProperty.EXIT_DETECTION.key(), String.valueOf(isEnabled));
+    }
+
+    /**
      * Adds nodes through which this node joins the cluster. One reachable seed is enough. The sources of all calls
      * together override <code>hearsay.discovery</code>.
      *

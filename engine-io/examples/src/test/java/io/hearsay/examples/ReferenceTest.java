@@ -62,8 +62,8 @@ class ReferenceTest
     @Test
     void shouldLimitSupportedOptionsAndMetrics()
     {
-        assertTrue(options(true).size() <= 33, "More than 33 options are supported");
-        assertTrue(supportedMetrics().size() <= 42, "More than 42 metrics are supported");
+        assertTrue(options(true).size() <= 34, "More than 34 options are supported");
+        assertTrue(supportedMetrics().size() <= 43, "More than 43 metrics are supported");
     }
 
     @Test

@@ -44,6 +44,8 @@ public enum CounterDescriptor
     CONNECTIONS_REJECTED(608, "connections-rejected", "connections",
         "TCP connections closed because their framing was invalid, they sent no packet in time, or they exceeded a " +
         "limit."),
+    WATCHED_PEERS(GAUGE, 620, "watched-peers", "peers",
+        "Peers whose exit this node would notice immediately, because it has a direct, idle TCP connection to them."),
     HANDSHAKES_REJECTED(28, "handshakes-rejected", "handshakes",
         "Handshakes, credentials and CRLs rejected because they were invalid or exceeded a limit, and packets that " +
         "arrived before this node had compared its CRLs."),
@@ -279,7 +281,7 @@ public enum CounterDescriptor
         CERTIFICATE_EXPIRY, DISCOVERY_FAILURES, MEMBERS, LOG_LENGTH, UNACKED_BYTES, TABLE_USED, TABLE_CAPACITY,
         TABLE_DEGRADED, JOURNAL_LENGTH, JOURNAL_WRITE_FAILING, JOURNAL_SKIPPED, JOURNAL_DAMAGED,
         DIRECTORY_LOST, THREADS_FAILED, PEER_RTT, MEMBER_STATE, MEMBER_UNREACHABLE_MEMBERS, CLIENT_LAG, SILENT_SEEDS,
-        PEER_LAGGING);
+        PEER_LAGGING, WATCHED_PEERS);
 
     private final CounterScope scope;
     private final CounterKind kind;

@@ -23,6 +23,10 @@ public enum EngineProperty
         "Address at which other nodes reach this node, if it differs from the bind address because of NAT, port " +
         "mapping or a proxy."),
 
+    EXIT_DETECTION("exitDetection", "true",
+        "Detects the end of a member's process immediately, through idle TCP connections. With UDP, the node then " +
+        "also listens on the TCP port with the same number. If false, the node neither watches nor can be watched."),
+
     MULTICAST("multicast", "",
         "IP multicast group for broadcast messages, such as 239.1.2.3:7401. Peers that multicast does not reach " +
         "receive unicast copies. Cannot be combined with certificates or TCP."),
@@ -99,7 +103,7 @@ public enum EngineProperty
     private static final Set<EngineProperty> SUPPORTED = EnumSet.of(
         BIND, TRANSPORT, ADVERTISE, MULTICAST, DISCOVERY, DIRECTORY, NODE_NAME, ZONE, TAGS, CLUSTER, ALGORITHM,
         ACCEPTED_ALGORITHMS, KEY_FILE, PASSPHRASE_FILE, INSECURE, CERTIFICATES, ALLOWED_IDENTITIES, AUTHORIZATION_FILE,
-        JOURNAL, JOURNAL_SYNC, METRICS, IDLE_STRATEGY);
+        JOURNAL, JOURNAL_SYNC, METRICS, IDLE_STRATEGY, EXIT_DETECTION);
 
     private final String name;
     private final String defaultValue;

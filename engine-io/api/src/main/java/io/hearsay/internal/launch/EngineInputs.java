@@ -65,6 +65,7 @@ public final class EngineInputs
     final ClusterSecret secret = new ClusterSecret();
     boolean hasWarmUp;
     boolean usesTcp;
+    boolean hasExitDetection;
     Algorithm algorithm;
     Set<Algorithm> accepted;
     String nodeName;
@@ -297,6 +298,7 @@ public final class EngineInputs
                 "DataSource. Pass it to jdbcDiscovery(), use the Spring Boot starter, or list seed addresses instead.");
         }
         advertised = parse(EngineProperty.ADVERTISE, get(EngineProperty.ADVERTISE), Discoveries::parseAdvertised);
+        hasExitDetection = flag(EngineProperty.EXIT_DETECTION);
         hasWarmUp = flag(EngineProperty.WARM_UP);
         concludeDirectory();
         concludeJournal();

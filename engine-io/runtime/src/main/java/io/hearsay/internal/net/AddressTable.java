@@ -34,6 +34,8 @@ public final class AddressTable
     private int lastHandle;
     private InetSocketAddress[] addresses = new InetSocketAddress[INITIAL_CAPACITY];
     private final BitSet usedHandles = new BitSet(INITIAL_CAPACITY);
+    /** The retained handles that no lookup returns, because each stands for one flow to its address. */
+    private final BitSet flows = new BitSet();
     private int end;
     private int provisional = NULL_ADDRESS;
 
@@ -52,7 +54,7 @@ public final class AddressTable
      * Returns true if the handle refers to an address that was stored with {@link #retain} and has not been released.
      * Returns false for the temporary handle that is assigned to an unknown sender.
      */
-    boolean isRetained(final int handle)
+    public boolean isRetained(final int handle)
     {
         return handle != provisional && get(handle) != null;
     }
@@ -171,6 +173,24 @@ public final class AddressTable
         }
     }
 
+    /** Assigns a further retained handle to an address, which {@link #find} never returns. The caller limits these. */
+    int addFlow(final InetSocketAddress address)
+    {
+        final int handle = take(address);
+        flows.set(handle);
+        return handle;
+    }
+
+    boolean isFlow(final int handle)
+    {
+        return flows.get(handle);
+    }
+
+    int flowCount()
+    {
+        return flows.cardinality();
+    }
+
     /**
      * Removes a stored address and frees its handle. Returns false and does nothing for an unused or temporary handle.
      */
@@ -181,8 +201,15 @@ public final class AddressTable
             return false;
         }
 
-        retained.remove(key(addresses[handle]));
-        lastFound = null;
+        if (isFlow(handle))
+        {
+            flows.clear(handle);
+        }
+        else
+        {
+            retained.remove(key(addresses[handle]));
+            lastFound = null;
+        }
         free(handle);
         return true;
     }

@@ -8,7 +8,10 @@ import java.net.InetSocketAddress;
  */
 interface ChannelErrors
 {
-    /** Called when a connected channel receives an ICMP port unreachable error. */
+    /**
+     * Called when a connected channel receives an ICMP port unreachable error. For a flow, it is called only if a send
+     * has found the error, because the receiver reports the others to the protocol itself.
+     */
     void onUnreachable(UdpChannel channel);
 
     /** Called when the kernel fails to send a datagram. */

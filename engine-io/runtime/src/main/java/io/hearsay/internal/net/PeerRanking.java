@@ -100,7 +100,7 @@ final class PeerRanking
         final int stepEnd = Math.min(addresses.end(), cursor + STEP);
         for (; cursor < stepEnd; cursor++)
         {
-            if (addresses.isRetained(cursor))
+            if (addresses.isRetained(cursor) && !addresses.isFlow(cursor))
             {
                 rank(cursor, connections[cursor] != null);
             }

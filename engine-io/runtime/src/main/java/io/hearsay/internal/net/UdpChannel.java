@@ -33,6 +33,7 @@ final class UdpChannel
     private DatagramBatch batch;
     /** True if GRO is enabled, in which case one read may return several coalesced datagrams. */
     private boolean isGroEnabled;
+    private boolean isFlow;
     private int unreachableCount;
     private int readyAt = -1;
     private boolean isBusy;
@@ -61,6 +62,12 @@ final class UdpChannel
         return isGroEnabled;
     }
 
+    /** Returns true if the channel has its own local port, so that no other channel can send in its place. */
+    boolean isFlow()
+    {
+        return isFlow;
+    }
+
     /**
      * Opens the node's main, unconnected UDP socket. SO_REUSEPORT is off during the bind, so that the bind fails if the
      * port is already in use.
@@ -84,7 +91,8 @@ final class UdpChannel
     {
         return open(local, address, peer, bufferLength, (opened) ->
         {
-            if (local.getPort() != 0)
+            opened.isFlow = local.getPort() == 0;
+            if (!opened.isFlow)
             {
                 opened.channel.setOption(SO_REUSEPORT, true);
             }

@@ -114,7 +114,10 @@ final class UdpReceiver
         }
         catch (final PortUnreachableException ex)
         {
-            errors.onUnreachable(channel);
+            if (!channel.isFlow())
+            {
+                errors.onUnreachable(channel);
+            }
             if (channel.isConnected())
             {
                 handler.onUnreachable(channel.address);

@@ -211,7 +211,8 @@ final class UdpSender
     {
         for (int i = 0; i < batch.count(); i++)
         {
-            if (write(unconnected, channel.peer, batch.datagram(i)) < 0)
+            final ByteBuffer datagram = batch.datagram(i);
+            if ((channel.isFlow() ? write(channel, null, datagram) : write(unconnected, channel.peer, datagram)) < 0)
             {
                 counters.increment(SEND_FAILED);
             }

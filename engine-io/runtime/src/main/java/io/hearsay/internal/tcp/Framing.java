@@ -4,8 +4,11 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
+import java.nio.ByteBuffer;
 
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.net.ExitWatch;
+import io.hearsay.internal.net.WatchGreeting;
 import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
@@ -17,7 +20,9 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
  * <pre>
  *  Frame:     length (2)  content (length)
  *  Preamble:  "hearsay" (7)  version (1)  IP address (16)  port (2)
+ *  Watch:     "hearsayW" (8)  zeros (18)
  * </pre>
+ * A connection whose first frame is a watch request instead of a preamble belongs to the {@link ExitWatch}.
  */
 final class Framing
 {
@@ -63,6 +68,18 @@ final class Framing
         }
         buffer.putBytes(offset + PORT_OFFSET - ip.length, ip);
         buffer.putChar(offset + PORT_OFFSET, (char)sender.getPort(), BIG_ENDIAN);
+    }
+
+    /** Returns the whole frame with which a watcher starts its connection. */
+    static byte[] watchRequest()
+    {
+        return ByteBuffer.allocate(PREFIX_LENGTH + PREAMBLE_LENGTH)
+            .putChar((char)PREAMBLE_LENGTH).putLong(WatchGreeting.MAGIC).array();
+    }
+
+    static boolean isWatchRequest(final DirectBuffer buffer, final int offset)
+    {
+        return buffer.getLong(offset, BIG_ENDIAN) == WatchGreeting.MAGIC;
     }
 
     /** Returns the address in a preamble, or null if the preamble is invalid. */

@@ -139,12 +139,18 @@ final class InboundConnection extends Endpoint
     {
         if (state != State.CLOSED)
         {
-            state = State.CLOSED;
-            isDecoding = false;
-            decoder = null; // The reactor refers to this object until its next tick.
             CloseHelper.quietClose(channel);
-            listener.onClosed(this);
+            end();
         }
+    }
+
+    /** Stops using the socket. */
+    private void end()
+    {
+        state = State.CLOSED;
+        isDecoding = false;
+        decoder = null; // The reactor refers to this object until its next tick.
+        listener.onClosed(this);
     }
 
     private void read()
@@ -170,6 +176,13 @@ final class InboundConnection extends Endpoint
 
     private void onPreamble(final int offset)
     {
+        if (Framing.isWatchRequest(dispatcher.buffer(), offset))
+        {
+            end();
+            listener.onWatchRequest(channel);
+            return;
+        }
+
         sender = dispatcher.onPreamble(offset, remote);
         if (sender == null)
         {

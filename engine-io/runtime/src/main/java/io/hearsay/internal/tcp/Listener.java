@@ -21,6 +21,7 @@ import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.net.AddressTable;
 import io.hearsay.internal.net.ErrorReporter;
+import io.hearsay.internal.net.ExitWatch;
 import org.agrona.CloseHelper;
 import org.agrona.collections.Object2IntHashMap;
 
@@ -47,6 +48,7 @@ final class Listener extends Endpoint
     private final AddressTable addresses;
     private final EngineCounters counters;
     private final ErrorReporter errors;
+    private final ExitWatch exitWatch;
     private final ByteBuffer heartbeat = ByteBuffer.allocateDirect(1).put(Framing.HEARTBEAT);
     /** Is in the order of acceptance. */
     private final Set<InboundConnection> unauthenticated = new LinkedHashSet<>();
@@ -62,7 +64,8 @@ final class Listener extends Endpoint
         final Dispatcher dispatcher,
         final AddressTable addresses,
         final EngineCounters counters,
-        final ErrorReporter errors)
+        final ErrorReporter errors,
+        final ExitWatch exitWatch)
         throws IOException
     {
         this.server = server;
@@ -71,6 +74,7 @@ final class Listener extends Endpoint
         this.addresses = addresses;
         this.counters = counters;
         this.errors = errors;
+        this.exitWatch = exitWatch;
         key = reactor.register(server, SelectionKey.OP_ACCEPT, this);
         reactor.add(this, reactor.nowNs());
     }
@@ -100,6 +104,7 @@ final class Listener extends Endpoint
     {
         unauthenticatedLimit = Math.max(MIN_UNAUTHENTICATED, unauthenticated.size() / 2);
         trimUnauthenticated(unauthenticatedLimit);
+        exitWatch.onAcceptFailed();
         errors.onError(new IOException(
             error.getMessage() + ", so a TCP connection was not accepted. Check ulimit -n, and whether unknown hosts " +
             "connect to this port (connections-rejected)."));
@@ -143,6 +148,11 @@ final class Listener extends Endpoint
             reject(Collections.min(authenticated, Comparator.comparingLong(InboundConnection::activeNs)));
         }
         authenticated.add(connection);
+    }
+
+    void onWatchRequest(final SocketChannel channel)
+    {
+        exitWatch.adopt(channel);
     }
 
     void onMalformed(final InboundConnection connection)

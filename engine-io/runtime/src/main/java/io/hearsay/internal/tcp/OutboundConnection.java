@@ -9,6 +9,7 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 
 import io.hearsay.internal.core.spi.PacketHandler;
+import io.hearsay.internal.net.TcpSockets;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 
@@ -153,7 +154,7 @@ final class OutboundConnection extends Endpoint
         }
         if (state == State.CONNECTING)
         {
-            finishConnect(handler);
+            finishConnect(handler, nowNs);
         }
         else if (isConnected())
         {
@@ -184,6 +185,10 @@ final class OutboundConnection extends Endpoint
             return false;
         }
 
+        if (state == State.REQUESTED)
+        {
+            reactor.schedule(this); // The handler of a refusal may have queued a packet during this connection's turn.
+        }
         if (isConnected() && localAddressVersion != owner.localAddressVersion())
         {
             disconnect();
@@ -232,7 +237,7 @@ final class OutboundConnection extends Endpoint
         }
         catch (final ConnectException ex)
         {
-            onRefused(handler);
+            onConnectFailed(ex, handler, nowNs);
         }
         catch (final IOException ex)
         {
@@ -241,7 +246,7 @@ final class OutboundConnection extends Endpoint
         }
     }
 
-    private void finishConnect(final PacketHandler handler)
+    private void finishConnect(final PacketHandler handler, final long nowNs)
     {
         try
         {
@@ -255,14 +260,18 @@ final class OutboundConnection extends Endpoint
         }
         catch (final IOException ex)
         {
-            onRefused(handler);
+            onConnectFailed(ex, handler, nowNs);
         }
     }
 
-    private void onRefused(final PacketHandler handler)
+    /** Reports only a refusal, because a missing route, a timeout or a reset does not show that no node listens. */
+    private void onConnectFailed(final IOException error, final PacketHandler handler, final long nowNs)
     {
         abort();
-        owner.onRefused(peer, handler);
+        if (TcpSockets.isRefusal(error, nowNs - openedNs))
+        {
+            owner.onRefused(peer, handler);
+        }
     }
 
     private void write()

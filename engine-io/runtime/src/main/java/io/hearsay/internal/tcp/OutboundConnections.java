@@ -89,10 +89,14 @@ final class OutboundConnections
         }
     }
 
-    /** Makes the next packets to an address open new sockets. */
-    void disconnect(final InetSocketAddress peer)
+    /** Makes the next packets to an address open new sockets, even during a backoff. */
+    void replace(final InetSocketAddress peer)
     {
-        forEachLane(peer, OutboundConnection::disconnect);
+        forEachLane(peer, connection ->
+        {
+            connection.disconnect();
+            connection.endBackoff(reactor.nowNs());
+        });
     }
 
     /** Records that a connection from an address has arrived, so that the response is not dropped for a backoff. */

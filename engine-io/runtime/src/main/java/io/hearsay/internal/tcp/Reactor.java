@@ -39,6 +39,11 @@ final class Reactor implements AutoCloseable
         this.clock = clock;
     }
 
+    Selector selector()
+    {
+        return selector;
+    }
+
     long nowNs()
     {
         return clock.nanoTime();

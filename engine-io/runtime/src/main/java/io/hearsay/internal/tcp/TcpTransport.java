@@ -17,6 +17,7 @@ import io.hearsay.internal.host.ChannelSelector;
 import io.hearsay.internal.net.AddressLiteral;
 import io.hearsay.internal.net.AddressTable;
 import io.hearsay.internal.net.ErrorReporter;
+import io.hearsay.internal.net.ExitWatch;
 import io.hearsay.internal.net.LocalAddress;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -43,6 +44,7 @@ public final class TcpTransport implements PacketTransport, ChannelSelector
     private final AddressTable addresses;
     private final OutboundConnections outbound;
     private final Dispatcher dispatcher;
+    private final ExitWatch exitWatch;
     private final Listener listener;
     private final int receiveBufferLength;
     private boolean isPolling;
@@ -64,7 +66,8 @@ public final class TcpTransport implements PacketTransport, ChannelSelector
         addresses = new AddressTable(2 * settings.getInt(EngineOption.MAX_PEERS));
         outbound = new OutboundConnections(reactor, bound, addresses, counters, errors);
         dispatcher = new Dispatcher(local, addresses, counters, outbound::onPeerConnected);
-        listener = new Listener(server, reactor, dispatcher, addresses, counters, errors);
+        exitWatch = new ExitWatch(reactor.selector(), local, addresses, counters, errors, reactor::nowNs);
+        listener = new Listener(server, reactor, dispatcher, addresses, counters, errors, exitWatch);
         receiveBufferLength = settings.getInt(EngineOption.SOCKET_BUFFER_LENGTH);
     }
 
@@ -118,6 +121,12 @@ public final class TcpTransport implements PacketTransport, ChannelSelector
         return local.toString();
     }
 
+    /** Lets this node watch its peers, and be watched at its port. Must be called before the agent thread starts. */
+    public void enableExitDetection()
+    {
+        exitWatch.enableOnSharedPort(Framing.watchRequest());
+    }
+
     /** Sets the literal address at which peers reach this node through NAT or a proxy. Any thread may call this. */
     public void advertise(final String address)
     {
@@ -128,6 +137,7 @@ public final class TcpTransport implements PacketTransport, ChannelSelector
     public void onLocalAddressChanged()
     {
         outbound.onLocalAddressChanged();
+        exitWatch.onLocalAddressChanged();
     }
 
     /** Drops a percentage of the received packets. The same seed produces the same sequence of drops. */
@@ -185,17 +195,46 @@ public final class TcpTransport implements PacketTransport, ChannelSelector
     @Override
     public void release(final int address)
     {
-        addresses.release(address);
+        if (addresses.release(address))
+        {
+            exitWatch.onReleased(address);
+        }
     }
 
-    /** Opens new connections, which a load balancer may send to another node. */
     @Override
-    public void useNewPort(final int address, final boolean isNew)
+    public int openFlow(final int address)
     {
-        if (isNew)
+        if (isClosed || !addresses.isRetained(address))
         {
-            outbound.disconnect(addresses.get(address));
+            return NULL_ADDRESS;
         }
+
+        outbound.replace(addresses.get(address));
+        return address;
+    }
+
+    @Override
+    public boolean isWatchable()
+    {
+        return exitWatch.isWatchable();
+    }
+
+    @Override
+    public void watch(final int address)
+    {
+        exitWatch.watch(address);
+    }
+
+    @Override
+    public void unwatch(final int address)
+    {
+        exitWatch.unwatch(address);
+    }
+
+    @Override
+    public void checkPort(final int address)
+    {
+        exitWatch.checkPort(address);
     }
 
     @Override
@@ -215,7 +254,7 @@ public final class TcpTransport implements PacketTransport, ChannelSelector
         isPolling = true;
         try
         {
-            return reactor.poll(handler, limit);
+            return reactor.poll(handler, limit) + exitWatch.poll(handler);
         }
         catch (final IOException ex)
         {
@@ -256,7 +295,7 @@ public final class TcpTransport implements PacketTransport, ChannelSelector
         {
             if (!isClosed)
             {
-                reactor.await(timeoutNs);
+                reactor.await(exitWatch.limitWait(timeoutNs));
             }
         }
         catch (final IOException ex)
@@ -287,6 +326,7 @@ public final class TcpTransport implements PacketTransport, ChannelSelector
             outbound.close();
             listener.close();
             reactor.close();
+            exitWatch.close();
             if (!isPolling)
             {
                 dispatcher.free();

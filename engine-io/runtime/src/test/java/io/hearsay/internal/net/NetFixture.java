@@ -18,6 +18,7 @@ import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketHandler;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.platform.Platform;
+import org.agrona.concurrent.SystemNanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersManager;
 import org.agrona.concurrent.status.CountersReader;
@@ -127,6 +128,11 @@ final class NetFixture
     UdpTransport bind(final String address)
     {
         return UdpTransport.bind(address, settings, counters, errors::add);
+    }
+
+    UdpTransport bind(final String address, final int maxConnected)
+    {
+        return UdpTransport.bind(address, settings, counters, errors::add, maxConnected, SystemNanoClock.INSTANCE);
     }
 
     long count(final CounterDescriptor descriptor)

@@ -48,7 +48,7 @@ class UdpChannelsTest
         {
             peers[i] = NetFixture.openSocket(NetFixture.V4);
             peers[i].connect(channels.localAddress());
-            channels.connect(i, (InetSocketAddress)peers[i].getLocalAddress(), false);
+            channels.connect(i, (InetSocketAddress)peers[i].getLocalAddress());
         }
     }
 

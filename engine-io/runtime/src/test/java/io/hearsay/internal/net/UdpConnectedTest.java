@@ -123,7 +123,7 @@ class UdpConnectedTest
     @Test
     void shouldWorkWithConnectedChannelsDisabled() throws IOException
     {
-        try (UdpTransport transport = UdpTransport.bind(NetFixture.V4, net.settings, net.counters, net.errors::add, 0))
+        try (UdpTransport transport = net.bind(NetFixture.V4, 0))
         {
             final DatagramChannel peer = openPeer(NetFixture.V4);
             final int handle = transport.resolve(NetFixture.addressOf(peer));
@@ -138,7 +138,7 @@ class UdpConnectedTest
     @Test
     void shouldConnectMostActivePeers() throws IOException
     {
-        try (UdpTransport transport = UdpTransport.bind(NetFixture.V4, net.settings, net.counters, net.errors::add, 4))
+        try (UdpTransport transport = net.bind(NetFixture.V4, 4))
         {
             final int[] handles = new int[100];
             for (int i = 0; i < handles.length; i++)

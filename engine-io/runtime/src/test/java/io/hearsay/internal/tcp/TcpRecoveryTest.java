@@ -227,10 +227,30 @@ class TcpRecoveryTest extends TcpFixture
         final ServerSocketChannel server = listen();
         final SocketChannel first = sendAndAccept(server);
 
-        node.transport.useNewPort(node.transport.resolve(addressOf(server)), true);
+        final int seed = node.transport.resolve(addressOf(server));
+        assertEquals(seed, node.transport.openFlow(seed));
 
         awaitClosed(first);
         sendAndAccept(server);
+    }
+
+    @Test
+    void shouldOpenAFlowDuringABackoff() throws IOException
+    {
+        final Node absent = node();
+        final int seed = node.transport.resolve(absent.address());
+        absent.transport.close();
+        while (node.send(absent.address(), data(1, SHORT)))
+        {
+            final int count = node.unreachable.size();
+            await(() -> node.unreachable.size() > count, "the refusal");
+        }
+        node.unreachable.clear();
+
+        assertEquals(seed, node.transport.openFlow(seed));
+
+        assertTrue(node.send(absent.address(), data(1, SHORT)));
+        await(() -> !node.unreachable.isEmpty(), "the refusal");
     }
 
     private void confirmAndSend(final ServerSocketChannel server, final SocketChannel socket) throws IOException

@@ -1,0 +1,26 @@
+package io.hearsay.internal.net;
+
+import java.io.IOException;
+
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.net.WatchFixture.Node;
+import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+class TcpExitWatchTest extends ExitWatchTest
+{
+    TcpExitWatchTest()
+    {
+        super(true);
+    }
+
+    @Test
+    void shouldResetAWatcherSilentlyIfDisabled() throws IOException
+    {
+        final Node node = net.node(NetFixture.V4, false);
+
+        assertEquals(WatchFixture.RESET, net.awaitEnd(net.connect("127.0.0.1", node)));
+        assertEquals(0, node.counters.get(CounterDescriptor.CONNECTIONS_REJECTED));
+    }
+}
