@@ -67,14 +67,6 @@ public interface PacketTransport extends AutoCloseable
     void release(int address);
 
     /**
-     * Selects the local port for the datagrams to and from a retained address: a new ephemeral port, or the bound port.
-     * A transport may return to the bound port at any time. This method allocates.
-     */
-    default void useNewPort(final int address, final boolean isNew)
-    {
-    }
-
-    /**
      * Opens a new flow to a retained address, which a load balancer may send to another node, and returns the retained
      * handle through which to use it. A transport without connections returns a new handle with its own local port,
      * which {@link #resolve} never returns, and which lasts until it is released. A transport with connections replaces
