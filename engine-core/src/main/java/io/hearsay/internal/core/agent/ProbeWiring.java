@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.agent;
 
+import io.hearsay.internal.core.probe.DelayMonitor;
 import io.hearsay.internal.core.probe.MulticastProber;
 import io.hearsay.internal.core.probe.PathMtuProber;
 import io.hearsay.internal.core.probe.Prober;
@@ -19,6 +20,7 @@ final class ProbeWiring implements KeyExchange.Probes
 {
     final SecurityPolicy security;
     final Prober prober;
+    final DelayMonitor delayMonitor;
     final PathMtuProber pathMtuProber;
     final MulticastProber multicastProber;
 
@@ -26,6 +28,7 @@ final class ProbeWiring implements KeyExchange.Probes
     {
         security = node.credentials == null ? new SharedKeyPolicy() : newCertificatePolicy(node, transport);
         prober = new Prober(node.env, node.peers, node.sender, security);
+        delayMonitor = new DelayMonitor(node.env, node.peers, prober);
         pathMtuProber = new PathMtuProber(node.env, node.peers, node.sender, transport, prober);
         multicastProber = new MulticastProber(
             node.env, node.topology, node.peers, node.sender, prober, transport.hasMulticast());

@@ -48,6 +48,7 @@ public final class AddressBook
 
     private final CycleClock clock;
     private final Timer timer;
+    private final Timer surveyTimer;
     private final LocalNode localNode;
     private final PeerTable peers;
     private final EngineCounters counters;
@@ -79,6 +80,7 @@ public final class AddressBook
     {
         clock = env.clock();
         timer = env.timer(TimerId.ADDRESSES).handler(this::onCycle).poller(this::pollInput);
+        surveyTimer = env.timer(TimerId.SEED_SURVEY);
         this.localNode = localNode;
         this.peers = peers;
         counters = env.counters();
@@ -137,6 +139,7 @@ public final class AddressBook
         if (update != null)
         {
             discoveryResult = update;
+            surveyTimer.wake();
         }
         final boolean isRotationDue = clock.nowNs() >= rotationNs;
         if (isRotationDue)
@@ -177,11 +180,6 @@ public final class AddressBook
             changes += apply(all, configuredCount, selection);
             counters.add(CounterDescriptor.REJECTED_OVER_LIMIT, rejectedCount);
         }
-        if (update != null)
-        {
-            members.onDiscovery(
-                seeds, update.isComplete() && update.unknownCount() == 0 && peers.discovery().unusableCount() == 0);
-        }
         return changes;
     }
 
@@ -205,6 +203,7 @@ public final class AddressBook
         rejectedCount = 0;
         handleByMemberAddress.clear();
         final Set<String> advertised = new HashSet<>(selection.expected());
+        final Set<String> listedMembers = new HashSet<>();
         final Set<String> vacated = members.vacatedAddresses();
         for (int i = 0; i < count; i++)
         {
@@ -235,9 +234,15 @@ public final class AddressBook
             {
                 handleByMemberAddress.put(raw, address);
             }
+            if (advertised.contains(raw) && index < configuredCount)
+            {
+                listedMembers.add(raw);
+            }
         }
 
         silentSeeds.onListApplied();
+        final int unknownCount = discoveryResult.unknownCount() + unusableCount + rejectedCount;
+        members.onDiscovery(listedMembers, discoveryResult.isComplete() && unknownCount == 0);
         selection.remembered().forEach(this::remember);
         formerAddresses.forEach(this::remember);
         return changes + peers.discovery().endUpdate(discoveryResult, unusableCount);

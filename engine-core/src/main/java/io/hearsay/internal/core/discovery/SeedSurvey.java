@@ -2,6 +2,8 @@ package io.hearsay.internal.core.discovery;
 
 import java.util.ArrayList;
 
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
@@ -23,7 +25,7 @@ import static io.hearsay.internal.core.spi.PacketTransport.NULL_ADDRESS;
  * <ul>
  * <li>An address is <em>shared</em> if it has led to a node with another address, which may be this node. It gets a
  *     quick series of flows before this node starts a cluster, and then a flow now and then, which merges clusters.
- * <li>Any other address gets flows only while this node is starting or has no peer. They also reveal a closed port.
+ * <li>Any other address gets flows only while this node has no peer, or needs to know whether the port is closed.
  * </ul>
  */
 @NullMarked
@@ -45,6 +47,7 @@ public final class SeedSurvey
 
     private final CycleClock clock;
     private final Timer timer;
+    private final EngineCounters counters;
     private final PeerTable peers;
     private final SeedFlows flows;
     private final Prober prober;
@@ -73,6 +76,7 @@ public final class SeedSurvey
     {
         clock = env.clock();
         timer = env.timer(TimerId.SEED_SURVEY).handler(this::onCycle);
+        counters = env.counters();
         this.peers = peers;
         flows = peers.flows();
         this.prober = prober;
@@ -188,7 +192,11 @@ public final class SeedSurvey
         {
             return false;
         }
-        return isStarting || peers.livePeerCount() == 0 && !seeds.isVacated(seed);
+        if (peers.livePeerCount() > 0)
+        {
+            return counters.get(EngineField.AWAITED_SEEDS) > 0;
+        }
+        return isStarting || !seeds.isVacated(seed);
     }
 
     private boolean isShared(final int seed)
@@ -230,7 +238,7 @@ public final class SeedSurvey
             {
                 timer.armDeferrable(FLOW_DURATION_NS);
             }
-            else if (timer.await(flow.endNs))
+            else if (!flows.isListed(flow.address) || timer.await(flow.endNs))
             {
                 peers.closeFlow(flow.address);
                 open.remove(i);

@@ -31,30 +31,31 @@ import static io.hearsay.internal.core.options.ProtocolParameters.SEED_TIMEOUT_N
 @NullMarked
 public final class StartRule
 {
-    /** Most nodes have found their cluster by then. Others still learn of the wait before they could start one. */
+    /** Most nodes have found their cluster by then. A peer still learns of the wait before it could start one. */
     private static final long GRACE_NS = 1_000 * CycleClock.MS_NS;
     private static final long INTERVAL_NS = 100 * CycleClock.MS_NS;
 
     private final CycleClock clock;
     private final Timer timer;
-    private final Timer announcementTimer;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
     private final PeerTable peers;
     private final Members members;
+    private final SilentSeeds seeds;
     private final SeedSurvey survey;
     private final int minMembers;
     private long warningNs = SEED_TIMEOUT_NS;
 
-    public StartRule(final Env env, final PeerTable peers, final Members members, final SeedSurvey survey)
+    public StartRule(
+        final Env env, final PeerTable peers, final Members members, final SilentSeeds seeds, final SeedSurvey survey)
     {
         clock = env.clock();
         timer = env.timer(TimerId.START_RULE).handler(this::onCycle);
-        announcementTimer = env.timer(TimerId.ANNOUNCEMENT);
         counters = env.counters();
         errorHandler = env.errorHandler();
         this.peers = peers;
         this.members = members;
+        this.seeds = seeds;
         this.survey = survey;
         minMembers = env.settings().getInt(EngineOption.MIN_MEMBERS);
     }
@@ -108,11 +109,15 @@ public final class StartRule
     private boolean isAccountedFor(final int seed)
     {
         final Peer owner = peers.ownerOf(seed);
+        if (seeds.isAdvertised(seed) || peers.wasLocal(seed))
+        {
+            return true;
+        }
         if (owner != null)
         {
             return peers.isLive(owner) || owner.isGone();
         }
-        return peers.wasLocal(seed) || peers.flows().hasRefused(seed);
+        return peers.flows().hasRefused(seed);
     }
 
     private int onCycle()
@@ -124,11 +129,8 @@ public final class StartRule
 
         final boolean isStarting = survey.isStarting();
         final int count = isStarting && peers.discovery().isSeed() && !hasMinMembers() ? awaitedCount() : 0;
-        if (count != counters.get(EngineField.AWAITED_SEEDS))
-        {
-            counters.set(EngineField.AWAITED_SEEDS, count);
-            announcementTimer.wake();
-        }
+        counters.set(EngineField.AWAITED_SEEDS, count);
+        members.awaitsSeeds(count > 0 && peers.hasHadContact() && timer.await(peers.firstContactNs() + GRACE_NS));
         if (count > 0 && clock.nowNs() - clock.firstCycleNs() >= warningNs)
         {
             warningNs = CycleClock.NEVER;

@@ -2,7 +2,6 @@ package io.hearsay.internal.core.membership;
 
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.EngineField;
-import io.hearsay.internal.core.counters.Minority;
 import io.hearsay.internal.core.counters.NodeState;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
@@ -163,7 +162,6 @@ final class MemberAnnouncer implements EndpointRegistry
             state = current;
             isDue = true;
         }
-        pollStanding();
         timer.armDeferrable(STATE_INTERVAL_NS);
 
         if (outbox.isBroken())
@@ -185,16 +183,19 @@ final class MemberAnnouncer implements EndpointRegistry
         return true;
     }
 
-    private void pollStanding()
+    void awaitsSeeds(final boolean value)
     {
-        final boolean isNowMinority = Minority.isIn(counters);
-        final boolean nowAwaitsSeeds = counters.get(EngineField.AWAITED_SEEDS) > 0;
-        if (isNowMinority != isMinority || nowAwaitsSeeds != awaitsSeeds)
+        if (value != awaitsSeeds)
         {
-            isMinority = isNowMinority;
-            awaitsSeeds = nowAwaitsSeeds;
-            isDue = true;
+            awaitsSeeds = value;
+            replace(entry);
         }
+    }
+
+    void isMinority(final boolean value)
+    {
+        isMinority = value;
+        replace(entry);
     }
 
     private MemberEntry addStanding(final MemberEntry described)

@@ -182,11 +182,13 @@ public final class Members
         return witnesses;
     }
 
-    /** Records the addresses that discovery lists, and whether all of its lookups have succeeded. */
-    public void onDiscovery(final List<String> listedAddresses, final boolean isComplete)
+    /** Records the members' addresses that discovery lists, and whether all of its lookups have succeeded. */
+    public void onDiscovery(final Set<String> listedAddresses, final boolean isComplete)
     {
-        missing.onDiscovery(listedAddresses, isComplete);
-        checkAll();
+        if (missing.onDiscovery(listedAddresses, isComplete))
+        {
+            checkAll();
+        }
     }
 
     /** Returns the number of times that a failed member has become live again. */
@@ -252,6 +254,12 @@ public final class Members
             return 0;
         }
         return announcer.flush();
+    }
+
+    /** Announces whether this node is a seed that must not start a cluster yet. */
+    public void awaitsSeeds(final boolean value)
+    {
+        announcer.awaitsSeeds(value);
     }
 
     /** Stops announcing changes and reporting departures, because this node is shutting down. */

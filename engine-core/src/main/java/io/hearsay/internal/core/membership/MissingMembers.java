@@ -1,9 +1,7 @@
 package io.hearsay.internal.core.membership;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.IdentityHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -12,8 +10,6 @@ import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.Minority;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
-import io.hearsay.internal.core.env.Timer;
-import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.membership.KnownMember.State;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.peer.Peer;
@@ -39,7 +35,6 @@ final class MissingMembers
     private static final long FORGET_NS = 60_000 * CycleClock.MS_NS;
 
     private final CycleClock clock;
-    private final Timer announcementTimer;
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
     private final PeerTable peers;
@@ -65,7 +60,6 @@ final class MissingMembers
         final MemberAnnouncer announcer)
     {
         clock = env.clock();
-        announcementTimer = env.timer(TimerId.ANNOUNCEMENT);
         counters = env.counters();
         errorHandler = env.errorHandler();
         this.peers = peers;
@@ -75,6 +69,7 @@ final class MissingMembers
         minMembers = env.settings().getInt(EngineOption.MIN_MEMBERS);
         peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
         counters.set(EngineField.REQUIRED_MEMBERS, minMembers);
+        publish();
     }
 
     boolean contains(final KnownMember member)
@@ -82,11 +77,13 @@ final class MissingMembers
         return sinceNs.containsKey(member);
     }
 
-    /** Records the addresses that discovery lists. Only a complete list shows that an address has been removed. */
-    void onDiscovery(final List<String> addresses, final boolean isComplete)
+    /** Returns true if the list has changed. Only a complete list shows that an address has been removed. */
+    boolean onDiscovery(final Set<String> addresses, final boolean isComplete)
     {
-        listedAddresses = new HashSet<>(addresses);
+        final boolean isChanged = isComplete != isListComplete || !addresses.equals(listedAddresses);
+        listedAddresses = addresses;
         isListComplete = isComplete;
+        return isChanged;
     }
 
     /**
@@ -214,7 +211,7 @@ final class MissingMembers
         if (isMinority != (majorityNs == CycleClock.NEVER))
         {
             majorityNs = isMinority ? CycleClock.NEVER : clock.nowNs();
-            announcementTimer.wake();
+            announcer.isMinority(isMinority);
             report(isMinority);
         }
     }

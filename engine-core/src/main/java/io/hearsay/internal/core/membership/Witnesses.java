@@ -45,6 +45,7 @@ final class Witnesses
     private static final class Inquiry
     {
         private final KnownMember member;
+        private final long startNs;
 
         /** The peer that has confirmed the member since the latest lookup, or 0. */
         private long witnessId;
@@ -54,8 +55,9 @@ final class Witnesses
         private long dueNs;
         private long expiryNs;
 
-        Inquiry(final KnownMember member)
+        Inquiry(final KnownMember member, final long startNs)
         {
+            this.startNs = startNs;
             this.member = member;
         }
     }
@@ -113,7 +115,7 @@ final class Witnesses
         Inquiry inquiry = find(member);
         if (inquiry == null)
         {
-            inquiry = new Inquiry(member);
+            inquiry = new Inquiry(member, clock.nowNs());
             inquiries.add(inquiry);
             markReached(member, true);
             timer.wake();
@@ -121,6 +123,12 @@ final class Witnesses
         inquiry.witnessId = witnessId;
         inquiry.denialCount = 0;
         inquiry.expiryNs = clock.nowNs() + peerTimeoutNs;
+        if (witnessId != 0)
+        {
+            // After a crash, the verdicts follow each other closely. A broken link can last, and needs fewer lookups.
+            final long intervalNs = Math.min((clock.nowNs() - inquiry.startNs) / 4, peerTimeoutNs / 3);
+            inquiry.dueNs = clock.nowNs() + Math.max(LOOKUP_INTERVAL_NS, intervalNs);
+        }
     }
 
     /** Runs in the timer of {@link MemberSync}. The most overdue inquiry goes first, because lookups are limited. */

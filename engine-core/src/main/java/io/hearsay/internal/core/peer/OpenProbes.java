@@ -55,8 +55,7 @@ final class OpenProbes
     /**
      * Removes the pending probe with the given destination and packet number.
      *
-     * @return the send time of the probe, {@link #LATE} if a later probe to the same address is pending, or
-     *     {@link #NO_PROBE} if no probe matches.
+     * @return the send time of the probe, or {@link #NO_PROBE} if no probe matches.
      */
     long remove(final int address, final long packetNumber)
     {
@@ -65,14 +64,15 @@ final class OpenProbes
             if (addresses[i] == address && packetNumbers[i] == packetNumber)
             {
                 addresses[i] = PacketTransport.NULL_ADDRESS;
-                return isOpenSince(address, sentNs[i]) ? LATE : sentNs[i];
+                return sentNs[i];
             }
         }
 
         return NO_PROBE;
     }
 
-    private boolean isOpenSince(final int address, final long timeNs)
+    /** Returns true if a probe that was sent to an address after a time is pending. */
+    boolean isOpenSince(final int address, final long timeNs)
     {
         for (int i = 0; i < CAPACITY; i++)
         {

@@ -59,6 +59,7 @@ public final class Peer extends Liveness<Peer>
     private long clockOffsetUs = UNKNOWN_OFFSET;
     private long lastSentAtUs;
     private long liveSinceNs;
+    private long probeDelayNs;
     /** True if the peer receives the datagrams that this node sends to the multicast group. */
     private boolean isMulticastReachable;
     private int consecutiveLosses;
@@ -296,6 +297,17 @@ public final class Peer extends Liveness<Peer>
     public long rttNs()
     {
         return path.rtt().hasSample() ? path.rtt().minNs() : 0;
+    }
+
+    /** Returns the time that the latest acknowledged probe took. Unlike an RTT sample, it is never limited. */
+    public long probeDelayNs()
+    {
+        return probeDelayNs;
+    }
+
+    void probeDelayNs(final long delayNs)
+    {
+        probeDelayNs = delayNs;
     }
 
     public long lastSyncSentNs()

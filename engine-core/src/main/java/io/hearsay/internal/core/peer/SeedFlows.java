@@ -30,6 +30,12 @@ public final class SeedFlows
         return seedByFlow.getOrDefault(address, address);
     }
 
+    /** Returns true if discovery still lists the seed address of a flow. */
+    public boolean isListed(final int flow)
+    {
+        return seedOf(flow) != PacketTransport.NULL_ADDRESS;
+    }
+
     /** Returns true if a host has refused a packet or a connection at a seed address. */
     public boolean hasRefused(final int seed)
     {

@@ -93,10 +93,10 @@ public final class LagReporter
         }
     }
 
-    /** Publishes the current time, unless datagrams that arrived during a pause may still be unread. */
+    /** Publishes the current time, unless datagrams may be unread after a pause, or delayed in the network. */
     void renewCacheLease()
     {
-        if (clock.receiveDelayNs() == 0)
+        if (clock.receiveDelayNs() == 0 && counters.get(EngineField.ROUND_TRIP_DELAY) == 0)
         {
             counters.set(EngineField.CURRENT_AT, clock.nowMs());
         }

@@ -33,7 +33,8 @@ final class FuzzedNode
     /** Prefixes of the errors that an agent may legitimately log while it is under attack. */
     private static final List<String> EXPECTED_ERRORS =
         List.of("No other node ", "Rejected packet from ", "Node ID changed to", "Publishing is slowed down by ",
-            "A client has kept the log full", "Starting a new cluster", "Two live members have");
+            "A client has kept the log full", "Starting a new cluster", "Two live members have",
+            "Receipts fail and caches are bypassed", "This node stays SYNCING");
 
     private static final CounterDescriptor[] COPY_OUTCOMES = {
         CounterDescriptor.MESSAGES_BY_PUSH, CounterDescriptor.MESSAGES_BY_PULL, CounterDescriptor.DUPLICATES_DROPPED,

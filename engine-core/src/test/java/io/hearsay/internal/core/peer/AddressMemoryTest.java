@@ -1,10 +1,13 @@
 package io.hearsay.internal.core.peer;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.Settings;
+import io.hearsay.internal.core.spi.SeedList;
 import io.hearsay.internal.core.testing.Allocation;
 import io.hearsay.internal.core.testing.MeasuredNode;
 import org.junit.jupiter.api.Test;
@@ -47,13 +50,16 @@ class AddressMemoryTest
     {
         final String[] addresses = MeasuredNode.addresses(COUNT);
         final MeasuredNode node = newNode();
-        run(node, addresses, 10);
+        final SeedList seeds = new SeedList(new ArrayList<>(List.of(addresses)), false, 0, 0, true);
+        node.agent().discovered(new SeedList(new ArrayList<>(seeds.addresses()), false, 0, 0, true));
+        node.run(10, CYCLE_NS);
 
         Allocation.assertEndsAtZero(12, () ->
         {
             for (int i = 0; i < 20; i++)
             {
-                run(node, addresses, 1);
+                node.agent().discovered(seeds);
+                node.run(1, CYCLE_NS);
             }
         });
 

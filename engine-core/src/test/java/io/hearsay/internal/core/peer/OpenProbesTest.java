@@ -4,6 +4,8 @@ import org.junit.jupiter.api.Test;
 
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class OpenProbesTest
 {
@@ -46,12 +48,10 @@ class OpenProbesTest
         probes.add(1, 1, SECOND_NS); // An address verification probe is sent at the same time.
         probes.add(2, 2, 2 * SECOND_NS);
         assertEquals(SECOND_NS, probes.remove(1, 0));
+        assertFalse(probes.isOpenSince(1, SECOND_NS));
+
         probes.add(1, 3, 2 * SECOND_NS);
-        probes.add(1, 4, 3 * SECOND_NS);
-        assertEquals(PeerTable.LATE, probes.remove(1, 1));
-        assertEquals(PeerTable.NO_PROBE, probes.remove(1, 1));
-        assertEquals(PeerTable.LATE, probes.remove(1, 3));
-        assertEquals(3 * SECOND_NS, probes.remove(1, 4));
-        assertEquals(2 * SECOND_NS, probes.remove(2, 2));
+        assertEquals(SECOND_NS, probes.remove(1, 1));
+        assertTrue(probes.isOpenSince(1, SECOND_NS));
     }
 }

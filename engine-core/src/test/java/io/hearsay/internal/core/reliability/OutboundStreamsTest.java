@@ -4,6 +4,7 @@ import io.hearsay.internal.core.agent.ComponentFixture;
 import io.hearsay.internal.core.agent.NodeComponents;
 import io.hearsay.internal.core.agent.NodeFixture;
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.log.SendWindow;
@@ -295,7 +296,8 @@ class OutboundStreamsTest
     @Test
     void shouldNotConfirmBelowMinMembers()
     {
-        start(new Settings().set(EngineOption.MIN_MEMBERS, 3));
+        start(new Settings());
+        fixture.node.counters.set(EngineField.REQUIRED_MEMBERS, 3);
         final Peer member = fixture.addPeer(3);
         publish(1);
         ack(member, 1, 0);

@@ -66,7 +66,8 @@ public final class MeasuredNode implements PacketTransport
             new SplittableRandom(1),
             settings.conclude(),
             counters,
-            (throwable) -> assertTrue(throwable.getMessage().startsWith("No other node "), throwable::toString),
+            (throwable) -> assertTrue(
+                throwable.getMessage().matches("(No other node|Receipts fail) .*"), throwable::toString),
             log,
             null,
             null,

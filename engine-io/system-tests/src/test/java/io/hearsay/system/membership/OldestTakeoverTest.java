@@ -39,7 +39,7 @@ class OldestTakeoverTest extends HostsFixture
 
         assertEquals(4, node(1).members().size());
         vanish(0);
-        simulation.run(ofSeconds(6));
+        simulation.run(ofSeconds(8));
         assertEquals(List.of("n1"), oldestNames());
     }
 

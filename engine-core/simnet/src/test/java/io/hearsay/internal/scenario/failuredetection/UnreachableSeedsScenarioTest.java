@@ -55,7 +55,10 @@ class UnreachableSeedsScenarioTest
         {
             final List<WireTap.Packet> sent = tap.select((packet) -> packet.to().equals(seedAddress));
             assertEquals(tap.probes().stream().filter((packet) -> packet.to().equals(seedAddress)).toList(), sent);
-            assertTrue(sent.size() >= NODES * 8 && sent.size() <= NODES * seconds, sent.size() + " probes");
+            // A node that must not start a cluster yet also tries a new flow every second.
+            final int flowCount = unreachableCount > NODES ? 2 : 1;
+            assertTrue(sent.size() >= NODES * 8 && sent.size() <= flowCount * NODES * seconds,
+                sent.size() + " probes");
         }
         assertEquals(NODES * (NODES - 1), cluster.sum(CounterDescriptor.PEERS_LIVE));
         QuiescenceCheck.assertQuiescent(cluster, 2);

@@ -81,7 +81,7 @@ class BridgedPartitionsScenarioTest
     /** Once per {@code peerTimeout}, each node needs the bridge to confirm that the other islands are still live. */
     private static void assertOnlyMemberRecordsAreRefreshed(final SimulatedCluster cluster)
     {
-        cluster.run(SECOND_NS);
+        cluster.run(7 * SECOND_NS); // The nodes of the islands announce that they are in a minority.
         final WireTap tap = WireTap.on(cluster);
 
         cluster.run(10 * SECOND_NS);

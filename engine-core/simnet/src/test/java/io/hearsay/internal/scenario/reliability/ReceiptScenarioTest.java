@@ -185,11 +185,14 @@ class ReceiptScenarioTest
 
         splitThreeAndTwo(cluster);
         assertEquals(3, confirmedMemberCount(cluster, 0));
-        assertEquals(2, confirmedMemberCount(cluster, 4));
+        final SimulatedClient minority = cluster.node(4).client();
+        assertTrue(minority.offer("in the minority"));
+        cluster.runUntil(() -> minority.unconfirmedPosition() > 0, SECOND_NS);
+        assertEquals(2, minority.memberCount());
 
         cluster.network().heal();
         cluster.run(3 * SECOND_NS);
-        assertEquals(5, confirmedMemberCount(cluster, 4));
+        assertEquals(5, confirmedMemberCount(cluster, 3));
     }
 
     @Test

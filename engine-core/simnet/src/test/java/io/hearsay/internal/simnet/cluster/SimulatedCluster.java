@@ -428,7 +428,7 @@ public final class SimulatedCluster
                 final boolean isExpected =
                     isDisturbed() &&
                     (message.startsWith(ISOLATION_PREFIX) || message.startsWith("Rejected packet from ") ||
-                    message.startsWith("Other members can reach ")) ||
+                    message.startsWith("Other members can reach ") || isAboutMinority(error)) ||
                     message.startsWith(SLOW_MEMBER_PREFIX) && (isDisturbed() || namesSlowConsumer(message)) ||
                     node.counter(CounterDescriptor.IDS_RENEWED) > 0 && message.startsWith("Node ID changed to") ||
                     (isDisturbed() || hasMtuOrQueueDrops) && isAboutLag(error) ||
@@ -439,6 +439,11 @@ public final class SimulatedCluster
                 }
             }
         }
+    }
+
+    private static boolean isAboutMinority(final Throwable error)
+    {
+        return error instanceof Warning warning && warning.code() == Warning.Code.MINORITY;
     }
 
     private static boolean isAboutLag(final Throwable error)
