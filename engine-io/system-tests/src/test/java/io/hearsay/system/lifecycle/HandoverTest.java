@@ -73,16 +73,19 @@ class HandoverTest extends PollingFixture
         final Hearsay a = withTable("a");
         join("b");
         separate("b", "c");
-        startSlowly("c", 300_000, a, 3);
+        startSlowly("c", 200_000, a, 3);
         // Node d must begin its copy at node a, so it reaches node b only later.
         simulation.network().block(host("b").address(), host("d").address());
-        final Hearsay d = startSlowly("d", 2_000_000, a, 4);
+        final Hearsay d = startSlowly("d", 500_000, a, 4);
         simulation.run(ofMillis(300));
         simulation.network().unblock(host("b").address(), host("d").address());
+        simulation.run(ofSeconds(2));
 
         closeInBackground("a", a);
-        await(() -> d.state() == Hearsay.State.RUNNING, "the initial sync");
+        simulation.run(ofSeconds(1));
+        simulation.network().limitHost(host("d").address(), new LinkRate(100_000_000, 1_000_000));
 
+        await(() -> d.state() == Hearsay.State.RUNNING, "the initial sync");
         assertTrue(d.member("a").isPresent(), "The copy continued only after the released source had left");
         assertEquals(ENTRIES, d.table("limits").asMap().size());
     }
