@@ -22,8 +22,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 @Tag("long")
 class FaultCheck
 {
-    private static final EnumSet<Operation.Type> ONLY_SIMULATED =
-        EnumSet.of(Operation.Type.INVALIDATE, Operation.Type.WITHDRAW);
+    private static final EnumSet<Operation.Type> ONLY_SIMULATED = EnumSet.of(Operation.Type.INVALIDATE);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory;

@@ -66,6 +66,8 @@ final class Workload
     private volatile boolean isLoaded;
     private volatile boolean isClosing;
     private long nextOperation;
+    /** The key of the latest ephemeral value, which may have been withdrawn or replaced since, or null. */
+    private String ephemeralKey;
 
     private Workload(final String name, final Path logFile, final String seed) throws IOException
     {
@@ -243,9 +245,14 @@ final class Workload
         {
             begin(Operation.Type.PUT_EXPIRING, key, length, value -> table.put(key, value, ofSeconds(2)));
         }
+        else if (ephemeralKey == null || random.nextInt(3) > 0)
+        {
+            ephemeralKey = key;
+            begin(Operation.Type.PUT_EPHEMERAL, key, length, value -> table.putEphemeral(key, value));
+        }
         else
         {
-            begin(Operation.Type.PUT_EPHEMERAL, key, length, value -> table.putEphemeral(key, value));
+            begin(Operation.Type.WITHDRAW, ephemeralKey, 0, value -> table.withdraw(ephemeralKey));
         }
     }
 
