@@ -27,6 +27,8 @@ public final class DoorbellLink implements AutoCloseable
     private final SocketChannel channel;
     private final ByteBuffer output = DirectMemory.allocate(Long.BYTES);
     private final ByteBuffer input = DirectMemory.allocate(BUFFER_LENGTH);
+    /** Belongs to {@link #checkDisconnected}, which runs concurrently with the reading thread. */
+    private final ByteBuffer checkInput = DirectMemory.allocate(BUFFER_LENGTH);
     private final Runnable listener = this::onWakeUp;
     private volatile Runnable handler = () -> {};
     private volatile Reader reader = Reader.NOT_STARTED;
@@ -116,6 +118,30 @@ public final class DoorbellLink implements AutoCloseable
         }
     }
 
+    /**
+     * Returns true if the engine has ended, even if the reading thread has not run since then. This method makes a
+     * system call, but does not block.
+     */
+    public boolean checkDisconnected()
+    {
+        if (channel != null && !isDisconnected && readAll())
+        {
+            listener.run();
+        }
+        return isDisconnected();
+    }
+
+    /** Returns true if there was a wake-up or the end of the stream. */
+    private synchronized boolean readAll()
+    {
+        boolean hasRead = false;
+        while (channel.isOpen() && readOnce(checkInput) > 0)
+        {
+            hasRead = true;
+        }
+        return hasRead || isDisconnected;
+    }
+
     /** Wakes the engine. The caller must have {@linkplain EngineFile#takeAsleep() taken} the engine's flag. */
     public void wakeEngine()
     {
@@ -188,7 +214,7 @@ public final class DoorbellLink implements AutoCloseable
                 listener.run();
                 Thread.interrupted();
                 selector.select(noAction);
-                readOnce();
+                readOnce(input);
             }
         }
         catch (final IOException | ClosedSelectorException ignore)
@@ -208,17 +234,17 @@ public final class DoorbellLink implements AutoCloseable
     /** Reads twice, because the end of the stream can follow wake-ups that nobody has waited for. */
     private void drain()
     {
-        if (readOnce() > 0)
+        if (readOnce(input) > 0)
         {
-            readOnce();
+            readOnce(input);
         }
     }
 
-    private int readOnce()
+    private int readOnce(final ByteBuffer buffer)
     {
         try
         {
-            final int count = channel.read(input.clear());
+            final int count = channel.read(buffer.clear());
             if (count >= 0)
             {
                 return count;
