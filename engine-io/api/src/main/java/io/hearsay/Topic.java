@@ -48,6 +48,8 @@ public interface Topic<T>
      * @param value the value, whose encoding must fit into 1 MiB together with the name, unless
      *     <code>hearsay.publicationRingLength</code> is changed.
      * @return a future that completes when every live member has the message. Subscribers may not have run yet.
+     *     While very many receipts wait for a silent member, consecutive messages can return the same future, which
+     *     cannot be cancelled.
      * @throws CodecException if the value cannot be encoded.
      * @throws IllegalArgumentException if the encoded value is too long.
      * @throws IllegalStateException if the node has not been started.

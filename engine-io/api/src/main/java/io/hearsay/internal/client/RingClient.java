@@ -40,10 +40,10 @@ public final class RingClient extends ClientView
         return attachment().offerTo(nodeId, Requests.EMPTY, payload, 0, payload.capacity(), topic);
     }
 
-    /** Returns the {@link ReceiptOutcome} of the message that ends at a position of a publication ring. */
-    public int outcome(final int ring, final long position)
+    /** Returns the {@link ReceiptOutcome} of the messages that end in an inclusive range of a publication ring. */
+    public int outcome(final int ring, final long first, final long last)
     {
-        return attachment().current().publications.get(ring).outcome(position, position);
+        return attachment().current().publications.get(ring).outcome(first, last);
     }
 
     /** Returns the position up to which the engine has read a publication ring. */

@@ -1,9 +1,11 @@
 package io.hearsay.internal.node.send;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 import io.hearsay.internal.node.callback.CallbackPool;
 
@@ -70,6 +72,20 @@ public final class FutureLimit
     {
         final int unused = MAX_WEIGHT - totalWeight.get() - weight;
         return unused > completions.waitingCount() && weightByFlow.getOrDefault(flow, 0) + weight < 2 * unused;
+    }
+
+    /** Returns true if so many futures are incomplete that they are attributed to their flows. */
+    boolean isScarce()
+    {
+        return totalWeight.get() >= SHARED_WEIGHT;
+    }
+
+    /** Returns the flows that have used up their share. */
+    Set<Object> exhaustedFlows()
+    {
+        final int unused = MAX_WEIGHT - totalWeight.get();
+        return weightByFlow.entrySet().stream().filter(entry -> entry.getValue() >= 2 * unused).map(Map.Entry::getKey)
+            .collect(Collectors.toSet());
     }
 
     /** Returns a permit regardless of the limit. */

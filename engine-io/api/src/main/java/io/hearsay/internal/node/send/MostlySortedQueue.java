@@ -2,8 +2,10 @@ package io.hearsay.internal.node.send;
 
 import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
@@ -44,6 +46,14 @@ final class MostlySortedQueue<E>
     E remove()
     {
         return head().remove();
+    }
+
+    void removeIf(final Predicate<E> filter)
+    {
+        ascending.removeIf(filter);
+        final List<E> remaining = late.stream().filter(filter.negate()).toList();
+        late.clear();
+        remaining.forEach(this::add); // The greater element of a late one may have been removed.
     }
 
     /** Returns the elements in no particular order. */

@@ -98,19 +98,78 @@ public final class Operations implements Component
     private long reportDeadlineNs;
     private volatile boolean isAccepting = true;
 
+    /** An operation with a receipt. */
+    private abstract class Confirmable
+    {
+        Receipts.Pending receipt;
+
+        /** Offers the operation, and returns a negative result code if it is rejected. */
+        abstract long submit();
+
+        /** Makes one attempt. The operation keeps its receipt unless it is rejected. */
+        final long attempt(final Receipts receipts, final Object flow, final long startNs)
+        {
+            receipt = receipts.tryCreate(flow, receiptDeadlineNs(startNs));
+            long result = TOO_MANY_FUTURES;
+            if (receipt != null)
+            {
+                try
+                {
+                    result = submit();
+                }
+                finally
+                {
+                    if (result < 0)
+                    {
+                        receipt.onRejected();
+                    }
+                }
+            }
+            return result;
+        }
+    }
+
+    /** A table write or a cache invalidation. */
+    private final class TableWrite extends Confirmable
+    {
+        private final LongSupplier action;
+
+        TableWrite(final LongSupplier action)
+        {
+            this.action = action;
+        }
+
+        @Override
+        long submit()
+        {
+            final long position = action.getAsLong();
+            if (position > 0)
+            {
+                tableWrites.onAccepted(position);
+                receipt.onWritten(position);
+            }
+            return position;
+        }
+    }
+
     /** A message on a topic. It has no future if its receipt is null. */
-    private final class Broadcast implements FairQueue.Outgoing
+    private final class Broadcast extends Confirmable implements FairQueue.Outgoing
     {
         private final TopicName name;
         private final DirectBuffer payload;
         private final long writesPosition = tableWrites.acceptedPosition();
         private int engineGeneration;
-        private Receipts.Pending receipt;
 
         Broadcast(final TopicName name, final DirectBuffer payload)
         {
             this.name = name;
             this.payload = payload;
+        }
+
+        @Override
+        long submit()
+        {
+            return tryOffer(this, receipt.deadlineNs);
         }
 
         @Override
@@ -191,7 +250,8 @@ public final class Operations implements Component
     private Receipts newReceipts(final int ring)
     {
         return new Receipts(
-            position -> client.outcome(ring, position),
+            host,
+            (first, last) -> client.outcome(ring, first, last),
             outcome -> diagnosis.explainUnconfirmed(outcome, receiptTimeoutNs),
             completions,
             futureLimit,
@@ -232,17 +292,8 @@ public final class Operations implements Component
         final LongSupplier action, final long timeoutNs, final Supplier<String> tooLong)
     {
         final long startNs = host.nanoTime();
-        final CompletableFuture<Receipt> future = host.newFuture();
-        final long result = offer(() -> withPermit(TABLE_FLOW, 1, permit ->
-        {
-            final long position = action.getAsLong();
-            if (position > 0)
-            {
-                tableWrites.onAccepted(position);
-                tableReceipts.create(future, receiptDeadlineNs(startNs), permit).onWritten(position);
-            }
-            return position;
-        }), timeoutNs);
+        final TableWrite write = new TableWrite(action);
+        final long result = offer(() -> write.attempt(tableReceipts, TABLE_FLOW, startNs), timeoutNs);
         if (timeoutNs > 0 && DirectCall.isActive())
         {
             holdWhile(TABLE_FLOW, () -> tableWrites.backlogLength() > TABLE_BACKLOG_LENGTH || hasNoPermit(TABLE_FLOW));
@@ -251,7 +302,7 @@ public final class Operations implements Component
         {
             throw rejection(result, TABLE_FLOW, tooLong);
         }
-        return future;
+        return write.receipt.future;
     }
 
     /**
@@ -277,9 +328,9 @@ public final class Operations implements Component
     /** Returns the future of the receipt for a message that the node itself has just written to the main ring. */
     public CompletableFuture<Receipt> track(final long position)
     {
-        final CompletableFuture<Receipt> future = host.newFuture();
-        tableReceipts.create(future, receiptDeadlineNs(host.nanoTime()), futureLimit.acquire(1)).onWritten(position);
-        return future;
+        final Receipts.Pending receipt = tableReceipts.create(receiptDeadlineNs(host.nanoTime()));
+        receipt.onWritten(position);
+        return receipt.future;
     }
 
     /**
@@ -290,13 +341,8 @@ public final class Operations implements Component
     public CompletableFuture<Receipt> publish(final TopicName name, final DirectBuffer payload)
     {
         final long startNs = host.nanoTime();
-        final CompletableFuture<Receipt> future = host.newFuture();
         final Broadcast message = new Broadcast(name, payload);
-        final long result = offer(() -> withPermit(name, 1, permit ->
-        {
-            message.receipt = topicReceipts.create(future, receiptDeadlineNs(startNs), permit);
-            return tryOffer(message, message.receipt.deadlineNs);
-        }), Long.MAX_VALUE);
+        final long result = offer(() -> message.attempt(topicReceipts, name, startNs), Long.MAX_VALUE);
         if (DirectCall.isActive())
         {
             holdWhile(name, () -> topics.exceeds(name, FairQueue.DEFAULT_LANE, 0, HOLD_FRACTION) ||
@@ -306,7 +352,7 @@ public final class Operations implements Component
         {
             throw rejection(result, name, () -> explainTooLong(name, payload, 0));
         }
-        return future;
+        return message.receipt.future;
     }
 
     /** Makes the current direct callback wait before its next call, for as long as another caller would block. */
@@ -504,14 +550,42 @@ public final class Operations implements Component
                 onSuccess.run();
             }
         };
-
-        while (items.hasNext() && !result.isDone())
+        final Consumer<CompletableFuture<Receipt>> await = receipt ->
         {
             openCount.incrementAndGet();
-            operation.apply(items.next()).whenComplete(onDone);
+            receipt.whenComplete(onDone);
+        };
+
+        // A stage would end the sharing of a future, so it is added only when the next operation has another future.
+        CompletableFuture<Receipt> shared = null;
+        while (items.hasNext() && !result.isDone())
+        {
+            final CompletableFuture<Receipt> receipt = operation.apply(items.next());
+            if (shared != null && shared != receipt)
+            {
+                await.accept(shared);
+            }
+            shared = receipt instanceof SharedFuture ? receipt : null;
+            if (shared == null)
+            {
+                await.accept(receipt);
+            }
+        }
+        if (shared != null)
+        {
+            await.accept(shared);
         }
         onSuccess.run();
         return result;
+    }
+
+    /** Reports the failure of a receipt that the application does not see, once for each future. */
+    public void reportFailure(final CompletableFuture<Receipt> receipt)
+    {
+        if (!(receipt instanceof SharedFuture shared) || shared.tryClaimReport())
+        {
+            onFailure(receipt, this::report);
+        }
     }
 
     /** Returns a future without the receipt's value. A failure is first passed to a handler that must not block. */

@@ -259,7 +259,7 @@ public final class NodeTable<V> implements Table<V>
 
     private void writeOrThrow(final String key, final byte[] value, final Write write)
     {
-        operations.onFailure(start(key, value, write), operations::report);
+        operations.reportFailure(start(key, value, write));
     }
 
     private CompletableFuture<Receipt> start(final String key, final byte[] value, final Write write)
