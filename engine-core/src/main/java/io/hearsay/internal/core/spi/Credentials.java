@@ -35,9 +35,14 @@ public interface Credentials extends OriginAuthenticator
      * @param peerId the authenticated node ID, or 0 on failure.
      * @param response the message to return to the initiator, or null.
      * @param rejection the reason for a failure that an operator can resolve, or null.
+     * @param hasOtherCa is true if the peer claims an allowed identity, but its CA is not trusted.
      */
-    record Outcome(long peerId, byte[] response, String rejection)
+    record Outcome(long peerId, byte[] response, String rejection, boolean hasOtherCa)
     {
+        public Outcome(final long peerId, final byte[] response, final String rejection)
+        {
+            this(peerId, response, rejection, false);
+        }
     }
 
     /** A handshake that this node has started. */

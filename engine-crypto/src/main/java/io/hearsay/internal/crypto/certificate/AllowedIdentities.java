@@ -66,6 +66,11 @@ public final class AllowedIdentities
         return allowed;
     }
 
+    public boolean contains(final String identity)
+    {
+        return isAllowed.test(identity);
+    }
+
     private static List<String> identitiesOf(final List<AlternativeName> names) throws CertificateException
     {
         final List<String> identities =

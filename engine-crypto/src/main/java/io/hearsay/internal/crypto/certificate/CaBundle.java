@@ -125,9 +125,14 @@ public final class CaBundle
             final Object reason = ex instanceof CertPathValidatorException failure ? failure.getReason() : null;
             final boolean isOtherCa = reason == PKIXReason.NO_TRUST_ANCHOR ||
                 reason == CertPathValidatorException.BasicReason.INVALID_SIGNATURE;
-            throw new CertificateException(isOtherCa ?
-                "the certificate's issuer, " + X509.printable(path.get(path.size() - 1).getIssuerX500Principal()) +
-                ", is not a CA in ca.crt. Use the same CAs on all nodes, and include intermediate CAs in tls.crt." :
+            if (isOtherCa)
+            {
+                throw new UnknownCaException(
+                    "the certificate's issuer, " + X509.printable(path.get(path.size() - 1).getIssuerX500Principal()) +
+                    ", is not a CA in ca.crt. Use the same CAs on all nodes, and include intermediate CAs in tls.crt.",
+                    ex);
+            }
+            throw new CertificateException(
                 "the certificate chain is invalid (" + X509.printable(ex.getMessage()) + ").", ex);
         }
     }

@@ -19,6 +19,7 @@ import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.crypto.certificate.Revocations;
 import io.hearsay.internal.crypto.certificate.TrustPolicy;
+import io.hearsay.internal.crypto.certificate.UnknownCaException;
 import io.hearsay.internal.crypto.certificate.X509;
 import io.hearsay.internal.crypto.protection.Sessions;
 
@@ -34,6 +35,10 @@ public final class CertificateCredentials implements Credentials
     /** The number of node IDs whose messages can still be signed after the ID has changed. */
     private static final int MAX_SIGNERS = 8;
     private static final int POLL_LIMIT = 16;
+    private static final String CA_REPLACEMENT = " If the CA has been replaced without an overlap, the cluster is " +
+        "split until all nodes trust both CAs. Complete each of these steps on all nodes before the next: (1) put " +
+        "both CAs in ca.crt, (2) install certificates from the new CA, (3) remove the old CA. If the old CA is " +
+        "compromised, install the new CA and certificates on the remaining nodes instead.";
     private static final Outcome FAILED = new Outcome(0, null, null);
 
     private final CertificateContext context;
@@ -429,8 +434,15 @@ public final class CertificateCredentials implements Credentials
     {
         submit(() ->
         {
-            final Handshakes.Result result = step.call();
-            return () -> callback.accept(admit(result));
+            try
+            {
+                final Handshakes.Result result = step.call();
+                return () -> callback.accept(admit(result));
+            }
+            catch (final UnknownCaException ex)
+            {
+                return () -> callback.accept(new Outcome(0, null, ex.getMessage() + CA_REPLACEMENT, true));
+            }
         }, reason -> callback.accept(new Outcome(0, null, reason)));
     }
 

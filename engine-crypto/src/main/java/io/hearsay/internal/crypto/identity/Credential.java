@@ -5,6 +5,7 @@ import io.hearsay.internal.crypto.certificate.AllowedIdentities;
 import io.hearsay.internal.crypto.certificate.CaBundle;
 import io.hearsay.internal.crypto.certificate.CertificateFiles;
 import io.hearsay.internal.crypto.certificate.CertificateSignature;
+import io.hearsay.internal.crypto.certificate.UnknownCaException;
 import io.hearsay.internal.crypto.certificate.ValidatedChain;
 import io.hearsay.internal.crypto.certificate.X509;
 
@@ -99,7 +100,16 @@ record Credential(
         final byte[] signature = X509.take(source, ByteBuffer.wrap(X509.take(source, Short.BYTES)).getChar());
         final byte[] possession = X509.take(source, SIGNATURE_LENGTH);
 
-        final ValidatedChain chain = bundle.validate(certificates, latestStartMs);
+        final ValidatedChain chain;
+        try
+        {
+            chain = bundle.validate(certificates, latestStartMs);
+        }
+        catch (final UnknownCaException ex)
+        {
+            // Only a node with an allowed identity can be a member whose CA has been replaced.
+            throw allowed.contains(identity) ? ex : new CertificateException(ex.getMessage(), ex);
+        }
         if (!allowed.select(certificates.get(0)).contains(identity))
         {
             throw new CertificateException("it claims the identity " + X509.printable(identity) +

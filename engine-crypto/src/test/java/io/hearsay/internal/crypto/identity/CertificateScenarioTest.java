@@ -23,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
@@ -137,6 +139,56 @@ class CertificateScenarioTest
         cluster.nodes.settle(SECOND_NS);
         cluster.nodes.assertNoErrors();
         assertEquals(3, cluster.node(0).client().memberEvents().size());
+    }
+
+    @Test
+    void shouldReportSplitOnBothSidesIfRunningMemberReplacesCaWithoutOverlap()
+    {
+        cluster.start(3);
+        final TestCa next = new TestCa("next");
+        cluster.members.get(2).installCertificate(next.issue("id-2"), next);
+        cluster.node(2).wake();
+        cluster.nodes.runUntil(() -> cluster.livePeers(2) == 0, SECOND_NS);
+        cluster.nodes.run(10 * SECOND_NS);
+
+        assertSplitReports(0, 1, "next");
+        assertSplitReports(1, 1, "next");
+        assertSplitReports(2, 2, "root");
+
+        cluster.members.get(2).installCertificate(next.issue("id-2"), cluster.ca, next);
+        IntStream.range(0, 2).forEach(
+            i -> cluster.members.get(i).installCertificate(cluster.certificates.get(i), cluster.ca, next));
+        cluster.nodes.nodes().forEach(SimulatedNode::wake);
+        cluster.nodes.runUntil(() -> IntStream.range(0, 3).allMatch(i -> cluster.livePeers(i) == 2), 30 * SECOND_NS);
+    }
+
+    /** Only one side knows an address of the other. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReportSplitOnBothSidesIfNodeStartsWithReplacedCa(final boolean isOnlySeed)
+    {
+        cluster.start(2);
+        final TestCa next = new TestCa("next");
+        cluster.add(next.issue("id-2"), next);
+        final String seed = cluster.node(isOnlySeed ? 2 : 0).address();
+        cluster.nodes.nodes().forEach(node -> node.discover(seed));
+        cluster.nodes.run(10 * SECOND_NS);
+
+        assertSplitReports(0, 1, "next");
+        assertSplitReports(2, isOnlySeed ? 2 : 1, "root");
+        assertEquals(0, cluster.livePeers(2));
+
+        final String other = cluster.node(isOnlySeed ? 0 : 2).address();
+        final List<byte[]> replies = cluster.capture((from, to, packet) -> from.equals(seed) && to.equals(other));
+        cluster.nodes.run(60 * SECOND_NS);
+        assertEquals(0, replies.size(), "The two sides must not keep each other busy.");
+    }
+
+    private void assertSplitReports(final int node, final int count, final String issuer)
+    {
+        final List<String> errors = cluster.node(node).errors().stream().map(Throwable::getMessage).toList();
+        final String pattern = ".*issuer, CN=" + issuer + ", .*without an overlap.*both CAs in ca.crt.*";
+        assertEquals(count, errors.stream().filter(error -> error.matches(pattern)).count(), errors::toString);
     }
 
     @Test

@@ -424,6 +424,18 @@ class CertificateValidationTest
         return node(issued, TestNode.ANY, ca);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"member", "stranger"})
+    void shouldSuspectReplacedCaOnlyForAllowedIdentity(final String identity)
+    {
+        final TestCa next = new TestCa("next");
+        final TestNode other = node(next.issue(identity), List.of(), next);
+        final Credentials.Outcome outcome = other.connectTo(node(ca.issue("member"), List.of(), ca));
+
+        assertTrue(outcome.rejection().contains("is not a CA in ca.crt"), outcome::rejection);
+        assertEquals("member".equals(identity), outcome.hasOtherCa());
+    }
+
     private TestNode node(final TestCa.Issued issued, final List<String> patterns, final TestCa... trusted)
     {
         return new TestNode(

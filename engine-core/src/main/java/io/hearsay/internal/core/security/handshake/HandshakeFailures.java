@@ -1,7 +1,7 @@
 package io.hearsay.internal.core.security.handshake;
 
-import java.util.HashSet;
-import java.util.Set;
+import java.util.HashMap;
+import java.util.Map;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -25,7 +25,7 @@ final class HandshakeFailures
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
     private final PacketTransport transport;
-    private final Set<String> reported = new HashSet<>();
+    private final Map<String, Integer> countByReport = new HashMap<>();
     private int unlistedCount;
     private long periodStartNs;
 
@@ -43,26 +43,37 @@ final class HandshakeFailures
         counters.increment(CounterDescriptor.HANDSHAKES_REJECTED);
     }
 
-    /** Counts a failure, and reports it unless the reason is null. */
-    void onRejected(final int address, final String reason)
+    /**
+     * Counts a failure, and reports it unless the reason is null.
+     *
+     * @return how often the address has failed for this reason in the current hour, or 0 if that is not reported.
+     */
+    int onRejected(final int address, final String reason)
     {
         count();
         if (clock.nowNs() - periodStartNs >= PERIOD_NS)
         {
             periodStartNs = clock.nowNs();
-            reported.clear();
+            countByReport.clear();
             unlistedCount = 0;
         }
 
-        final boolean isListed = peers.isDiscovered(address);
-        if (reason != null && reported.size() < MAX_REPORTS && (isListed || unlistedCount < MAX_UNLISTED_REPORTS))
+        if (reason == null)
         {
-            final String text = "Rejected the node at " + transport.describe(address) + ": " + reason;
-            if (reported.add(text))
-            {
-                unlistedCount += isListed ? 0 : 1;
-                errorHandler.onError(new Warning(Warning.Code.REJECTED_HANDSHAKE, text));
-            }
+            return 0;
         }
+
+        final String text = "Rejected the node at " + transport.describe(address) + ": " + reason;
+        if (!countByReport.containsKey(text))
+        {
+            final boolean isListed = peers.isDiscovered(address);
+            if (countByReport.size() >= MAX_REPORTS || !isListed && unlistedCount >= MAX_UNLISTED_REPORTS)
+            {
+                return 0;
+            }
+            unlistedCount += isListed ? 0 : 1;
+            errorHandler.onError(new Warning(Warning.Code.REJECTED_HANDSHAKE, text));
+        }
+        return countByReport.merge(text, 1, Integer::sum);
     }
 }

@@ -27,6 +27,9 @@ final class HandshakeResponder
     private static final int MAX_RESPONSES = 4_096;
     private static final int MAX_TRANSMISSIONS = 16;
 
+    /** The limit per address and hour, which allows for packet loss. */
+    private static final int MAX_REVERSE_REQUESTS = 4;
+
     /** The limit on the bytes sent to an unverified address for each byte received, as in RFC 9000, section 8. */
     private static final int AMPLIFICATION_FACTOR = 3;
 
@@ -96,7 +99,11 @@ final class HandshakeResponder
         busyAddresses.remove(address);
         if (outcome.peerId() == 0)
         {
-            failures.onRejected(address, outcome.rejection());
+            final int rejectionCount = failures.onRejected(address, outcome.rejection());
+            if (outcome.hasOtherCa() && rejectionCount > 0 && rejectionCount <= MAX_REVERSE_REQUESTS)
+            {
+                sendReverseRequest(address, response.credit);
+            }
         }
         if (outcome.response() == null)
         {
@@ -111,6 +118,26 @@ final class HandshakeResponder
             evictOldest();
         }
         peers.unpin(address);
+    }
+
+    /**
+     * Lets a node of another CA report the mismatch too, because this node may never contact its address otherwise.
+     * The request is closed immediately, so it cannot lead to a session on this node.
+     */
+    private void sendReverseRequest(final int address, final long credit)
+    {
+        peers.pin(address);
+        credentials.initiate(initiation ->
+        {
+            try (initiation)
+            {
+                if (initiation.request().length <= credit)
+                {
+                    sender.send(address, ControlFlyweight.HANDSHAKE_REQUEST, initiation.request());
+                }
+            }
+            peers.unpin(address);
+        });
     }
 
     /** Returns true if the response to a node's handshake was sent to an address. */
