@@ -85,7 +85,7 @@ class DepartureTest
     private GossipEngine offerAndClose(final CloseMode mode, final int count)
     {
         final boolean hasRunner = mode == CloseMode.RUNNER || mode == CloseMode.INTERRUPTED_RUNNER;
-        final GossipEngine engine = GossipEngine.launch(context("a").externalAgent(hasRunner));
+        final GossipEngine engine = GossipEngine.launch(context("a").externalAgent(hasRunner).minMembers(1));
         final AgentRunner runner = !hasRunner ? null :
             new AgentRunner(new BackoffIdleStrategy(), errors::add, null, engine.agent());
         final Thread thread = hasRunner ? AgentRunner.startOnThread(runner) : null;

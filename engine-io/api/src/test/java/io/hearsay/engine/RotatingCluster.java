@@ -69,6 +69,7 @@ final class RotatingCluster implements Agent, AutoCloseable
                 .discovery(() -> List.of(addresses()))
                 .option(EngineOption.PROBE_INTERVAL.key(), "50ms")
                 .option(EngineOption.PEER_TIMEOUT.key(), "1s")
+                .minMembers(1) // A closing node runs alone, and loses its peers.
                 .errorHandler(error -> faults.add(error.toString()))
                 .externalAgent(true)));
             agent = new AgentInvoker(error -> faults.add(error.toString()), null, engine.agent());

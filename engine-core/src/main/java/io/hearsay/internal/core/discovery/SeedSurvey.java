@@ -34,7 +34,10 @@ public final class SeedSurvey
     /** With four nodes behind an address, a given node is overlooked with a probability of 0.3%. */
     private static final int FLOWS_BEFORE_START = 20;
     private static final int FLOWS_PER_ROUND = 8;
-    private static final long START_DELAY_NS = 500 * CycleClock.MS_NS;
+
+    /** The rounds follow the probes from the bound port, so that a node that starts later is usually found by those. */
+    private static final long ROUND_DELAY_NS = 1_100 * CycleClock.MS_NS;
+    private static final long SERIES_DELAY_NS = 500 * CycleClock.MS_NS;
     private static final long QUICK_ROUNDS_NS = 30_000 * CycleClock.MS_NS;
     private static final long QUICK_INTERVAL_NS = 1_000 * CycleClock.MS_NS;
     private static final long SLOW_INTERVAL_NS = 10_000 * CycleClock.MS_NS;
@@ -112,7 +115,7 @@ public final class SeedSurvey
     private int onCycle()
     {
         closeUnusedFlows();
-        if (!timer.await(clock.firstCycleNs() + START_DELAY_NS))
+        if (!timer.await(clock.firstCycleNs() + SERIES_DELAY_NS))
         {
             return 0;
         }
@@ -127,7 +130,7 @@ public final class SeedSurvey
             awaitedSeed = NULL_ADDRESS;
         }
 
-        if (awaitedSeed == NULL_ADDRESS && timer.await(roundNs))
+        if (awaitedSeed == NULL_ADDRESS && timer.await(Math.max(roundNs, clock.firstCycleNs() + ROUND_DELAY_NS)))
         {
             startRound(isStarting);
             final boolean isQuick = isStarting && clock.nowNs() - clock.firstCycleNs() < QUICK_ROUNDS_NS;

@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.membership;
 
 import io.hearsay.internal.core.counters.CounterTable;
+import io.hearsay.internal.core.counters.NodeState;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.core.wire.MemberRecordFlyweight;
@@ -80,6 +81,7 @@ final class KnownMember
     private boolean isOnlyRecovered;
     private boolean isCounted;
     private boolean isReachedByOthers;
+    private NodeState observedState = NodeState.NONE;
 
     /** The latest time at which discovery listed the member's address. */
     private long listedNs = Long.MIN_VALUE;
@@ -397,6 +399,17 @@ final class KnownMember
     void isReachedByOthers(final boolean value)
     {
         isReachedByOthers = value;
+    }
+
+    /** Returns the state that the member's row shows if its record has none. */
+    NodeState observedState()
+    {
+        return observedState;
+    }
+
+    void observedState(final NodeState value)
+    {
+        observedState = value;
     }
 
     long listedNs()

@@ -12,6 +12,7 @@ import io.hearsay.internal.core.counters.CounterTable;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.MemberDescriptions;
+import io.hearsay.internal.core.counters.NodeState;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.membership.KnownMember.State;
@@ -71,6 +72,10 @@ final class MemberRows
             {
                 attributes.put(MemberEntry.REACHED_BY_OTHERS, "true");
             }
+            if (member.entry().get(MemberEntry.STATE).isEmpty() && member.observedState() != NodeState.NONE)
+            {
+                attributes.put(MemberEntry.STATE, member.observedState().label());
+            }
             member.entry().attributes().forEach((name, value) ->
                 attributes.putIfAbsent(name, LOCAL_ATTRIBUTES.contains(name) ? "" : value));
             descriptions.put(member.row(), member.id(), new MemberEntry(attributes).value());
@@ -83,6 +88,24 @@ final class MemberRows
         if (!Objects.equals(serial, member.serial()))
         {
             member.serial(serial);
+            onDescriptionChanged(member);
+        }
+    }
+
+    /** An engine without an owner does not announce the end of its initial sync, which its packets show. */
+    private void observeState(final KnownMember member)
+    {
+        if (!member.isLive())
+        {
+            return;
+        }
+
+        final Peer peer = peers.find(member.id());
+        final boolean isSyncing = peer == null ? counters.get(EngineField.SYNCED) == 0 : peer.isNew();
+        final NodeState state = isSyncing ? NodeState.SYNCING : NodeState.RUNNING;
+        if (state != member.observedState())
+        {
+            member.observedState(state);
             onDescriptionChanged(member);
         }
     }
@@ -103,6 +126,7 @@ final class MemberRows
         }
 
         onSerial(member, security.serial(member.id()));
+        observeState(member);
         if (isUndecided(member) || member.row() == CounterTable.NO_ROW && !allocate(member))
         {
             return;

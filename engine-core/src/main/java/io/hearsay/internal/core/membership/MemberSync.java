@@ -374,8 +374,8 @@ public final class MemberSync
         final boolean isRecovered = !source.isPointToPoint() && !hasLeft && members.presumed().isHistorical(id);
         final long publishedNs = source.latestNs();
         final boolean isMissing = MemberRecordFlyweight.hasFlag(buffer, offset, MemberRecordFlyweight.MISSING);
-        // A broadcast may be old, and does not show whether its publisher is still live.
         final long peerId = source.isPointToPoint() ? source.publisher() : 0;
+        final boolean isPresentView = peerId != 0 || clock.nowNs() - publishedNs < recentlyAbsentNs / 2;
         final Consumer<Boolean> apply = isAuthentic ->
         {
             final boolean isMerged = isAuthentic && (isRecovered ?
@@ -386,7 +386,7 @@ public final class MemberSync
                 counters.increment(CounterDescriptor.RECORDS_REJECTED);
                 return;
             }
-            if (peerId != 0)
+            if (isPresentView && !isRecovered)
             {
                 members.onPeerView(peerId, id, absenceNs == 0 && !hasLeft, isMissing);
             }

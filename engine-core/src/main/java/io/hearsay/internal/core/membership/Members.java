@@ -335,7 +335,7 @@ public final class Members
         return true;
     }
 
-    /** Handles a peer's present view of a member whose record has just been merged. */
+    /** Handles the present view of a member whose record has been merged: a peer's, or its own if the peer is 0. */
     void onPeerView(final long peerId, final long id, final boolean isLive, final boolean isMissing)
     {
         final KnownMember member = registry.find(id);

@@ -238,6 +238,9 @@ public final class DiscoveredAddresses
     /** Returns true if the latest lookups have succeeded, and everything that they list is a usable address. */
     public boolean hasConclusiveResult()
     {
-        return list.isComplete() && unusableCount == 0 && (list.unknownCount() == 0 || isSingleMemberEnough);
+        // The seeds of a node that is not one itself may not exist yet.
+        final boolean awaitsNames = list.vacantCount() > 0 && !isSeed();
+        return list.isComplete() && unusableCount == 0 && !awaitsNames &&
+            (list.unknownCount() == 0 || isSingleMemberEnough);
     }
 }

@@ -517,6 +517,7 @@ class AttackScenarioTest
     @Test
     void shouldApplyRulesOfPublisherToWriteThatPermittedMemberSupplies()
     {
+        cluster.nodes.run(3 * SECOND_NS); // An initial sync would copy the entry from the permitted member.
         restrictAttacker(1);
         cluster.nodes.network().block(cluster.node(M).address(), cluster.node(1).address());
 

@@ -132,9 +132,7 @@ final class EngineMonitor implements Service
         final CounterReader counters = resources.counterReader();
         if (NodeState.of(counters.get(EngineField.NODE_STATE)) == NodeState.NONE)
         {
-            final boolean hasProblem = !HealthLine.engineProblems(counters::get, () -> "").isEmpty();
-            final NodeState healthy = counters.get(EngineField.SYNCED) == 0 ? NodeState.SYNCING : NodeState.RUNNING;
-            member.state(hasProblem ? NodeState.DEGRADED : healthy);
+            member.isDegraded(!HealthLine.engineProblems(counters::get, () -> "").isEmpty());
         }
     }
 

@@ -56,12 +56,13 @@ final class LocalMember
         entryListener.accept(entry);
     }
 
-    /** Announces the state of an engine that no node owns. */
-    synchronized void state(final NodeState state)
+    /** Announces that an engine without an owner is degraded, or has recovered. Peers see its other states. */
+    synchronized void isDegraded(final boolean isDegraded)
     {
-        if (!state.label().equals(entry.get(MemberEntry.STATE)))
+        final String state = isDegraded ? NodeState.DEGRADED.label() : "";
+        if (!state.equals(entry.get(MemberEntry.STATE)))
         {
-            entry = entry.with(MemberEntry.STATE, state.label());
+            entry = entry.with(MemberEntry.STATE, state);
             entryListener.accept(entry);
         }
     }

@@ -79,8 +79,8 @@ final class MembersCommand implements Callable<Integer>
                 throw new IllegalStateException("The engine still counts missing members. Check that it is running, " +
                     "and that no other member can reach them.");
             }
-            out.println(count == 0 ? "No member is missing." :
-                "Forgot " + count + (count == 1 ? " missing member." : " missing members."));
+            final String forgotten = "Forgot " + count + (count == 1 ? " missing member." : " missing members.");
+            out.println(count == 0 ? "No member is missing." : forgotten);
             out.flush();
             return 0;
         }

@@ -8,6 +8,7 @@ import java.util.List;
 import io.hearsay.Hearsay;
 import io.hearsay.NotSyncedException;
 import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.simnet.SimulatedLink;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -71,6 +72,26 @@ class ClusterStartTest extends HostsFixture
         start(2, seeds(5));
 
         awaitCluster();
+    }
+
+    @Test
+    void shouldMoveToTheOwnAddressesAfterTwoFlowsHaveCrossed()
+    {
+        network.defaultLink(SimulatedLink.LAN.withDelay(5_000_000, 5_000_000));
+        cutOff(0);
+        start(0, seeds(2));
+        start(1, seeds(2));
+        simulation.run(ofMillis(1_050)); // The probes from the bound ports have been lost, and the flows are due.
+
+        network.heal();
+        simulation.run(ofMillis(300));
+        assertEquals(2, node(0).members().size());
+        awaitCluster();
+        simulation.run(ofSeconds(4));
+
+        kill(1);
+        simulation.run(ofMillis(100));
+        assertEquals(1, node(0).members().size(), "Only a member at its own address is watched.");
     }
 
     @Test

@@ -88,7 +88,8 @@ class BridgedPartitionsScenarioTest
 
         assertEquals(List.of(), tap.ofType(PacketFlyweight.PULL_RESPONSE));
         final List<WireTap.Packet> requests = tap.ofType(PacketFlyweight.PULL_REQUEST);
-        assertTrue(requests.size() <= 20 * cluster.nodes().size(), "Requests in 10 s: " + requests.size());
+        // Each node also keeps asking whether the older members of the other islands are still reached.
+        assertTrue(requests.size() <= 45 * cluster.nodes().size(), "Requests in 10 s: " + requests.size());
         assertEquals(List.of(), requests.stream().flatMap((request) -> request.ranges().stream())
             .filter((range) -> range.first() < RangeFlyweight.FIRST_MEMBER_BUCKET).toList());
         cluster.runUntil(() -> cluster.sum(CounterDescriptor.UNACKED_BYTES) == 0, 50 * MS_NS);

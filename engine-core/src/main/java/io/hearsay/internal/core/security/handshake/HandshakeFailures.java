@@ -1,7 +1,9 @@
 package io.hearsay.internal.core.security.handshake;
 
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -26,6 +28,7 @@ final class HandshakeFailures
     private final ErrorHandler errorHandler;
     private final PacketTransport transport;
     private final Map<String, Integer> countByReport = new HashMap<>();
+    private final Set<String> reportedHosts = new HashSet<>();
     private int unlistedCount;
     private long periodStartNs;
 
@@ -55,6 +58,7 @@ final class HandshakeFailures
         {
             periodStartNs = clock.nowNs();
             countByReport.clear();
+            reportedHosts.clear();
             unlistedCount = 0;
         }
 
@@ -68,6 +72,12 @@ final class HandshakeFailures
         {
             final boolean isListed = peers.isDiscovered(address);
             if (countByReport.size() >= MAX_REPORTS || !isListed && unlistedCount >= MAX_UNLISTED_REPORTS)
+            {
+                return 0;
+            }
+            // A node that is alone tries its seeds from ever new ports.
+            final String source = transport.describe(address);
+            if (!reportedHosts.add(source.substring(0, source.lastIndexOf(':') + 1) + reason) && !isListed)
             {
                 return 0;
             }
