@@ -151,7 +151,7 @@ final class CatalogRun
         {
             fault.begin(cluster, names, nowMs());
         }
-        else if (fault.kind() == SingleFault.Kind.CRASH)
+        else if (fault.endsTarget())
         {
             start(target);
         }
@@ -179,6 +179,10 @@ final class CatalogRun
     private void observe()
     {
         healthy.forEach(this::explainSlowCalls);
+        if (fault.isClearCut() && isActive && nowMs() >= GRACE_MS)
+        {
+            findings.checkOneOldest(nowMs(), all.stream().filter(this::isRunning).toList());
+        }
         final Map<Participant, Call> confirmed = new HashMap<>();
         healthy.forEach(writer -> confirmed.put(writer, lastWriteConfirmedBy(writer, nowMs() - OUTDATED_MS)));
         for (final Participant participant : all)

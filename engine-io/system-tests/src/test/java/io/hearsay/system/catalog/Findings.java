@@ -25,6 +25,8 @@ final class Findings
         LATENCY("An operation takes at most 1 s plus the injected RTT, or its caller names the member"),
         OUTDATED("A member with outdated data is never RUNNING without a notice"),
         ROLES("A member with outdated data does not remain the oldest member unless another member names it"),
+        OLDEST("Exactly one member is the oldest, if the fault is constant and complete"),
+        MINORITY("A minority reports that, confirms nothing, and reports at close what only it has"),
         CACHES("The healthy members bypass their caches for at most a tenth of the time"),
         EVENTS("No member sees more than six joins and failures"),
         DELIVERY("Messages arrive once and in order, and only the faulty member may receive a gap instead"),
@@ -52,6 +54,16 @@ final class Findings
     void add(final Criterion criterion, final String text)
     {
         violations.computeIfAbsent(criterion, ignore -> new ArrayList<>()).add(text);
+    }
+
+    void checkOneOldest(final long timeMs, final List<Participant> running)
+    {
+        final List<String> names = running.stream()
+            .filter(participant -> participant.node().isOldest()).map(participant -> participant.name).toList();
+        if (names.size() != 1)
+        {
+            add(Criterion.OLDEST, "at " + format(timeMs) + ", the oldest members are " + names);
+        }
     }
 
     void note(final long timeMs, final String text)

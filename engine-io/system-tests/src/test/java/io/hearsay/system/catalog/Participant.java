@@ -140,6 +140,12 @@ final class Participant
         return members.stream().anyMatch(member -> !member.equals(name) && text.contains(member));
     }
 
+    /** Returns true if the log since the start of the fault contains a text. */
+    boolean hasLogged(final String text)
+    {
+        return log.toString().contains(text);
+    }
+
     /** Checks that the end of a healthy member's stream has arrived. */
     void checkEndOfStream(final Participant publisher)
     {

@@ -33,7 +33,9 @@ record SingleFault(Kind kind, long amount, Place place, long activeMs, long peri
         MTU("mtu-%d"),
         BANDWIDTH("bandwidth-%dkbps"),
         PAUSE("pause"),
+        /** The host vanishes with the process. */
         CRASH("crash"),
+        KILL("kill"),
         CPU("cpu-%d%%"),
         CLOCK_STEP("clock%+ds"),
         FULL_DISK("full-disk"),
@@ -75,7 +77,18 @@ record SingleFault(Kind kind, long amount, Place place, long activeMs, long peri
     /** Returns true if the target runs no code while the fault is active. */
     boolean stopsTarget()
     {
-        return kind == Kind.PAUSE || kind == Kind.CRASH;
+        return kind == Kind.PAUSE || endsTarget();
+    }
+
+    boolean endsTarget()
+    {
+        return kind == Kind.CRASH || kind == Kind.KILL;
+    }
+
+    /** Returns true if the fault leaves the same paths completely unusable throughout. */
+    boolean isClearCut()
+    {
+        return activeMs == DURATION_MS && (stopsTarget() || kind == Kind.LOSS && amount == 100);
     }
 
     boolean needsJournal()
@@ -101,7 +114,8 @@ record SingleFault(Kind kind, long amount, Place place, long activeMs, long peri
         switch (kind)
         {
             case PAUSE -> cluster.pause(target, duration);
-            case CRASH -> cluster.kill(target);
+            case CRASH -> cluster.vanish(target);
+            case KILL -> cluster.kill(target);
             case CPU -> cluster.limitCpu(target, amount / 100.0, duration);
             case FULL_DISK -> cluster.fillDisk(target, duration);
             case HUNG_DISK -> cluster.hangDisk(target, duration);

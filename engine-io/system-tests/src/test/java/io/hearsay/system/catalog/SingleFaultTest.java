@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import io.hearsay.system.catalog.Findings.Criterion;
+import io.hearsay.system.catalog.MajorityRun.MajorityLoss;
 import io.hearsay.test.TestCluster;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +32,7 @@ import static io.hearsay.system.catalog.SingleFault.Kind.DUPLICATION;
 import static io.hearsay.system.catalog.SingleFault.Kind.FULL_DISK;
 import static io.hearsay.system.catalog.SingleFault.Kind.HUNG_DISK;
 import static io.hearsay.system.catalog.SingleFault.Kind.JITTER;
+import static io.hearsay.system.catalog.SingleFault.Kind.KILL;
 import static io.hearsay.system.catalog.SingleFault.Kind.LOSS;
 import static io.hearsay.system.catalog.SingleFault.Kind.MTU;
 import static io.hearsay.system.catalog.SingleFault.Kind.PAUSE;
@@ -85,6 +86,7 @@ class SingleFaultTest
         new Entry(Tier.SAMPLE, of(DELAY, 1_000, MEMBER)),
         new Entry(Tier.OTHER, of(DELAY, 1_000, IN)),
         new Entry(Tier.MAIN, of(DELAY, 3_000, IN)),
+        new Entry(Tier.OTHER, of(DELAY, 12_000, IN).idle()),
         new Entry(Tier.OTHER, of(DELAY, 3_000, OUT)),
         new Entry(Tier.OTHER, of(DELAY, 3_000, MEMBER)),
         new Entry(Tier.OTHER, of(DELAY, 3_000, IN).intermittent(10_000, 20_000)),
@@ -123,6 +125,8 @@ class SingleFaultTest
         // Chaos Mesh also kills processes, steps clocks and disturbs disks.
         new Entry(Tier.SMOKE, of(CRASH)),
         new Entry(Tier.OTHER, of(CRASH).intermittent(20_000, 40_000)),
+        new Entry(Tier.SAMPLE, of(KILL)),
+        new Entry(Tier.OTHER, of(KILL).intermittent(2_000, 35_000)),
         new Entry(Tier.SAMPLE, of(CLOCK_STEP, 30, MEMBER)),
         new Entry(Tier.OTHER, of(CLOCK_STEP, -30, MEMBER)),
         new Entry(Tier.OTHER, of(CLOCK_STEP, 3_600, MEMBER)),
@@ -231,6 +235,19 @@ class SingleFaultTest
         verify(setup, directory);
     }
 
+    @Tag("ci")
+    @ParameterizedTest(name = "{0}", allowZeroInvocations = true)
+    @MethodSource("majorityLosses")
+    void shouldConfirmOnlyWithHalfOfTheMembers(final MajorityLoss loss)
+    {
+        TestCluster.test(1, cluster -> new MajorityRun(cluster).run(loss).assertViolations(Set.of(), loss.toString()));
+    }
+
+    static Stream<MajorityLoss> majorityLosses()
+    {
+        return Stream.of(MajorityLoss.values()).filter(SingleFaultTest::isSelected);
+    }
+
     private static void verify(final Case setup, final Path directory)
     {
         final Path certificates = setup.hasCertificates ? directory : null;
@@ -241,7 +258,11 @@ class SingleFaultTest
 
     private static Stream<Case> select(final Stream<Case> cases)
     {
-        final Pattern pattern = Pattern.compile(System.getProperty("catalog.case", ".*"));
-        return cases.filter(setup -> pattern.matcher(setup.toString()).matches());
+        return cases.filter(SingleFaultTest::isSelected);
+    }
+
+    private static boolean isSelected(final Object setup)
+    {
+        return setup.toString().matches(System.getProperty("catalog.case", ".*"));
     }
 }

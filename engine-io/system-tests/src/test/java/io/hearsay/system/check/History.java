@@ -52,7 +52,7 @@ public final class History
     private Load load;
     private Lag lag;
     private long maxLagNs;
-    private int minMembers = 1;
+    private int minMembers;
     private long endNs;
     private boolean mayHavePurged;
     private boolean hasSevereFaults;
@@ -407,15 +407,35 @@ public final class History
             sources.stream().max(Comparator.comparingLong(NodeHistory::endNs)).filter(hasLeftUnseen).isPresent();
     }
 
-    /** Returns true if fewer than <code>minMembers</code> members were available to a node throughout a period. */
-    boolean hasTooFewMembers(final NodeHistory node, final Interval period)
+    /** Returns true if a node may have been in a minority in a period. */
+    public boolean hasTooFewMembers(final NodeHistory node, final Interval period)
     {
         final long untilNs = Math.min(period.endNs(), node.stopNs());
-        return minMembers > 1 && 1 + nodes.stream()
+        return minMembers != 1 && 1 + nodes.stream()
             .filter(member -> member != node && member.stopNs() > period.endNs())
             .filter(member -> node.presenceOf(member).stream().anyMatch(p -> p.covers(period.startNs(), untilNs)))
             .filter(member -> member.formerIds.isEmpty() || !faults.has(member, Fault.Kind.CLOCK_STEP, period))
-            .filter(member -> !isUnreachable(node, member, period, Timeouts.PEER_NS)).count() < minMembers;
+            .filter(member -> !isUnreachable(node, member, period, Timeouts.PEER_NS)).count() <
+            (minMembers == 0 ? maxMissingCount(node, period) : minMembers);
+    }
+
+    /** Counts the members that were unreachable, or that have ended without a node being able to learn that. */
+    private long maxMissingCount(final NodeHistory node, final Interval period)
+    {
+        final Interval withProbation = period.extend(2 * Timeouts.PEER_NS, 0);
+        return nodes.stream().filter(member -> member != node && member.startNs() <= period.endNs())
+            .filter(member -> member.endNs() <= period.endNs() ?
+            hasEndedUnnoticed(node, member) : faults.hasOutage(node, member, withProbation, Timeouts.PEER_NS / 2))
+            .count();
+    }
+
+    private boolean hasEndedUnnoticed(final NodeHistory node, final NodeHistory member)
+    {
+        final long endNs = member.endNs();
+        final boolean wasWatched = node.presenceOf(member).stream()
+            .anyMatch(presence -> presence.covers(endNs - Timeouts.SECOND_NS, endNs));
+        return member.hasVanished() || member.killedNs() != NEVER && !wasWatched ||
+            faults.hasOutage(node, member, new Interval(member.stopNs(), endNs), 0);
     }
 
     /** A restarted node misses a departure if its predecessor failed before the journal had stored that. */

@@ -59,7 +59,7 @@ final class Lag
     {
         final int count =
             unlistedCount + history.membersOf(publisher, period.extend(0, Timeouts.EVENT_DELAY_NS)).size();
-        return Math.min(count / 2, count + 1 - history.minMembers());
+        return Math.min(count / 2, count + 1 - Math.max(1, history.minMembers()));
     }
 
     boolean mayBeOutOfSync(final NodeHistory publisher, final NodeHistory member, final Interval period)

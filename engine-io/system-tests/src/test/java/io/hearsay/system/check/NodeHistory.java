@@ -118,6 +118,7 @@ public final class NodeHistory
     private long stopNs = History.NEVER;
     private long closedNs = History.NEVER;
     private long killedNs = History.NEVER;
+    private boolean hasVanished;
     private int leakedThreads;
     private Snapshot snapshot;
     private Subscriber consumer;
@@ -227,6 +228,17 @@ public final class NodeHistory
         stopNs = Math.min(stopNs, nowNs);
         killedNs = nowNs;
         faults.add(new Fault(Fault.Kind.CRASH, Set.of(this), Interval.at(nowNs)));
+    }
+
+    /** Records that the host has ended together with the killed process. */
+    public void onVanished()
+    {
+        hasVanished = true;
+    }
+
+    public boolean hasVanished()
+    {
+        return hasVanished;
     }
 
     public void onThreadsAfterClose(final int count)

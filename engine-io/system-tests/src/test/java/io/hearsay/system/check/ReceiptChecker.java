@@ -21,7 +21,7 @@ import io.hearsay.GapCause;
  * <code>maxLag</code>, a receipt may also omit a minority that is {@linkplain Lag out of sync}.
  * <p>
  * A member's listener may miss a confirmed message only in a local gap that covers this message. At least
- * <code>minMembers</code> members must have been reachable.
+ * <code>minMembers</code> members must have been reachable, or by default half of the members.
  */
 record ReceiptChecker(History history, Consumer<Violation> report)
 {
@@ -30,6 +30,9 @@ record ReceiptChecker(History history, Consumer<Violation> report)
 
     /** The time after its last old message by which a member counts again. */
     private static final long SYNC_NS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A node forgets a failed member after a minute. Its listener can report the failure late. */
+    private static final long FORGET_NS = TimeUnit.SECONDS.toNanos(40);
 
     void check()
     {
@@ -40,7 +43,7 @@ record ReceiptChecker(History history, Consumer<Violation> report)
             .forEach((publisher, confirmed) -> history.nodes.stream()
                 .filter(member -> member != publisher)
                 .forEach(member -> check(publisher, confirmed, member, omittedCounts)));
-        if (history.minMembers() > 1)
+        if (history.minMembers() != 1)
         {
             history.operations.stream()
                 .filter(operation -> operation.isConfirmed() && operation.type() != Operation.Type.REQUEST)
@@ -53,11 +56,22 @@ record ReceiptChecker(History history, Consumer<Violation> report)
         final long count = history.nodes.stream().filter(member -> member == operation.node() ||
             operation.period().overlaps(member.startNs(), member.endNs()) && !wasUnreachable(member, operation))
             .count();
-        if (count < history.minMembers())
+        if (count < (history.minMembers() == 0 ? missingCount(operation) : history.minMembers()))
         {
             report.accept(new Violation(
                 Rule.TOO_FEW_MEMBERS, operation.node(), operation, "can have reached only " + count + " members"));
         }
+    }
+
+    /** Counts the running members that a publisher could not reach, and had listed too recently to forget them. */
+    private long missingCount(final Operation operation)
+    {
+        return history.nodes.stream()
+            .filter(member -> member != operation.node() && member.stopNs() > operation.endNs())
+            .filter(member -> wasUnreachable(member, operation))
+            .filter(member -> operation.node().presenceOf(member).stream().anyMatch(presence ->
+                presence.startNs() < operation.startNs() && presence.endNs() > operation.endNs() - FORGET_NS))
+            .count();
     }
 
     private void check(

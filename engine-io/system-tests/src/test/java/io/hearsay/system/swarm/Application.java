@@ -608,12 +608,20 @@ final class Application
         node.onClosing(nowNs());
     }
 
-    void kill()
+    void kill(final boolean takesHost)
     {
         node.addNodeId(GossipEngine.of(hearsay).nodeId());
         node.onKilled(nowNs());
         cancelPending();
-        host.kill();
+        if (takesHost)
+        {
+            node.onVanished();
+            host.vanish();
+        }
+        else
+        {
+            host.kill();
+        }
     }
 
     /** Returns true once the process has released its address and files. */

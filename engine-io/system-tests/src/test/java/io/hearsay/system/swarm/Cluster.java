@@ -21,7 +21,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
+import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.core.testing.Posix;
@@ -89,6 +91,7 @@ final class Cluster implements AutoCloseable
     private int zoneCount;
     private int initialSize;
     private int nodeIdCount;
+    private int killCount;
     private long hibernationEndNs;
 
     /** The slot whose engines run short cycles. A small cluster may not have it. */
@@ -269,18 +272,42 @@ final class Cluster implements AutoCloseable
         return process;
     }
 
+    /** An operator ends a minority that remains because more members have ended unnoticed than are running. */
+    private void forgetEndedMembers()
+    {
+        for (final Application process : running())
+        {
+            if (process.hearsay().health().notices().toString().contains("hearsay members forget") &&
+                history.hasTooFewMembers(process.node(), Interval.at(nowNs())))
+            {
+                log("an operator makes " + process + " forget the missing members");
+                final GossipClient client = process.host().call(GossipEngine.of(process.hearsay())::newClient);
+                ((EngineClient)client).forgetMissingMembers();
+                run(ofSeconds(2));
+                client.close();
+            }
+        }
+    }
+
     private void alignClocks(final int slot)
     {
         final List<Duration> recent = skews.getOrDefault(node(slot), List.of(Duration.ZERO));
         machine(slot).skewClocks(recent.get(recent.size() - 1));
     }
 
+    /** Ends a process. Every other time, its host vanishes with it. */
     void kill(final int slot)
+    {
+        kill(slot, (spinningSlot + killCount++) % 2 == 1);
+    }
+
+    /** Ends a process, which its peers notice at once unless its host vanishes with it. */
+    void kill(final int slot, final boolean takesHost)
     {
         if (!node(slot).hasEnded())
         {
-            log(node(slot) + " is killed");
-            node(slot).kill();
+            log(node(slot) + (takesHost ? " vanishes" : " is killed"));
+            node(slot).kill(takesHost);
         }
     }
 
@@ -491,7 +518,7 @@ final class Cluster implements AutoCloseable
     /** Kills a process, and discards the writes that its disk has not synced. */
     void losePower(final int slot)
     {
-        kill(slot);
+        kill(slot, true);
         inject(Fault.Kind.POWER_FAILURE, slot, "loses power", Duration.ZERO);
         disks.get(slot).losePower();
     }
@@ -596,6 +623,7 @@ final class Cluster implements AutoCloseable
             }
         }
         run(Capacity.SENDERS.isShrunk(this) ? SENDER_EXPIRY : SETTLING_TIME);
+        forgetEndedMembers();
         freeTableSpace();
 
         log("the cluster has had time to recover");

@@ -58,7 +58,7 @@ final class PauseScripts
         {
             cluster.option("logLength", SMALL_LOG_LENGTH << dice.below(3));
         }
-        cluster.zones(dice.oneOf(List.of(0, 0, 2, 3))).minMembers(dice.chance(0.3) ? size - 1 : 1);
+        cluster.zones(dice.oneOf(List.of(0, 0, 2, 3))).minMembers(dice.chance(0.3) ? size - 1 : 0);
         final int bytesPerSecond = dice.between(4_000_000, 12_000_000) / size;
         startLoad(cluster, size, dice.between(1, 3), bytesPerSecond);
 

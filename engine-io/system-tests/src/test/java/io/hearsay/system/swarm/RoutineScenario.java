@@ -46,7 +46,7 @@ final class RoutineScenario
         {
             cluster.useCertificates();
         }
-        cluster.minMembers(usage.chance(0.2) ? 2 : 1);
+        cluster.minMembers(usage.chance(0.2) ? 2 : 0);
         cluster.zones(dice.chance(0.2) ? 2 : 0).useJournals(hasJournals ? size : 0).start(size);
         final long delayNs = dice.logUniform(50_000, 5_000_000);
         cluster.network().link(SimulatedLink.LAN.withDelay(delayNs, 2 * delayNs).withLoss(dice.chance(0.3) ? 0.01 : 0));
