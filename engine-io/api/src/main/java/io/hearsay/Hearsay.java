@@ -256,19 +256,23 @@ public interface Hearsay extends AutoCloseable
     Optional<Member> member(String name);
 
     /**
-     * Returns whether this node is the live member that started first, which selects one member for periodic work:
+     * Returns whether this node is the healthy member that started first, which selects one member for periodic work:
      * <pre>{@code
      * if (node.isOldest())
      * {
      *     deleteExpiredOrders();
      * }
      * }</pre>
-     * The result is <strong>unsuitable for mutual exclusion</strong>: during a partition, a pause or a change of
+     * A degraded member is skipped while a running one exists. A member that this node cannot reach is not skipped
+     * while other members reach it.
+     * <p>
+     * The result is <strong>unsuitable for mutual exclusion</strong>: during an even split, a pause or a change of
      * membership, several members or none may consider themselves the oldest. Nodes that share an engine are one
      * member, so they all get the same result. This method does not block.
      *
      * @return true if this member is the oldest in this node's current view. The result is false until
-     *     {@link #awaitInitialSync} would succeed, while an attached node has no engine, and after {@link #close()}.
+     *     {@link #awaitInitialSync} would succeed, while this node reaches fewer than half of the members, while an
+     *     attached node has no engine, and after {@link #close()}.
      */
     default boolean isOldest()
     {
@@ -282,7 +286,7 @@ public interface Hearsay extends AutoCloseable
      * }</pre>
      *
      * @param candidates selects the members to consider. It is called on the calling thread.
-     * @return true if this member matches, and no older live member does.
+     * @return true if this member matches, and no older healthy member does.
      */
     boolean isOldest(Predicate<? super Member> candidates);
 

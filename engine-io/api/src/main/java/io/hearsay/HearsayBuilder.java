@@ -389,9 +389,11 @@ public interface HearsayBuilder
     }
 
     /**
-     * Sets how many members must have a message or table write for its receipt to succeed.
+     * Sets how many members must have a message or table write for its receipt to succeed. A node that reaches fewer is
+     * in a minority, where it also bypasses its caches and is not {@linkplain Hearsay#isOldest() the oldest}.
      *
-     * @param count the number of members, including this node, which is 1 by default.
+     * @param count the number of members, including this node. The default of 0 requires half of the members. With 1, a
+     *     node that is cut off acts as the whole cluster.
      * @return this builder.
      */
     default HearsayBuilder minMembers(final int count)

@@ -30,8 +30,8 @@ public interface Member
         LEFT,
 
         /**
-         * The state of a member that has been unreachable for <code>hearsay.peerTimeout</code>, or that has been
-         * replaced by a restarted instance with a new node ID.
+         * The state of a member whose process has ended, that has been unreachable for
+         * <code>hearsay.peerTimeout</code>, or that has been replaced by a restarted instance with a new node ID.
          */
         FAILED
     }

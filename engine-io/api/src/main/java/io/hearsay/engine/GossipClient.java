@@ -272,7 +272,8 @@ public interface GossipClient extends AutoCloseable
      * Returns the engine's <code>hearsay.minMembers</code> option. Confirmation of a broadcast message or table write
      * fails if its {@linkplain #memberCount(long) member count} is below this number.
      *
-     * @return the required number of members, including this node, or 0 if the client is closed.
+     * @return the required number of members, including this node. It is 0 if the node requires half of the members,
+     *     which is the default, or if the client is closed.
      */
     int minMembers();
 
@@ -291,8 +292,9 @@ public interface GossipClient extends AutoCloseable
      * up to this position may have failed to reach some nodes.
      * <p>
      * Confirmation fails if this node has peers but could reach none of them, if a live member skipped the message or
-     * made no progress for <code>hearsay.deliveryTimeout</code>, or if fewer than {@link #minMembers()} members have
-     * the message. After the client reattaches to the engine, all messages offered earlier count as unconfirmed.
+     * made no progress for <code>hearsay.deliveryTimeout</code>, or if this node reaches fewer than half of the members
+     * or than {@link #minMembers()}. After the client reattaches to the engine, all messages offered earlier count as
+     * unconfirmed.
      *
      * @return the unconfirmed position, or 0 if no confirmation has failed.
      */

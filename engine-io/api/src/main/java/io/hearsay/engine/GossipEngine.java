@@ -479,9 +479,10 @@ public interface GossipEngine extends AutoCloseable
 
         /**
          * Sets the number of members that must have a broadcast message or table write for its delivery to be
-         * confirmed. With a majority of the cluster, confirmation fails on the minority side of a network partition.
+         * confirmed. With a majority of the cluster, only one side of a network partition confirms messages.
          *
-         * @param count the number of members, including this node, which is 1 by default.
+         * @param count the number of members, including this node. The default of 0 requires half of the members. With
+         *     1, a node that is cut off acts as the whole cluster.
          * @return this context.
          * @throws IllegalArgumentException if the value is out of range.
          */

@@ -214,8 +214,8 @@ class EngineContextTest
     void shouldReportPropertyValueAndRangeInErrors()
     {
         final IllegalArgumentException fluent =
-            assertThrows(IllegalArgumentException.class, () -> context(Map.of()).minMembers(0));
-        assertTrue(fluent.getMessage().contains("hearsay.minMembers=0 is invalid: expected 1 to"), fluent.getMessage());
+            assertThrows(IllegalArgumentException.class, () -> context(Map.of()).minMembers(-1));
+        assertTrue(fluent.getMessage().contains("minMembers=-1 is invalid: expected 0 to"), fluent.getMessage());
         final IllegalArgumentException property = assertThrows(
             IllegalArgumentException.class, () -> context(Map.of("hearsay.peerTimeout", "soon")));
         assertTrue(property.getMessage().contains("hearsay.peerTimeout=soon"), property.getMessage());

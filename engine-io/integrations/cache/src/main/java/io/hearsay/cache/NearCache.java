@@ -136,7 +136,7 @@ public interface NearCache<K, V> extends AutoCloseable
      *
      * @param timeout the longest time to wait.
      * @return false if the time has passed or an invalidation was not confirmed, which is also reported to the node's
-     *     error handler, or if the thread is interrupted.
+     *     error handler, if the node reaches fewer than half of the members, or if the thread is interrupted.
      */
     boolean awaitInvalidations(Duration timeout);
 
