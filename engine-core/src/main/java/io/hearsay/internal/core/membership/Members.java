@@ -760,6 +760,10 @@ public final class Members
 
     private void onGone(final KnownMember member)
     {
+        if (peers.find(member.id()) == null)
+        {
+            member.isCounted(false); // Another node ID has taken over the address, and its record is still in flight.
+        }
         successors.onGone(member);
         conflicts.onGone(member);
         list.transition(member, list.absentState(member));

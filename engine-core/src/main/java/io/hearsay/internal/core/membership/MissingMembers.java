@@ -33,6 +33,7 @@ final class MissingMembers
     /** An address that discovery has removed earlier than this before a failure says nothing about that failure. */
     private static final long MAX_DELISTED_NS = 60_000 * CycleClock.MS_NS;
     private static final long FORGET_NS = 60_000 * CycleClock.MS_NS;
+    private static final long LOST_HALF_NS = 60 * FORGET_NS;
 
     private final CycleClock clock;
     private final EngineCounters counters;
@@ -51,6 +52,10 @@ final class MissingMembers
 
     /** The time at which the latest minority ended, or NEVER while it lasts. */
     private long majorityNs;
+
+    /** The size of the half that has expired at {@link #halfExpiredNs}, and may confirm writes too, or 0. */
+    private int expiredHalf;
+    private long halfExpiredNs;
 
     MissingMembers(
         final Env env,
@@ -162,6 +167,11 @@ final class MissingMembers
             clock.nowNs() - Math.max(majorityNs, Math.max(missingNs, member.aliveNs())) >= FORGET_NS;
         final boolean isDelisted = isListComplete && !listedAddresses.contains(member.address()) &&
             member.listedNs() >= missingNs - MAX_DELISTED_NS;
+        if (isExpired && sinceNs.size() == counters.get(EngineField.MEMBERS))
+        {
+            expiredHalf = sinceNs.size();
+            halfExpiredNs = clock.nowNs();
+        }
         if (isExpired || isDelisted || hasEnded(member) || isNew && hasNamesake(member))
         {
             remove(member);
@@ -207,6 +217,8 @@ final class MissingMembers
             counters.set(EngineField.REQUIRED_MEMBERS, Math.min(missingCount, half));
         }
 
+        publishLostHalf();
+
         final boolean isMinority = Minority.isIn(counters);
         if (isMinority != (majorityNs == CycleClock.NEVER))
         {
@@ -214,6 +226,17 @@ final class MissingMembers
             announcer.isMinority(isMinority);
             report(isMinority);
         }
+    }
+
+    /** An even split is reported for longer than its members count, and a node that is alone keeps reporting it. */
+    private void publishLostHalf()
+    {
+        final long liveCount = counters.get(EngineField.MEMBERS);
+        if (liveCount > expiredHalf || liveCount > 1 && clock.nowNs() - halfExpiredNs >= LOST_HALF_NS)
+        {
+            expiredHalf = 0;
+        }
+        counters.set(EngineField.LOST_HALF, sinceNs.size() == liveCount ? liveCount : expiredHalf);
     }
 
     /** With an explicit <code>minMembers</code>, every cluster begins as a minority, which is not worth a warning. */

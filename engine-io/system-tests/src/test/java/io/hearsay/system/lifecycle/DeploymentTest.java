@@ -154,7 +154,7 @@ class DeploymentTest extends SimulatedFixture
         final Endpoint<String, String> name = join("client").endpoint("name");
         List.of("crashing", "healthy")
             .forEach(server -> get(join(server).endpoint("name").serveSync(request -> server).ready()));
-        host("crashing").kill();
+        host("crashing").vanish();
         final List<CompletableFuture<String>> responses = new ArrayList<>();
 
         for (int i = 0; i < 200; i++)

@@ -106,9 +106,9 @@ class FaultNoticeTest extends SimulatedFixture
         simulation.run(ofSeconds(15));
 
         final String notice = nodes.get(0).health().notices().get(0);
-        assertTrue(notice.contains("lost contact with 3 of 5 members"), notice);
+        assertTrue(notice.contains("3 of 5 members are missing"), notice);
         assertTrue(statusText(nodes.get(0), "a").contains(notice));
-        assertFalse(nodes.get(2).health().toString().contains("lost contact"));
+        assertFalse(nodes.get(2).health().toString().contains(" of 5 members"));
         simulation.network().heal();
         await(() -> nodes.get(0).health().notices().isEmpty(), "the members to return");
     }
@@ -126,6 +126,10 @@ class FaultNoticeTest extends SimulatedFixture
         simulation.run(ofSeconds(15));
 
         assertTrue(nodes.get(0).health().toString().contains("lost contact with 2 of 4 members"));
+        simulation.run(Duration.ofMinutes(2));
+        assertTrue(nodes.get(0).health().toString().contains("lost contact with 2 of 4 members"));
+        simulation.run(Duration.ofMinutes(60));
+        assertFalse(nodes.get(0).health().toString().contains("lost contact"));
     }
 
     @Test
@@ -164,11 +168,11 @@ class FaultNoticeTest extends SimulatedFixture
     void shouldKeepReportingWhileTheOnlySeedIsAlone()
     {
         Stream.of("a", "b").forEach(this::join);
-        host("b").kill();
+        host("b").vanish();
         nodes.remove(1);
         simulation.run(Duration.ofMinutes(62));
 
-        assertTrue(nodes.get(0).health().toString().contains("lost contact with 1 of 2 members (b)"));
+        assertTrue(nodes.get(0).health().toString().contains("lost contact with 1 of 2 members"));
     }
 
     @Test

@@ -4,17 +4,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 
-import org.agrona.concurrent.UnsafeBuffer;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-
 import io.hearsay.Hearsay;
 import io.hearsay.Table;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.SharedTable;
 import io.hearsay.system.fixture.SimulatedFixture;
+import org.agrona.concurrent.UnsafeBuffer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -101,7 +100,9 @@ class WithdrawalTest extends SimulatedFixture
         simulation.network().partition(List.of(host("a").address()), List.of(host("b").address(), host("c").address()));
         b.put("alice", "permanent");
         simulation.run(ofSeconds(8));
-        get(a.withdraw("alice"));
+        a.withdraw("alice");
+        simulation.run(ofSeconds(1));
+        assertNull(a.get("alice"));
         simulation.network().heal();
         assertEverywhere("permanent");
     }

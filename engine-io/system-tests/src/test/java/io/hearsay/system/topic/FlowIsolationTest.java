@@ -157,7 +157,7 @@ class FlowIsolationTest extends SimulatedFixture
         final Hearsay a = join("a");
         get(join("b").endpoint("work").serveSync(request -> "b").ready());
         get(join("c").endpoint("work").serveSync(request -> "c").ready());
-        host("b").kill();
+        host("b").vanish();
 
         for (int i = 0; i < 100; i++)
         {

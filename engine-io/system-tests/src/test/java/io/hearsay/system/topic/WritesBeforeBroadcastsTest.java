@@ -156,7 +156,7 @@ class WritesBeforeBroadcastsTest extends PollingFixture
     void shouldWaitNeitherForReceiptsNorForLaterWrites()
     {
         join("crashed");
-        host("crashed").kill();
+        host("crashed").vanish();
         final Table<String> table = engine.table("prices");
         Write.PUT.action.accept(table);
         final CompletableFuture<Receipt> write = table.put("old", "");
