@@ -124,22 +124,25 @@ public final class DoorbellLink implements AutoCloseable
      */
     public boolean checkDisconnected()
     {
-        if (channel != null && !isDisconnected && readAll())
+        if (channel != null && !isDisconnected)
         {
-            listener.run();
+            readAll();
         }
         return isDisconnected();
     }
 
-    /** Returns true if there was a wake-up or the end of the stream. */
-    private synchronized boolean readAll()
+    /** Leaves the wake-ups to the reading thread, because the handler can run the application's callbacks. */
+    private synchronized void readAll()
     {
-        boolean hasRead = false;
+        boolean hasWakeUp = false;
         while (channel.isOpen() && readOnce(checkInput) > 0)
         {
-            hasRead = true;
+            hasWakeUp = true;
         }
-        return hasRead || isDisconnected;
+        if (hasWakeUp && reader == Reader.STARTED)
+        {
+            selector.wakeup();
+        }
     }
 
     /** Wakes the engine. The caller must have {@linkplain EngineFile#takeAsleep() taken} the engine's flag. */

@@ -7,6 +7,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.hearsay.internal.core.testing.Await;
@@ -62,6 +65,38 @@ class DoorbellLinkTest
 
             link.probe();
             Await.until(isListening ? isNotified::get : link::isDisconnected, "the disconnection");
+        }
+    }
+
+    @Test
+    void shouldCheckForTheEndOfTheEngineWhileTheReadingThreadIsDelayed() throws IOException
+    {
+        final Semaphore delay = new Semaphore(0);
+        final List<Thread> callers = new CopyOnWriteArrayList<>();
+        try (ServerSocketChannel server = listen(); DoorbellLink link = new DoorbellLink(directory, null))
+        {
+            link.handler(() ->
+            {
+                callers.add(Thread.currentThread());
+                delay.acquireUninterruptibly();
+            });
+            try (SocketChannel engine = server.accept())
+            {
+                assertTrue(link.listen());
+                Await.until(() -> callers.size() == 1, "the reading thread");
+                engine.write(ByteBuffer.allocate(1));
+                assertFalse(link.checkDisconnected());
+                delay.release();
+                Await.until(() -> callers.size() == 2, "the wake-up that the check has read");
+                engine.write(ByteBuffer.allocate(200));
+            }
+
+            assertTrue(link.checkDisconnected());
+            assertFalse(callers.contains(Thread.currentThread()));
+        }
+        finally
+        {
+            delay.release(2);
         }
     }
 
