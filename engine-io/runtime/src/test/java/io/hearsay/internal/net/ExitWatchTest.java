@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.testing.Allocation;
 import io.hearsay.internal.host.ChannelSelector;
 import io.hearsay.internal.net.WatchFixture.Node;
 import org.junit.jupiter.api.AfterEach;
@@ -229,6 +230,23 @@ abstract class ExitWatchTest
             return watcher.watchedCount() == 1;
         }, "the new process to be watched");
         assertEquals(List.of("closed " + handle), watcher.events);
+    }
+
+    @Test
+    void shouldAllocateNothingWhileAllWatchesAreEstablished() throws IOException
+    {
+        watcher.watch(net.node().address);
+        watcher.awaitWatched(1);
+        net.advance(ExitWatch.GREETING_TIMEOUT_NS);
+
+        Allocation.assertEndsAtZero(40, () ->
+        {
+            for (int i = 0; i < 2_000; i++)
+            {
+                net.clock.advance(ExitWatch.MIN_BACKOFF_NS);
+                watcher.transport.poll(watcher, 1);
+            }
+        });
     }
 
     @Test
