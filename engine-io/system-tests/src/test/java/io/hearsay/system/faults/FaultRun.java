@@ -106,6 +106,10 @@ final class FaultRun
         callAll("snapshot");
         final long finishedNs = RealTime.nowNs();
         deployment.clients().close();
+        for (final NodeProcess node : deployment.nodes())
+        {
+            node.signal("STOP"); // A running node would record the exits of the others, which follow the history.
+        }
         deployment.nodes().forEach(NodeProcess::destroy);
 
         final Map<String, Integer> summary =
