@@ -393,7 +393,7 @@ public interface HearsayBuilder
      * in a minority, where it also bypasses its caches and is not {@linkplain Hearsay#isOldest() the oldest}.
      *
      * @param count the number of members, including this node. The default of 0 requires half of the members. With 1, a
-     *     node that is cut off acts as the whole cluster.
+     *     partitioned node acts as the whole cluster.
      * @return this builder.
      */
     default HearsayBuilder minMembers(final int count)

@@ -482,7 +482,7 @@ public interface GossipEngine extends AutoCloseable
          * confirmed. With a majority of the cluster, only one side of a network partition confirms messages.
          *
          * @param count the number of members, including this node. The default of 0 requires half of the members. With
-         *     1, a node that is cut off acts as the whole cluster.
+         *     1, a partitioned node acts as the whole cluster.
          * @return this context.
          * @throws IllegalArgumentException if the value is out of range.
          */

@@ -26,7 +26,7 @@ public enum EngineOption
         "Time for which a live member may acknowledge nothing before the receipts that wait for it fail."),
     MIN_MEMBERS("minMembers", COUNT, 0, 0, 65_536,
         "Number of members, including this node, that a receipt needs. A node that has fewer is in a minority. Use 0 " +
-        "for half of the members. With 1, a node that is cut off acts as the whole cluster."),
+        "for half of the members. With 1, a partitioned node acts as the whole cluster."),
     MAX_LAG("maxLag", TIME, 0, 0, 3_600_000_000_000L,
         "Time by which a member may trail the majority before broadcasts and their receipts stop waiting for it. " +
         "That member can then get gaps. Use 0s to slow down for every member that can keep up within " +

@@ -110,7 +110,7 @@ final class MajorityRun
         final List<Call> calls = load(SingleFault.DURATION_MS);
         checkMinority(running.get(0), calls);
         start(2);
-        load(SingleFault.DURATION_MS); // The notice about half of the members ends when they are forgotten.
+        load(SingleFault.DURATION_MS);
     }
 
     /** Starts nodes with new names and addresses. */
