@@ -90,16 +90,20 @@ class BalancerCheck
         return nodes.get(nodes.size() - 1).call("value when ready");
     }
 
-    /** Prints the time from the start of the last node until all nodes are running in one cluster. */
+    /** Prints the times from the start of the last node until the nodes form one cluster, and until all are running. */
     private void assertOneCluster(final String description)
     {
         nodes.forEach(Node::address);
         final long startNs = RealTime.nowNs();
-        final boolean isOneCluster =
-            RealTime.await(() -> states().stream().allMatch(("RUNNING " + nodes.size())::equals), LIMIT);
-        assertTrue(isOneCluster, () -> description + ": " + states());
+        assertTrue(
+            RealTime.await(() -> nodes.stream().allMatch(node -> node.number("members") == nodes.size()), LIMIT),
+            () -> description + ": " + states());
+        final long joinedNs = RealTime.nowNs();
+        ExitCluster.awaitRunning(nodes);
         System.out.printf(
-            "%s: one cluster after %d ms%n", description, TimeUnit.NANOSECONDS.toMillis(RealTime.nowNs() - startNs));
+            "%s: one cluster after %d ms, running after %d ms%n", description,
+            TimeUnit.NANOSECONDS.toMillis(joinedNs - startNs),
+            TimeUnit.NANOSECONDS.toMillis(RealTime.nowNs() - startNs));
     }
 
     private List<String> states()
