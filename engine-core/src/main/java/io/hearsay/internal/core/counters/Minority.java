@@ -50,9 +50,9 @@ public final class Minority
     /** Returns a clause for a positive {@link EngineField#AWAITED_SEEDS}, followed by the remedy in parentheses. */
     public static String explainWait(final long awaitedCount)
     {
-        return "it may be partitioned from its cluster, and starts a new one only when " + awaitedCount + " more of the " +
-            "addresses that discovery lists " + (awaitedCount == 1 ? "responds" : "respond") + " (restore the " +
-            "network, start those nodes or remove retired addresses; if no cluster is running, start one node with " +
-            "hearsay.minMembers=1)";
+        return "it may be partitioned from its cluster, and starts a new one only when " + awaitedCount +
+            " more of the addresses that discovery lists " + (awaitedCount == 1 ? "responds" : "respond") +
+            " (restore the network, start those nodes or remove retired addresses; if no cluster is running, start " +
+            "one node with hearsay.minMembers=1)";
     }
 }
