@@ -106,10 +106,9 @@ final class WatchedPeers
             }
         }
 
-        // A load balancer may send the connection to another node, whose exit proves nothing about this one.
+        // A flow leads through a load balancer, which may send the connection to another node.
         final int address = peer.address();
-        final boolean isActive =
-            member.entry().is(MemberEntry.WATCHABLE) && member.address().equals(transport.describe(address));
+        final boolean isActive = member.entry().is(MemberEntry.WATCHABLE) && !peers.flows().isFlow(address);
         peers.pin(address);
         watches.add(new Watch(peer, address, member, member.version(), isActive));
         if (isActive)

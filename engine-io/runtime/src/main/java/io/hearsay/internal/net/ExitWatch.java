@@ -188,6 +188,13 @@ public final class ExitWatch
         }
     }
 
+    /** Returns true if a greeting has shown that an address belongs to a node itself, and not to a proxy. */
+    public boolean isEstablished(final int address)
+    {
+        final Watch watch = watches.get(address);
+        return watch != null && watch.state == State.ESTABLISHED;
+    }
+
     public void checkPort(final int address)
     {
         if (canAdd(checks, address))

@@ -204,7 +204,8 @@ public final class TcpTransport implements PacketTransport, ChannelSelector
     @Override
     public int openFlow(final int address)
     {
-        if (isClosed || !addresses.isRetained(address))
+        // A node's own address leads to no other node, and replacing the connections would lose packets.
+        if (isClosed || !addresses.isRetained(address) || exitWatch.isEstablished(address))
         {
             return NULL_ADDRESS;
         }

@@ -66,6 +66,19 @@ class WatchPortTest extends TcpClusterFixture
         assertEquals(0, watchedCount(node) + watchedCount(other));
     }
 
+    @Test
+    void shouldWatchAPeerAtAnAddressThatItDoesNotAdvertise() throws IOException
+    {
+        final ServerSocket reservation = reservePort();
+        final int port = reservation.getLocalPort();
+        reservation.close();
+        start(udp("a").bind("127.0.0.1:" + port).advertise("127.0.0.2:" + port));
+
+        final Participant other = start(udp("b").discovery("127.0.0.1:" + port));
+
+        Await.until(() -> watchedCount(other) == 1, "the node to watch its seed");
+    }
+
     private HearsayBuilder udp(final String name)
     {
         return builder(name, false).transport(HearsayBuilder.Transport.UDP);
