@@ -56,7 +56,7 @@ class ExamplesTest
     @ParameterizedTest
     @CsvSource({
         MAIN + "EmbeddingExample.java, engine-io/docs/features/CLIENTS.md",
-        MAIN + "PricePublisher.java, engine-io/docs/features/CLIENTS.md",
+        MAIN + "PricePublisher.java, engine-io/docs/features/ATTACHING.md",
         MAIN + "DiscoveryExample.java, engine-io/docs/operations/DISCOVERY.md",
         MAIN + "JournalExample.java, engine-io/docs/features/JOURNAL.md",
         MAIN + "AeronExample.java, engine-io/docs/features/AERON.md",
