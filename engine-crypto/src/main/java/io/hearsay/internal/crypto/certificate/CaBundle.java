@@ -81,6 +81,12 @@ public final class CaBundle
         return Math.min(chain.expiryMs(), expiryByKey.getOrDefault(chain.anchor(), Long.MIN_VALUE));
     }
 
+    /** Returns the SHA-256 hashes of the CAs' public keys in hexadecimal. */
+    public Set<String> keyIds()
+    {
+        return Set.copyOf(expiryByKey.keySet());
+    }
+
     List<X509Certificate> authorities()
     {
         return authorities;

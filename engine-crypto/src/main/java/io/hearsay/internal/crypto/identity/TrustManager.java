@@ -84,6 +84,12 @@ public final class TrustManager
         return local.credential().identity();
     }
 
+    /** Returns the IDs of the trusted CAs. */
+    public Set<String> caIds()
+    {
+        return policy.bundle().keyIds();
+    }
+
     CertificateContext context()
     {
         return context;

@@ -6,6 +6,7 @@ import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntConsumer;
 
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.protection.Keyring;
@@ -32,6 +33,7 @@ public final class KeyRotation implements AutoCloseable
     private final KeyTable table;
     private final ErrorHandler errorHandler;
     private final AtomicReference<List<PreparedKey>> pending = new AtomicReference<>(List.of());
+    private IntConsumer keyListener = keyId -> {};
     private ScheduledExecutorService thread;
     /** The verdict on the latest keys. It outlasts a failed read, because unchanged passphrases yield no keys. */
     private boolean areKeysRefused;
@@ -47,6 +49,12 @@ public final class KeyRotation implements AutoCloseable
         this.errorHandler = errorHandler;
         table = new KeyTable(tableBuffer);
         table.write(keyring);
+    }
+
+    /** Sets a receiver of installed key IDs. It runs on the agent thread, which must not have started. */
+    public void keyListener(final IntConsumer listener)
+    {
+        keyListener = listener;
     }
 
     /** Starts to watch the files, if there are any. */
@@ -199,6 +207,7 @@ public final class KeyRotation implements AutoCloseable
         for (final PreparedKey key : keys)
         {
             keyring.addKey(key);
+            keyListener.accept(key.id());
         }
         keyring.useKey(sendingId);
     }

@@ -5,10 +5,12 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
@@ -52,6 +54,7 @@ public final class NodeCredentials implements CertificateCredentials.Workers
     private final WatchedFiles rulesFile;
     private volatile ErrorHandler errorHandler = earlyErrors::add;
     private volatile Runnable agentWaker = () -> {};
+    private Consumer<Set<String>> caListener = ids -> {};
     private ScheduledExecutorService handshakeThread;
     private ExecutorService signatureThread;
     private CertificateCredentials credentials;
@@ -131,6 +134,18 @@ public final class NodeCredentials implements CertificateCredentials.Workers
         handshakeThread.scheduleWithFixedDelay(() -> run(this::poll), 0, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
     }
 
+    /** Returns the IDs of the trusted CAs. Call this method before {@link #start}. */
+    public Set<String> caIds()
+    {
+        return trust.caIds();
+    }
+
+    /** Sets the receiver of the {@link #caIds()} after each reload. Call this method before {@link #start}. */
+    public void caListener(final Consumer<Set<String>> listener)
+    {
+        caListener = listener;
+    }
+
     /** Sets the action that wakes the agent when a background task has finished. */
     public void agentWaker(final Runnable waker)
     {
@@ -194,6 +209,7 @@ public final class NodeCredentials implements CertificateCredentials.Workers
         if (certificateFiles.poll(nowNs, credentials::reloadCertificates, this::onReloadFailure))
         {
             crlFile.invalidate(); // The new bundle may have the issuer of a CRL that was rejected.
+            caListener.accept(trust.caIds());
         }
         crlFile.poll(nowNs, credentials::reloadCrls, this::onReloadFailure);
         if (rulesFile != null)
