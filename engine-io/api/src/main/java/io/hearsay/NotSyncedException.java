@@ -1,8 +1,8 @@
 package io.hearsay;
 
 /**
- * Indicates that a table read could not be answered, because the node has not copied the cluster's tables yet and so
- * cannot know that a key is absent. The read can be retried.
+ * Indicates that a table read could not be answered, because the node cannot know that a key is absent. Either it has
+ * not copied the cluster's tables yet, or it is missing entries because its store is full. The read can be retried.
  *
  * @see Hearsay#awaitInitialSync
  */

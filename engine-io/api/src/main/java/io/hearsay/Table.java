@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * an absent key, the size or all entries waits for the copy. Such a read throws a {@link NotSyncedException} after the
  * {@linkplain HearsayBuilder#maxBlockTime maximum blocking time}, but not before 35 s after the node's start. In a
  * {@linkplain Hearsay#directExecutor() direct callback}, it throws at once. Writes never wait for the copy.
+ * These reads also throw at once while the node is missing the entries of other nodes because its store is full.
  * <p>
  * The node caches values that are {@linkplain Codec#hasImmutableValues() immutable}, within a memory limit for all its
  * tables. Other values are decoded for each read, so modifying a returned value affects neither the table nor other
@@ -44,7 +45,7 @@ public interface Table<V>
      * @throws CodecException if the stored value cannot be decoded.
      * @throws IllegalStateException if the node has not been started.
      * @throws NodeClosedException if the node is closed.
-     * @throws NotSyncedException if the copy does not finish in time.
+     * @throws NotSyncedException if the key is not found, and the copy does not finish in time or the store is full.
      */
     @Nullable V get(String key);
 
@@ -57,7 +58,7 @@ public interface Table<V>
      * @throws IllegalArgumentException if the prefix contains an unpaired surrogate.
      * @throws IllegalStateException if the node has not been started.
      * @throws NodeClosedException if the node is closed.
-     * @throws NotSyncedException if the node does not finish copying the tables in time.
+     * @throws NotSyncedException if the node does not finish copying the tables in time, or its store is full.
      */
     Map<String, V> entries(String keyPrefix);
 
@@ -106,7 +107,8 @@ public interface Table<V>
      * has another owner, that owner's value remains or returns after a moment. The call has no effect if this node has
      * no such value. A node has one value per key, however often it has put one.
      * <p>
-     * If an attached node has lost its engine, the future can fail, but the node no longer restores the value.
+     * If the engine does not accept the withdrawal in time, the future fails with a {@link NotConfirmedException}. An
+     * attached node that has lost its engine then no longer restores the value.
      *
      * @param key the key.
      * @return a future that completes when every live member has applied the withdrawal.
@@ -144,7 +146,8 @@ public interface Table<V>
      * <p>
      * Writes through the view throw if the node rejects them, and do not wait for confirmation. A later failure goes to
      * the error handler. An iterator works on a copy of the entries, in the order of their keys. Iteration and
-     * <code>size</code> take time in proportion to the size of this table.
+     * <code>size</code> take time in proportion to the size of this table. Removing a key by name always sends the
+     * removal, even if this node does not have the key.
      * <p>
      * A table cannot read and write atomically, so every operation whose write depends on a value throws an
      * {@link UnsupportedOperationException}. These are <code>merge</code>, <code>putIfAbsent</code>, the

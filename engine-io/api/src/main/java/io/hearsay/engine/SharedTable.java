@@ -2,6 +2,7 @@ package io.hearsay.engine;
 
 import java.util.concurrent.TimeUnit;
 
+import io.hearsay.NotSyncedException;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.TableReader;
 import org.agrona.DirectBuffer;
@@ -136,6 +137,7 @@ public interface SharedTable
      * @param valueOffset the offset in the destination buffer, in bytes.
      * @return the value length in bytes, or {@link #NO_VALUE} if the key is absent.
      * @throws IllegalStateException if the application has closed the client.
+     * @throws NotSyncedException if the key is not found, and the node has not copied the tables or its store is full.
      */
     int get(
         DirectBuffer key,
@@ -190,6 +192,7 @@ public interface SharedTable
      * @param handler receives each entry through {@link ChangeHandler#onPut}. It may use this table.
      * @return the number of entries visited.
      * @throws IllegalStateException if the application has closed the client.
+     * @throws NotSyncedException if the node has not copied the tables yet, or its store is full.
      */
     int forEach(ChangeHandler handler);
 
@@ -203,6 +206,7 @@ public interface SharedTable
      * @return the number of entries visited.
      * @throws IllegalArgumentException if the length is negative.
      * @throws IllegalStateException if the application has closed the client.
+     * @throws NotSyncedException if the node has not copied the tables yet, or its store is full.
      */
     int forEach(DirectBuffer keyPrefix, int prefixOffset, int prefixLength, ChangeHandler handler);
 
@@ -211,6 +215,7 @@ public interface SharedTable
      *
      * @return the number of keys.
      * @throws IllegalStateException if the application has closed the client.
+     * @throws NotSyncedException if the node has not copied the tables yet, or its store is full.
      */
     int size();
 
@@ -219,7 +224,7 @@ public interface SharedTable
      * sync usually takes less than a second, but cannot finish while all discovered nodes are unreachable or
      * this node has no space for the entries. The first nodes of a cluster wait for twice
      * <code>hearsay.probeInterval</code>, but at most <code>hearsay.peerTimeout</code>, so that members can contact a
-     * restarted seed. Until the sync has finished, {@link #get} may miss existing keys.
+     * restarted seed. Until the node has the entries, reads cannot report a key as absent, and throw instead.
      * <p>
      * After a reattachment, this method waits until the engine has synced and the client has restored its ephemeral
      * entries. Until then, a client whose engine has restarted reads the previous engine's replica.
@@ -256,6 +261,7 @@ public interface SharedTable
      * @param key the key, which is encoded in UTF-8.
      * @return the value decoded from UTF-8, or null if the key is absent.
      * @throws IllegalStateException if the application has closed the client.
+     * @throws NotSyncedException if the key is not found, and the node has not copied the tables or its store is full.
      */
     @Nullable String get(String key);
 }

@@ -60,7 +60,10 @@ class SharedTableTest
 
     private SharedTable table(final GossipEngine engine, final String name)
     {
-        return opened(GossipClient.attach(engine.directory(), new ClientContext().publishOnly(true))).table(name);
+        final SharedTable table =
+            opened(GossipClient.attach(engine.directory(), new ClientContext().publishOnly(true))).table(name);
+        assertTrue(table.awaitInitialSync(30, TimeUnit.SECONDS));
+        return table;
     }
 
     @Test
@@ -91,6 +94,7 @@ class SharedTableTest
         final GossipEngine engine = launch("a");
         final GossipClient client = opened(engine.newClient());
         final SharedTable table = client.table("limits");
+        assertTrue(table.awaitInitialSync(30, TimeUnit.SECONDS));
         final GossipClient publisher = opened(engine.newClient());
         assertTrue(publisher.offer(new UnsafeBuffer(new byte[1]), 0, 1) > 0);
         assertTrue(publisher.table("limits").put("key", "value") > 0);
@@ -129,6 +133,7 @@ class SharedTableTest
         final GossipClient client = opened(GossipClient.attach(launch("a").directory(), new ClientContext()));
         final SharedTable writer = client.table("limits");
         final SharedTable reader = client.table("limits");
+        assertTrue(reader.awaitInitialSync(30, TimeUnit.SECONDS));
 
         for (int i = 0; i < 2_000; i++)
         {
@@ -217,6 +222,7 @@ class SharedTableTest
         try (GossipClient client = GossipClient.attach(first.directory(), new ClientContext().publishOnly(true)))
         {
             final SharedTable table = client.table("limits");
+            assertTrue(table.awaitInitialSync(30, TimeUnit.SECONDS));
             table.put("EURUSD", "1000000");
             Await.until(() -> table.get("EURUSD") != null, "the table update");
         }

@@ -29,6 +29,9 @@ public final class TableReader
 
     private static final int INCONSISTENT = -2;
 
+    /** The state of a replica that has the cluster's tables, and is not missing entries for lack of space. */
+    private static final int IN_SYNC = 1;
+
     private final UnsafeBuffer memory;
     private final TableLayout layout;
     private final ExpandableArrayBuffer valueBuffer = new ExpandableArrayBuffer();
@@ -154,10 +157,17 @@ public final class TableReader
         return memory.getIntVolatile(TableLayout.COPIED_OFFSET) != 0;
     }
 
-    /** Returns a number that changes with every change of the table, and with each stage of the initial sync. */
+    /** Returns true if a key that a later read does not find is absent. This ends while the store is full. */
+    public boolean hasAllKeys()
+    {
+        return memory.getIntVolatile(TableLayout.COPIED_OFFSET) == IN_SYNC;
+    }
+
+    /** Returns a number that changes with every change of the table, and whenever its sync state changes. */
     public long version()
     {
-        return memory.getLongVolatile(TableLayout.HEAD_OFFSET) + (isCopied() ? 1 : 0) + (isComplete() ? 1 : 0);
+        return memory.getLongVolatile(TableLayout.HEAD_OFFSET) + memory.getIntVolatile(TableLayout.COPIED_OFFSET) +
+            memory.getIntVolatile(TableLayout.COMPLETE_OFFSET);
     }
 
     /**

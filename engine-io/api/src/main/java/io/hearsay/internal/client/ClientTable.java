@@ -8,6 +8,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
+import io.hearsay.NotSyncedException;
 import io.hearsay.engine.ChangeHandler;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.SharedTable;
@@ -326,6 +327,22 @@ public final class ClientTable implements SharedTable
         final MutableDirectBuffer value,
         final int valueOffset)
     {
+        return get(key, keyOffset, keyLength, value, valueOffset, true);
+    }
+
+    /**
+     * Works like {@link #get(DirectBuffer, int, int, MutableDirectBuffer, int)}.
+     *
+     * @param provesAbsence false to return {@link #NO_VALUE} even if the replica may be missing the key.
+     */
+    public int get(
+        final DirectBuffer key,
+        final int keyOffset,
+        final int keyLength,
+        final MutableDirectBuffer value,
+        final int valueOffset,
+        final boolean provesAbsence)
+    {
         if (!enterForRead())
         {
             throw closed();
@@ -338,6 +355,7 @@ public final class ClientTable implements SharedTable
                 return NO_VALUE;
             }
 
+            final boolean hadAllKeys = source.hasAllKeys();
             EntryFlyweight.put(entry, 0, 0, name, key, keyOffset, keyLength);
             pendingSlot = PendingWrites.slot(entry);
             final long version = connection.pendingWrites.version(pendingSlot);
@@ -347,7 +365,12 @@ public final class ClientTable implements SharedTable
             {
                 value.putBytes(valueOffset, pendingValue, 0, length);
             }
-            return length == PendingWrites.NOT_PENDING ? source.get(entry, 0, value, valueOffset) : length;
+            final int result = length == PendingWrites.NOT_PENDING ? source.get(entry, 0, value, valueOffset) : length;
+            if (result == NO_VALUE && provesAbsence && !hadAllKeys)
+            {
+                throw notSynced();
+            }
+            return result;
         }
         finally
         {
@@ -432,6 +455,10 @@ public final class ClientTable implements SharedTable
         final LastReplica replica = last;
         try
         {
+            if (!source.hasAllKeys())
+            {
+                throw notSynced();
+            }
             return scan.forEach(source, unappliedWrites(), keyPrefix, prefixOffset, prefixLength, handler);
         }
         finally
@@ -509,6 +536,17 @@ public final class ClientTable implements SharedTable
         final ExpandableArrayBuffer value = new ExpandableArrayBuffer();
         final int length = get(keyBytes, 0, keyBytes.capacity(), value, 0);
         return length == NO_VALUE ? null : value.getStringWithoutLengthUtf8(0, length);
+    }
+
+    private NotSyncedException notSynced()
+    {
+        final String cause = source.isCopied() && !source.hasAllKeys() ?
+            "this node's store is full, so existing keys may be missing. Remove keys, or restart the node with a " +
+            "larger hearsay.tableLength." :
+            "this node has not copied the cluster's tables yet, so existing keys may be missing. Call " +
+            "awaitInitialSync before reading.";
+        return new NotSyncedException(
+            "Cannot read table \"" + new String(name, StandardCharsets.UTF_8) + "\", because " + cause);
     }
 
     private IllegalStateException closed()

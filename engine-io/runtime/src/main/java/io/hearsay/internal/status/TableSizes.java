@@ -18,7 +18,7 @@ import org.agrona.collections.MutableLong;
  *
  * @param tables the listed tables, sorted by name.
  * @param unlistedKeyCount the number of keys in the tables that exceeded the limit of the list.
- * @param isComplete whether the node has finished its initial sync.
+ * @param isComplete whether the node has finished its initial sync, and has had space for all entries.
  */
 public record TableSizes(List<Size> tables, long unlistedKeyCount, boolean isComplete)
 {
@@ -41,7 +41,7 @@ public record TableSizes(List<Size> tables, long unlistedKeyCount, boolean isCom
         try (TableFile file = TableFile.openReadOnly(directory))
         {
             final TableReader reader = file.newReader();
-            final boolean isComplete = reader.isComplete();
+            final boolean isComplete = reader.isComplete() && reader.hasAllKeys();
             final Map<String, Size> sizes = new TreeMap<>();
             final MutableLong unlistedKeyCount = new MutableLong();
             reader.forEachName(name ->

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import io.hearsay.Hearsay;
+import io.hearsay.NotConfirmedException;
 import io.hearsay.SubscriptionOptions;
 import io.hearsay.Table;
 import io.hearsay.engine.ClientContext;
@@ -187,7 +188,7 @@ class AttachedTableTest extends PollingFixture
 
         kill(engine);
         simulation.run(ofSeconds(1));
-        assertTrue(table.withdraw("alice").isCompletedExceptionally());
+        assertFails(NotConfirmedException.class, table.withdraw("alice"));
         startEngine();
         recover(service);
         simulation.run(ofSeconds(10));

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -17,7 +18,9 @@ import io.hearsay.Hearsay;
 import io.hearsay.NodeClosedException;
 import io.hearsay.NotSyncedException;
 import io.hearsay.Table;
+import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.SharedTable;
 import io.hearsay.system.fixture.SimulatedFixture;
 
 import static java.time.Duration.ZERO;
@@ -103,6 +106,48 @@ class InitialCopyTest extends SimulatedFixture
 
         simulation.network().heal();
         await(() -> remote.asMap().equals(Map.of("flag", "on", "own", "1")), "the writes");
+    }
+
+    @Test
+    void shouldThrowAtOnceInThePollingApi()
+    {
+        final Hearsay node = startIsolated();
+        try (GossipClient client = host("new").call(() -> GossipEngine.of(node).newClient()))
+        {
+            final SharedTable table = client.table(TABLE);
+            assertTrue(table.put("own", "1") > 0);
+            assertEquals("1", table.get("own"));
+            assertNotSynced("has not copied", () -> table.get("flag"), table::size);
+
+            simulation.network().heal();
+            assertTrue(node.awaitInitialSync(LONG));
+            assertEquals("on", table.get("flag"));
+            assertNull(table.get("absent"));
+        }
+    }
+
+    @Test
+    void shouldSendTheRemovalOfAKeyThatHasNotArrived()
+    {
+        final Map<String, String> view = join("late").table(TABLE).asMap();
+        simulation.network().partition(List.of(host("seed").address()), List.of(host("late").address()));
+        remote.putAll(Map.of("a", "1", "b", "1", "c", "1"));
+        simulation.run(ofSeconds(1));
+
+        assertNull(view.remove("a"));
+        assertFalse(view.keySet().remove("b"));
+        assertFalse(view.keySet().removeAll(List.of("c")));
+        simulation.network().heal();
+        await(() -> remote.asMap().equals(Map.of("flag", "on")), "the removals");
+    }
+
+    private static void assertNotSynced(final String cause, final Executable... reads)
+    {
+        for (final Executable read : reads)
+        {
+            final String message = assertThrows(NotSyncedException.class, read).getMessage();
+            assertTrue(message.contains(cause), message);
+        }
     }
 
     @Test

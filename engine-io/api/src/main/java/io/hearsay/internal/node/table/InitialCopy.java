@@ -45,7 +45,7 @@ public final class InitialCopy
         startNs = host.nanoTime();
     }
 
-    /** Returns true if a key that a later read does not find is absent. */
+    /** Returns true if the node has the copy. Its store can still run out of space, which each read checks. */
     boolean isDone()
     {
         return isDone || tryAwait(0);

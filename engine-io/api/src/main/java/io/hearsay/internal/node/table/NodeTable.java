@@ -15,8 +15,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
+import io.hearsay.BackPressureException;
 import io.hearsay.Change;
 import io.hearsay.Codec;
+import io.hearsay.NotConfirmedException;
 import io.hearsay.Receipt;
 import io.hearsay.Subscription;
 import io.hearsay.Table;
@@ -125,10 +127,28 @@ public final class NodeTable<V> implements Table<V>
     {
         if (!client.isConnected()) // The write is not even attempted while the node has no engine.
         {
-            final byte[] keyBytes = keyBytes(key);
-            client.reservedTable(name).disown(new UnsafeBuffer(keyBytes), 0, keyBytes.length);
+            disown(key);
         }
-        return write(key, EMPTY, (table, keyBytes, ignored) -> table.withdraw(keyBytes, 0, keyBytes.capacity()));
+        return operations.reporting(() ->
+        {
+            try
+            {
+                return start(key, EMPTY, (table, keyBytes, none) -> table.withdraw(keyBytes, 0, keyBytes.capacity()));
+            }
+            catch (final BackPressureException ex)
+            {
+                disown(key);
+                throw new NotConfirmedException("The withdrawal of key " + quote(key) + " in table \"" + name +
+                    "\" was not confirmed. It takes effect if the node loses or has lost its engine, and must " +
+                    "otherwise be repeated. " + ex.getMessage());
+            }
+        });
+    }
+
+    private void disown(final String key)
+    {
+        final byte[] keyBytes = keyBytes(key);
+        client.reservedTable(name).disown(new UnsafeBuffer(keyBytes), 0, keyBytes.length);
     }
 
     @Override

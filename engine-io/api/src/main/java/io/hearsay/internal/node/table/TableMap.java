@@ -95,7 +95,7 @@ final class TableMap<V> extends AbstractMap<String, V>
     @Override
     public V remove(final Object key)
     {
-        final byte[] previous = removeIfPresent(key);
+        final byte[] previous = removeKey(key);
         return previous == null ? null : tryDecode((String)key, previous);
     }
 
@@ -196,21 +196,16 @@ final class TableMap<V> extends AbstractMap<String, V>
         return key instanceof String text ? reads.bytes(text) : null;
     }
 
-    /** Before the initial copy, a key that seems absent may exist, so it is removed in any case. */
-    private byte[] removeIfPresent(final Object key)
+    /** Sends the removal even if the key seems absent, because a write to it may not have arrived yet. */
+    private byte[] removeKey(final Object key)
     {
         if (!isKey(key))
         {
             return null;
         }
 
-        final boolean hasAllKeys = reads.hasAllKeys();
         final byte[] previous = reads.localBytes((String)key);
-        if (previous != null || !hasAllKeys)
-        {
-            removeAction.accept(List.of((String)key));
-        }
-
+        removeAction.accept(List.of((String)key));
         return previous;
     }
 
@@ -267,7 +262,7 @@ final class TableMap<V> extends AbstractMap<String, V>
         @Override
         public boolean remove(final Object key)
         {
-            return removeIfPresent(key) != null;
+            return removeKey(key) != null;
         }
 
         @Override
@@ -279,27 +274,25 @@ final class TableMap<V> extends AbstractMap<String, V>
         @Override
         public boolean removeIf(final Predicate<? super String> filter)
         {
-            return removeKeys(stream().filter(filter).toList());
+            final List<String> keys = stream().filter(filter).toList();
+            removeAction.accept(keys);
+            return !keys.isEmpty();
         }
 
         @Override
         public boolean removeAll(final Collection<?> keys)
         {
-            final boolean hasAllKeys = reads.hasAllKeys();
-            return removeKeys(keys.stream().filter(TableMap::isKey).map(String.class::cast).distinct()
-                .filter(key -> !hasAllKeys || reads.localBytes(key) != null).toList());
+            final List<String> valid =
+                keys.stream().filter(TableMap::isKey).map(String.class::cast).distinct().toList();
+            final boolean hasAny = valid.stream().anyMatch(key -> reads.localBytes(key) != null);
+            removeAction.accept(valid);
+            return hasAny;
         }
 
         @Override
         public boolean retainAll(final Collection<?> keys)
         {
             return removeIf(Predicate.not(keys::contains));
-        }
-
-        private boolean removeKeys(final List<String> keys)
-        {
-            removeAction.accept(keys);
-            return !keys.isEmpty();
         }
 
         @Override

@@ -79,17 +79,11 @@ final class TableReads<V>
         return copy == null ? null : copy.bytes;
     }
 
-    /** Works like {@link #bytes}, but does not wait for the initial copy. */
+    /** Works like {@link #bytes}, but returns null for a key that the replica is missing, and never waits. */
     byte[] localBytes(final String key)
     {
-        final Copy copy = copy(key);
+        final Copy copy = copy(key, false);
         return copy == null ? null : copy.bytes;
-    }
-
-    /** Returns true if a key that a later read does not find is absent. */
-    boolean hasAllKeys()
-    {
-        return initialCopy.isDone();
     }
 
     int size()
@@ -146,18 +140,18 @@ final class TableReads<V>
 
     private Copy copyOrAwait(final String key)
     {
-        final boolean hadAllKeys = hasAllKeys();
-        final Copy copy = copy(key);
-        if (copy != null || hadAllKeys)
+        final boolean wasCopied = initialCopy.isDone();
+        final Copy copy = copy(key, wasCopied);
+        if (copy != null || wasCopied)
         {
             return copy;
         }
 
         initialCopy.await(name);
-        return copy(key);
+        return copy(key, true);
     }
 
-    private Copy copy(final String key)
+    private Copy copy(final String key, final boolean provesAbsence)
     {
         if (!isValidKey(key))
         {
@@ -167,7 +161,7 @@ final class TableReads<V>
         final DirectBuffer keyBytes = new UnsafeBuffer(key.getBytes(StandardCharsets.UTF_8));
         return read(reader ->
         {
-            final int length = reader.table().get(keyBytes, 0, keyBytes.capacity(), reader.buffer(), 0);
+            final int length = reader.table().get(keyBytes, 0, keyBytes.capacity(), reader.buffer(), 0, provesAbsence);
             return length == SharedTable.NO_VALUE ? null :
                 new Copy(reader.table().lastRead(), Encoding.copy(reader.buffer(), 0, length));
         });
