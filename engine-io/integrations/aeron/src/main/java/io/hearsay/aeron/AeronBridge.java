@@ -22,9 +22,10 @@ import org.agrona.concurrent.Agent;
 
 /**
  * Republishes Hearsay messages on Aeron streams, and publishes messages from other Aeron streams to the cluster. The
- * bridge is an Agrona agent that the application runs. Once connected, it neither blocks nor allocates.
+ * bridge is an Agrona agent that the application runs. Once connected, it never blocks, and allocates only to
+ * report an error.
  * <p>
- * Back pressure propagates in both directions. Messages for a stream without subscribers are dropped and counted,
+ * Back pressure propagates in both directions. Messages for a stream without subscribers are dropped and reported,
  * unless {@link Context#awaitSubscribers} is enabled. Messages that an Aeron publication has accepted are lost if the
  * media driver dies. To prevent loops, republished messages are marked in their reserved value and are never published
  * to a cluster again.
@@ -225,14 +226,14 @@ public interface AeronBridge extends Agent, AutoCloseable
 
         /**
          * Sets whether the bridge waits when it cannot forward a message to Aeron, because the Aeron stream has no
-         * subscriber or the media driver is down. By default, the bridge drops and counts the message.
+         * subscriber or the media driver is down. By default, the bridge drops and reports the message.
          * <p>
          * A long wait can cause the Hearsay engine to disconnect the bridge. A waiting bridge reads no messages on any
          * topic, so the engine's message log eventually fills and causes back pressure. From that moment, the bridge
          * must read a quarter of the log within {@code hearsay.clientLivenessTimeout} to stay connected.
          * <p>
-         * After reopening an Aeron publication, the bridge always gives subscribers one
-         * {@linkplain #retryIntervalNs(long) retry interval} to reconnect, regardless of this setting.
+         * After opening an Aeron publication, the bridge always gives subscribers one
+         * {@linkplain #retryIntervalNs(long) retry interval} to connect, regardless of this setting.
          *
          * @param awaitsSubscribers true to wait for a subscriber, false to drop the messages.
          * @return this context.
@@ -259,6 +260,9 @@ public interface AeronBridge extends Agent, AutoCloseable
         /**
          * Sets the handler for bridge errors. By default, errors are logged. Consecutive identical errors are reported
          * once.
+         * <p>
+         * Dropped messages are errors. For each stream and reason, the first drop is reported at once, and further
+         * drops once per minute and when the bridge closes, which may happen on another thread.
          * <p>
          * The handler also receives the errors of the bridge's Hearsay client, unless that client is configured with
          * {@link #client(ClientContext)}.

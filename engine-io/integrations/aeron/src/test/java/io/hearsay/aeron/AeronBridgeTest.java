@@ -7,6 +7,7 @@ import io.aeron.ExclusivePublication;
 import io.aeron.Subscription;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GossipClient;
+import io.hearsay.internal.core.testing.Await;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -230,6 +231,49 @@ class AeronBridgeTest
 
         assertEquals(List.of(0, 2, 4), incoming.numbers);
         assertEquals(2, count(bridge, AeronBridgeCounter.TOO_LONG_DROPPED));
+        fixture.assertDropped("from aeron:ipc.* stream 20.*Increase publicationRingLength");
+    }
+
+    @Test
+    void shouldReportMessageThatIsTooLongForAeron()
+    {
+        fixture.startEngines(1);
+        final Subscription out = fixture.subscription(IPC, OUT_STREAM);
+        fixture.bridge(fixture.context(0).republish(OUT_TOPIC, IPC, OUT_STREAM).awaitSubscribers(true));
+        final GossipClient client = client(0);
+        final NumberedMessages outgoing = new NumberedMessages();
+
+        assertTrue(outgoing.offer(client, OUT_TOPIC, 0, 8 * 1024 + 1) > 0);
+        assertTrue(outgoing.offer(client, OUT_TOPIC, 1, 8 * 1024) > 0);
+        fixture.await(() -> outgoing.poll(out, 10) >= 0 && !outgoing.numbers.isEmpty(), "the second message");
+
+        assertEquals(List.of(1), outgoing.numbers);
+        fixture.assertDropped("1 message for aeron:ipc.* stream 10.*Increase term-length");
+    }
+
+    @Test
+    void shouldRepublishMessagesThatArriveBeforeFirstCycle()
+    {
+        final int messages = 100;
+        fixture.startEngines(1);
+        final Subscription out = fixture.subscription(IPC, OUT_STREAM);
+        final GossipClient client = client(0);
+        final NumberedMessages outgoing = new NumberedMessages();
+        final AeronBridge bridge =
+            fixture.bridge(fixture.context(0).republish(OUT_TOPIC, IPC, OUT_STREAM).retryIntervalNs(Await.TIMEOUT_NS));
+        for (int i = 0; i < messages; i++)
+        {
+            assertTrue(outgoing.offer(client, OUT_TOPIC, i, LENGTH) > 0);
+            fixture.engineInvoker(0).invoke();
+        }
+
+        fixture.await(
+            () -> outgoing.poll(out, 10) >= 0 &&
+                outgoing.numbers.size() + count(bridge, AeronBridgeCounter.NOT_CONNECTED_DROPPED) == messages,
+            "all messages");
+
+        outgoing.assertOrdered(messages);
+        assertEquals(List.of(), fixture.drops);
     }
 
     @ParameterizedTest
@@ -261,6 +305,9 @@ class AeronBridgeTest
         {
             assertEquals(List.of(messages), outgoing.numbers);
             assertEquals(messages, count(bridge, reason));
+            fixture.assertDropped("had no subscriber");
+            bridge.close();
+            fixture.assertDropped("100 messages for aeron:ipc");
         }
         else
         {

@@ -136,6 +136,7 @@ class BridgeFaultsTest
                 count(bridge, AeronBridgeCounter.AERON_NOT_CONNECTED) > PHASE_MESSAGES,
             "messages to be dropped or delayed");
         assertFalse(bridge.isConnected());
+        assertEquals(awaitsSubscribers, fixture.drops.isEmpty(), fixture.drops::toString);
 
         fixture.startDriver();
         fixture.awaitBridges();

@@ -20,6 +20,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.shm.Mappings;
 import org.agrona.CloseHelper;
@@ -40,6 +41,7 @@ final class BridgeFixture implements AutoCloseable
     private static final long TIMER_INTERVAL_NS = 10_000_000;
 
     final List<Throwable> errors = new ArrayList<>();
+    final List<String> drops = new ArrayList<>();
     final List<Throwable> driverErrors = new ArrayList<>();
     final List<GossipEngine> engines = new ArrayList<>();
     final List<AeronBridge> bridges = new ArrayList<>();
@@ -221,7 +223,25 @@ final class BridgeFixture implements AutoCloseable
                 .aeronDirectoryName(aeronDirectory())
                 .driverTimeoutMs(driverTimeoutMs))
             .retryIntervalNs(RETRY_INTERVAL_NS)
-            .errorHandler(errors::add);
+            .errorHandler(this::onBridgeError);
+    }
+
+    private void onBridgeError(final Throwable error)
+    {
+        if (error instanceof Warning warning && warning.code() == Warning.Code.CLIENT_MESSAGES_LOST)
+        {
+            drops.add(error.getMessage());
+        }
+        else
+        {
+            errors.add(error);
+        }
+    }
+
+    /** Asserts that the latest report of dropped messages matches a regular expression. */
+    void assertDropped(final String pattern)
+    {
+        assertTrue(!drops.isEmpty() && drops.get(drops.size() - 1).matches(".*" + pattern + ".*"), drops::toString);
     }
 
     AeronBridge bridge(final AeronBridge.Context context)

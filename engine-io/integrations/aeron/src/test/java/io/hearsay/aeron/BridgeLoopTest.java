@@ -129,6 +129,8 @@ class BridgeLoopTest
                 "all messages");
 
             assertEquals(expected, incoming.numbers);
+            assertEquals(1, fixture.drops.size());
+            fixture.assertDropped("a bridge has republished them");
             assertTrue(expected.size() < offered[0] && expected.size() > offered[0] / 3, expected.size() + " offered");
         }
     }

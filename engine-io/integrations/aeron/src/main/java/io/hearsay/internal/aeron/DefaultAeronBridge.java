@@ -1,6 +1,8 @@
 package io.hearsay.internal.aeron;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -27,6 +29,7 @@ public final class DefaultAeronBridge implements AeronBridge
     private final InboundStream[] inputs;
     private final Republisher republisher;
     private final Registrations registrations = new Registrations();
+    private final List<Drops> drops = new ArrayList<>();
     private final boolean isManualKeepAlive;
     private final int limit;
     private final long intervalNs;
@@ -46,15 +49,21 @@ public final class DefaultAeronBridge implements AeronBridge
         for (final StreamMapping out : options.streams().outputs())
         {
             outputs.put(out.topic(), streams.computeIfAbsent(
-                out.address(), (address) -> new OutboundStream(address, errors(options), intervalNs)));
+                out.address(), (address) -> new OutboundStream(address, counters, errors(options), intervalNs)));
         }
-        streams.values().forEach((stream) -> registrations.add(stream.registration));
+        for (final OutboundStream stream : streams.values())
+        {
+            registrations.add(stream.registration);
+            drops.add(stream.notConnected);
+            drops.add(stream.tooLong);
+        }
         inputs = new InboundStream[options.streams().inputs().size()];
         for (int i = 0; i < inputs.length; i++)
         {
             final StreamMapping in = options.streams().inputs().get(i);
             inputs[i] = new InboundStream(in.address(), in.topic(), gossip, counters, errors(options), intervalNs);
             registrations.add(inputs[i].registration);
+            drops.add(inputs[i].tooLong);
         }
         republisher = new Republisher(
             outputs, gossip, options.streams().awaitsSubscribers(), options.streams().origins(), counters);
@@ -102,7 +111,13 @@ public final class DefaultAeronBridge implements AeronBridge
             workCount += inputs[i].poll(limit);
         }
 
-        return workCount + republisher.poll(limit);
+        workCount += republisher.poll(limit);
+        for (int i = 0; i < drops.size(); i++)
+        {
+            drops.get(i).reportIfDue(nowNs);
+        }
+
+        return workCount;
     }
 
     private void checkGossip()
@@ -167,5 +182,6 @@ public final class DefaultAeronBridge implements AeronBridge
         registrations.onClosed();
         driver.close();
         gossip.close();
+        drops.forEach(Drops::report);
     }
 }

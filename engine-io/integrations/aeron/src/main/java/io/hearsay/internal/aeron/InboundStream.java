@@ -7,6 +7,7 @@ import io.aeron.logbuffer.ControlledFragmentHandler;
 import io.aeron.logbuffer.Header;
 import io.hearsay.aeron.AeronBridgeCounter;
 import io.hearsay.engine.GossipClient;
+import io.hearsay.internal.core.spi.Warning;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 
@@ -20,8 +21,11 @@ final class InboundStream implements Registration.Kind<Subscription>, Controlled
     private final int topic;
     private final GossipClient gossip;
     private final BridgeCounters counters;
+    private final ErrorHandler errorHandler;
     final Registration<Subscription> registration;
+    final Drops tooLong;
     private final ControlledFragmentAssembler assembler = new ControlledFragmentAssembler(this);
+    private boolean hasReportedLoop;
 
     InboundStream(
         final StreamAddress address,
@@ -35,7 +39,13 @@ final class InboundStream implements Registration.Kind<Subscription>, Controlled
         this.topic = topic;
         this.gossip = gossip;
         this.counters = counters;
+        this.errorHandler = errorHandler;
         registration = new Registration<>(this, errorHandler, intervalNs);
+        tooLong = new Drops(
+            AeronBridgeCounter.TOO_LONG_DROPPED,
+            "from " + address + ", because Hearsay limits a message to half of the client's publication ring. " +
+            "Increase publicationRingLength in the bridge's ClientContext.",
+            counters, errorHandler);
     }
 
     int poll(final int limit)
@@ -49,7 +59,7 @@ final class InboundStream implements Registration.Kind<Subscription>, Controlled
     {
         if (LoopMarker.isMark(header.reservedValue()))
         {
-            counters.increment(AeronBridgeCounter.LOOPED_BACK);
+            onLoopedBack();
             return Action.CONTINUE;
         }
 
@@ -62,13 +72,26 @@ final class InboundStream implements Registration.Kind<Subscription>, Controlled
 
         if (result == GossipClient.TOO_LONG)
         {
-            counters.increment(AeronBridgeCounter.TOO_LONG_DROPPED);
+            tooLong.onDrop();
             return Action.CONTINUE;
         }
 
         counters.increment(result == GossipClient.BACK_PRESSURED ?
             AeronBridgeCounter.GOSSIP_BACK_PRESSURED : AeronBridgeCounter.GOSSIP_NOT_CONNECTED);
         return Action.ABORT;
+    }
+
+    /** Reports only the first marked message, because a loop is harmless if both bridges belong to one cluster. */
+    private void onLoopedBack()
+    {
+        counters.increment(AeronBridgeCounter.LOOPED_BACK);
+        if (!hasReportedLoop)
+        {
+            hasReportedLoop = true;
+            errorHandler.onError(new Warning(Warning.Code.CLIENT_MESSAGES_LOST,
+                "The Aeron bridge skips the messages from " + address + " whose reserved value shows that a bridge " +
+                "has republished them. To forward them to this cluster, publish them with another reserved value."));
+        }
     }
 
     @Override

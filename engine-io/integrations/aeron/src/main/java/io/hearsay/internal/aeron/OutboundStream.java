@@ -4,6 +4,7 @@ import io.aeron.Aeron;
 import io.aeron.ExclusivePublication;
 import io.aeron.Publication;
 import io.aeron.ReservedValueSupplier;
+import io.hearsay.aeron.AeronBridgeCounter;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 
@@ -14,11 +15,27 @@ final class OutboundStream implements Registration.Kind<ExclusivePublication>
 {
     private final StreamAddress address;
     final Registration<ExclusivePublication> registration;
+    final Drops notConnected;
+    final Drops tooLong;
 
-    OutboundStream(final StreamAddress address, final ErrorHandler errorHandler, final long intervalNs)
+    OutboundStream(
+        final StreamAddress address,
+        final BridgeCounters counters,
+        final ErrorHandler errorHandler,
+        final long intervalNs)
     {
         this.address = address;
         registration = new Registration<>(this, errorHandler, intervalNs);
+        notConnected = new Drops(
+            AeronBridgeCounter.NOT_CONNECTED_DROPPED,
+            "for " + address + ", because the stream had no subscriber or the media driver was unavailable. " +
+            "Set awaitSubscribers(true) to wait instead.",
+            counters, errorHandler);
+        tooLong = new Drops(
+            AeronBridgeCounter.TOO_LONG_DROPPED,
+            "for " + address + ", because Aeron limits a message to one eighth of the term length, and to 16 MiB. " +
+            "Increase term-length in the channel.",
+            counters, errorHandler);
     }
 
     /** Returns true if a message is too long for the Aeron publication, whose limit is 1/8 of its term buffer. */

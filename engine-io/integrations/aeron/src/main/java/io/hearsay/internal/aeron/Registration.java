@@ -31,7 +31,7 @@ final class Registration<T extends AutoCloseable>
     private long registrationId = Aeron.NULL_VALUE;
     private long checkDeadlineNs;
     private boolean isWaiting;
-    private boolean isReopening;
+    private boolean isOpening;
     private T resource;
 
     Registration(final Kind<T> kind, final ErrorHandler errorHandler, final long intervalNs)
@@ -47,12 +47,12 @@ final class Registration<T extends AutoCloseable>
     }
 
     /**
-     * Returns true if the Aeron publication was reopened less than one retry interval ago. Its subscribers may still be
-     * reconnecting.
+     * Returns true while the media driver is registering the Aeron publication, and for one retry interval afterwards.
+     * Its subscribers may still be connecting.
      */
-    boolean isReopening()
+    boolean isOpening()
     {
-        return isReopening;
+        return isOpening;
     }
 
     /**
@@ -81,6 +81,7 @@ final class Registration<T extends AutoCloseable>
             if (registrationId == Aeron.NULL_VALUE)
             {
                 registrationId = kind.add(aeron);
+                isOpening = true;
                 return 1;
             }
 
@@ -92,7 +93,7 @@ final class Registration<T extends AutoCloseable>
             registrationId = Aeron.NULL_VALUE;
             checkDeadlineNs = nowNs + intervalNs;
             isWaiting = true;
-            isReopening = false;
+            isOpening = false;
             errorHandler.onError(ex);
         }
 
@@ -101,20 +102,21 @@ final class Registration<T extends AutoCloseable>
 
     private int check()
     {
-        isReopening = false;
+        isOpening = false;
         if (kind.channelStatus(resource) != ChannelEndpointStatus.ERRORED)
         {
             return 0;
         }
 
         closeResource();
+        isWaiting = true; // Otherwise a channel that keeps failing would always be opening, and block the bridge.
         return 1;
     }
 
     void reopen()
     {
         closeResource();
-        isReopening = true;
+        isOpening = true;
     }
 
     private void closeResource()
@@ -132,6 +134,6 @@ final class Registration<T extends AutoCloseable>
         resource = null;
         registrationId = Aeron.NULL_VALUE;
         isWaiting = false;
-        isReopening = false;
+        isOpening = false;
     }
 }

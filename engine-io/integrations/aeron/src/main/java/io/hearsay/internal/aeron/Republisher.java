@@ -55,7 +55,7 @@ final class Republisher implements ControlledMessageHandler, ReservedValueSuppli
 
         if (stream.isTooLong(length))
         {
-            counters.increment(AeronBridgeCounter.TOO_LONG_DROPPED);
+            stream.tooLong.onDrop();
             return Action.CONTINUE;
         }
 
@@ -72,14 +72,17 @@ final class Republisher implements ControlledMessageHandler, ReservedValueSuppli
 
     private Action onOfferFailed(final OutboundStream stream, final long result)
     {
-        if (result == Publication.NOT_CONNECTED && !stream.registration.isReopening())
+        if (result == Publication.NOT_CONNECTED && !awaitsSubscribers && !stream.registration.isOpening())
         {
-            counters.increment(
-                awaitsSubscribers ? AeronBridgeCounter.AERON_NOT_CONNECTED : AeronBridgeCounter.NOT_CONNECTED_DROPPED);
-            return awaitsSubscribers ? Action.ABORT : Action.CONTINUE;
+            stream.notConnected.onDrop();
+            return Action.CONTINUE;
         }
 
-        if (result == Publication.CLOSED || result == Publication.MAX_POSITION_EXCEEDED)
+        if (result == Publication.NOT_CONNECTED)
+        {
+            counters.increment(AeronBridgeCounter.AERON_NOT_CONNECTED);
+        }
+        else if (result == Publication.CLOSED || result == Publication.MAX_POSITION_EXCEEDED)
         {
             counters.increment(AeronBridgeCounter.PUBLICATION_REOPENS);
             stream.registration.reopen();
