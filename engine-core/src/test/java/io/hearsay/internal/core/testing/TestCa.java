@@ -139,14 +139,45 @@ public final class TestCa
         return crl(name, own.keys, number, END, Arrays.stream(revoked).mapToLong(Issued::serial).toArray());
     }
 
+    /** Returns a CRL in PEM format with one further extension in DER. */
+    public String crl(final byte[] extension, final long number, final Issued... revoked)
+    {
+        return crl(name, own.keys, extension, number, END, Arrays.stream(revoked).mapToLong(Issued::serial).toArray());
+    }
+
+    /** Encodes an issuing distribution point. Each flag is the tag number of a Boolean field that is true. */
+    public static byte[] distributionPoint(final String uri, final int... flags)
+    {
+        final byte[] fields = concatenate(
+            Arrays.stream(flags).mapToObj(flag -> der(0x80 | flag, new byte[]{-1})).toArray(byte[][]::new));
+        return extension(28, true, der(SEQUENCE, der(0xA0, der(0xA0, der(0x86, uri.getBytes(US_ASCII)))), fields));
+    }
+
+    /** Encodes a critical extension with the object identifier 2.5.29.id and an integer value. */
+    public static byte[] criticalExtension(final int id, final long value)
+    {
+        return extension(id, true, integer(value));
+    }
+
     /** Returns a CRL in PEM format that any key has signed. */
     public static String crl(
         final String issuer, final KeyPair keys, final long number, final Instant nextUpdate, final long... serials)
     {
+        return crl(issuer, keys, new byte[0], number, nextUpdate, serials);
+    }
+
+    private static String crl(
+        final String issuer,
+        final KeyPair keys,
+        final byte[] extension,
+        final long number,
+        final Instant nextUpdate,
+        final long... serials)
+    {
         final byte[] entries = serials.length == 0 ? new byte[0] : der(SEQUENCE, Arrays.stream(serials)
             .mapToObj(serial -> der(SEQUENCE, integer(serial), time(START))).toArray(byte[][]::new));
         final byte[] extensions =
-            number < 0 ? new byte[0] : der(0xA0, der(SEQUENCE, extension(20, false, integer(number))));
+            number < 0 ? new byte[0] : der(0xA0, der(SEQUENCE, extension(20, false, integer(number)), extension));
 
         return pem("X509 CRL", sign(keys, der(
             SEQUENCE, integer(1), ED25519, name(issuer), time(START), time(nextUpdate), entries, extensions)));

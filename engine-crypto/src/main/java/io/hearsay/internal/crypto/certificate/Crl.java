@@ -1,7 +1,9 @@
 package io.hearsay.internal.crypto.certificate;
 
+import io.hearsay.internal.crypto.cipher.Sha256;
 import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1OctetString;
+import org.bouncycastle.asn1.x509.IssuingDistributionPoint;
 
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
@@ -13,6 +15,7 @@ import java.security.cert.X509CRLEntry;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -20,17 +23,20 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A complete CRL whose signature and issuer have been verified.
+ * A CRL whose signature and issuer have been verified. It lists all revoked certificates within its scope.
  *
  * @param issuer the key ID of the CA that signed the CRL.
+ * @param scope identifies the CRLs that replace each other. It is a hash of the issuer and the issuing distribution
+ *     point (RFC 5280, section 5.2.5), or equals the issuer if the CRL has no such extension.
  * @param issuerChain the path from that CA to the bundle, which determines when the CRL is no longer needed.
- * @param number the CRL number, which orders the CRLs of one issuer.
+ * @param number the CRL number, which orders the CRLs of one scope.
  * @param nextUpdateMs the time by which a newer CRL is due, or {@link Long#MAX_VALUE}.
  * @param serials the serial numbers of the revoked certificates.
  * @param encoded the CRL with a four-byte length, followed by the chain of its issuer.
  */
 public record Crl(
     String issuer,
+    String scope,
     String issuerName,
     ValidatedChain issuerChain,
     BigInteger number,
@@ -42,6 +48,8 @@ public record Crl(
     static final int NUMBER_LENGTH = 20;
 
     private static final String CRL_NUMBER = "2.5.29.20";
+    private static final String DELTA_CRL_INDICATOR = "2.5.29.27";
+    private static final String DISTRIBUTION_POINT = "2.5.29.28";
     private static final int CRL_SIGN = 6;
     private static final String REMOVAL = "remove the CRL from the file, or delete the file if it has no other CRL.";
 
@@ -98,11 +106,7 @@ public record Crl(
         {
             throw new CertificateException("the CRL of " + name + " is not signed by a CA with the key usage cRLSign.");
         }
-        if (crl.getCriticalExtensionOIDs() != null && !crl.getCriticalExtensionOIDs().isEmpty())
-        {
-            throw new CertificateException("the CRL of " + name +
-                " has a critical extension. Use a complete CRL instead of a delta or partitioned one.");
-        }
+        checkExtensions(crl, name);
         if (bundle.expiryMs(issuerChain) < latestStartMs)
         {
             throw new CertificateException("the CA " + name + " has expired. Renew the CA, or " + REMOVAL);
@@ -110,10 +114,15 @@ public record Crl(
 
         final Set<? extends X509CRLEntry> entries = Objects.requireNonNullElse(crl.getRevokedCertificates(), Set.of());
         return new Crl(
-            X509.keyId(issuer), name, issuerChain, numberOf(crl, name),
+            X509.keyId(issuer), scopeOf(crl, X509.keyId(issuer), name), name, issuerChain, numberOf(crl, name),
             crl.getNextUpdate() == null ? Long.MAX_VALUE : crl.getNextUpdate().getTime(),
             entries.stream().map(X509CRLEntry::getSerialNumber).collect(Collectors.toSet()),
             encode(crl, chain));
+    }
+
+    boolean hasDistributionPoint()
+    {
+        return !scope.equals(issuer);
     }
 
     @Override
@@ -142,6 +151,51 @@ public record Crl(
         {
             return false;
         }
+    }
+
+    private static void checkExtensions(final X509CRL crl, final String name) throws CertificateException
+    {
+        if (crl.getExtensionValue(DELTA_CRL_INDICATOR) != null)
+        {
+            throw new CertificateException("the CRL of " + name + " is a delta CRL. Use a complete CRL instead.");
+        }
+        for (final String oid : Objects.requireNonNullElse(crl.getCriticalExtensionOIDs(), Set.<String>of()))
+        {
+            if (!oid.equals(DISTRIBUTION_POINT))
+            {
+                throw new CertificateException("the CRL of " + name + " has the unsupported critical extension " +
+                    X509.printable(oid) + ". Issue the CRL without it.");
+            }
+        }
+    }
+
+    /** A serial number is unique within a CA, so a CRL revokes all that it lists, whichever its distribution point. */
+    private static String scopeOf(final X509CRL crl, final String issuer, final String name)
+        throws CertificateException
+    {
+        final byte[] extension = crl.getExtensionValue(DISTRIBUTION_POINT);
+        if (extension == null)
+        {
+            return issuer;
+        }
+
+        final byte[] value = ASN1OctetString.getInstance(extension).getOctets();
+        final IssuingDistributionPoint point;
+        try
+        {
+            point = IssuingDistributionPoint.getInstance(value);
+        }
+        catch (final RuntimeException ex)
+        {
+            throw new CertificateException("the CRL of " + name + " has a malformed issuing distribution point.", ex);
+        }
+        if (point.isIndirectCRL() || point.onlyContainsAttributeCerts())
+        {
+            throw new CertificateException("the CRL of " + name + " is indirect or lists attribute certificates. " +
+                "Use a CRL that lists only the public-key certificates of the CA that signs it.");
+        }
+
+        return HexFormat.of().formatHex(Sha256.digest("hearsay crl" + issuer, value));
     }
 
     private static BigInteger numberOf(final X509CRL crl, final String name) throws CertificateException

@@ -8,6 +8,7 @@ import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,6 +21,7 @@ import io.hearsay.internal.crypto.certificate.CertificateFiles;
 import io.hearsay.internal.crypto.certificate.Crl;
 import io.hearsay.internal.crypto.certificate.Revocations;
 import io.hearsay.internal.crypto.certificate.TrustPolicy;
+import io.hearsay.internal.crypto.certificate.UnknownCaException;
 import io.hearsay.internal.crypto.certificate.ValidatedChain;
 
 /**
@@ -40,6 +42,9 @@ public final class TrustManager
     private CertificateFiles.Contents files;
     private LocalCredential local;
     private TrustPolicy policy;
+
+    /** Describes a valid CRL from a peer that exceeded the limit since the CAs were loaded, or is null. */
+    private String overflow;
 
     /** The problems that have been reported and still exist. */
     private Set<String> warnings = Set.of();
@@ -144,6 +149,7 @@ public final class TrustManager
             files = read;
             local = certified;
             policy = next;
+            overflow = null;
         }
         catch (final GeneralSecurityException ex)
         {
@@ -181,20 +187,51 @@ public final class TrustManager
     boolean addCrls(final byte[] encoded)
     {
         final ByteBuffer source = ByteBuffer.wrap(encoded);
+        // A CA that only the peer trusts fails once, so that its partitions do not hide the CRLs of other CAs.
+        final Set<List<X509Certificate>> unknownCas = new HashSet<>();
         int failuresLeft = Revocations.MAX_INTERMEDIATES;
         while (source.hasRemaining() && failuresLeft > 0)
         {
             try
             {
-                adopt(Crl.verify(Crl.Unverified.read(source), policy.bundle(), context.latestStartMs()));
+                addPeerCrl(Crl.Unverified.read(source), unknownCas);
             }
             catch (final CertificateException ignore)
             {
-                failuresLeft--; // The peer may trust a CA that this node does not trust yet.
+                failuresLeft--;
             }
         }
 
         return failuresLeft == Revocations.MAX_INTERMEDIATES;
+    }
+
+    private void addPeerCrl(final Crl.Unverified unverified, final Set<List<X509Certificate>> unknownCas)
+        throws CertificateException
+    {
+        if (unknownCas.contains(unverified.chain()))
+        {
+            return;
+        }
+
+        final Crl crl;
+        try
+        {
+            crl = Crl.verify(unverified, policy.bundle(), context.latestStartMs());
+        }
+        catch (final UnknownCaException ex)
+        {
+            unknownCas.add(unverified.chain());
+            throw ex;
+        }
+
+        try
+        {
+            adopt(crl);
+        }
+        catch (final CertificateException ex)
+        {
+            overflow = "A CRL from another node is not in force, because " + ex.getMessage();
+        }
     }
 
     /**
@@ -236,8 +273,13 @@ public final class TrustManager
             if (!revocations.isShared(crl))
             {
                 current.add(crl + " cannot be sent to other nodes, because the CRLs exceed " +
-                    ControlFlyweight.MAX_CRLS_LENGTH / 1024 + " KiB. Install it on every node.");
+                    ControlFlyweight.MAX_CRLS_LENGTH / 1024 + " KiB or " + Revocations.MAX_SHARED +
+                    " partitions. Install it on every node.");
             }
+        }
+        if (overflow != null)
+        {
+            current.add(overflow);
         }
         current.stream().filter(warning -> !warnings.contains(warning)).forEach(context::report);
         warnings = current;
@@ -257,7 +299,7 @@ public final class TrustManager
     /** An older file is normal after a restart, unless it revokes a certificate that the current CRL does not. */
     private void reportIfIgnored(final Crl crl)
     {
-        final Crl current = policy.revocations().sameIssuer(crl);
+        final Crl current = policy.revocations().sameScope(crl);
         if (!policy.revocations().covers(crl))
         {
             context.report(crl + " in " + context.files().crlFile() + " is ignored, because CRL " + current.number() +

@@ -13,19 +13,27 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.testing.TestCa;
+import io.hearsay.internal.core.wire.ControlFlyweight;
+import io.hearsay.internal.crypto.certificate.Crl;
+import io.hearsay.internal.crypto.certificate.Revocations;
 import io.hearsay.internal.crypto.certificate.X509;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+import static io.hearsay.internal.core.testing.TestCa.distributionPoint;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -36,6 +44,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class CrlTest
 {
+    private static final int ONLY_USER_CERTIFICATES = 1;
+    private static final int INDIRECT = 4;
+    private static final int ONLY_ATTRIBUTE_CERTIFICATES = 5;
+
     @TempDir
     Path directory;
 
@@ -70,6 +82,94 @@ class CrlTest
         assertFalse(a.credentials.hasSession(m.id()));
         assertNull(a.credentials.verifier(m.id(), 0));
         assertTrue(m.connectTo(b).rejection().contains("is revoked"));
+    }
+
+    @Test
+    void shouldApplyAndPassOnCompleteCrlWithDistributionPoint()
+    {
+        install(a, ca.crl(distributionPoint("https://ca.invalid/1.0/crl", ONLY_USER_CERTIFICATES), 1, revoked));
+
+        assertTrue(a.credentials.isRevoked(m.id()));
+        assertTrue(send(a, b));
+        assertTrue(m.connectTo(b).rejection().contains("is revoked"));
+        assertTrue(m.connectTo(TestNode.of(a.directory, random)).rejection().contains("is revoked"));
+    }
+
+    @Test
+    void shouldKeepNewestCrlOfEachDistributionPoint()
+    {
+        final TestCa.Issued other = ca.issue("n");
+        install(a, ca.crl(distributionPoint("urn:1"), 2, revoked));
+        install(b, ca.crl(distributionPoint("urn:1"), 1) + ca.crl(distributionPoint("urn:2"), 9, other) + ca.crl(5));
+
+        assertTrue(hasNewer(a, b) && hasNewer(b, a));
+        assertTrue(send(a, b) && send(b, a));
+        assertFalse(hasNewer(a, b) || hasNewer(b, a));
+
+        final TestNode late = node("late", ca.issue("late"), ca);
+        assertTrue(send(b, late));
+        assertEquals(Set.of("2", "5", "9"), Set.of(late.credentials.crlNumbers().split(",")));
+        assertTrue(m.connectTo(late).rejection().contains("is revoked"));
+        assertTrue(node("n", other, ca).connectTo(late).rejection().contains("is revoked"));
+        assertEquals(List.of(), a.errors);
+    }
+
+    @Test
+    void shouldRefuseDeltaIndirectAndUnknownCrls()
+    {
+        assertRefused(ca.crl(TestCa.criticalExtension(27, 1), 2, revoked), "is a delta CRL");
+        assertRefused(ca.crl(TestCa.criticalExtension(99, 1), 2, revoked), "critical extension 2.5.29.99");
+        assertRefused(ca.crl(distributionPoint("urn:1", INDIRECT), 2, revoked), "is indirect");
+        assertRefused(ca.crl(distributionPoint("urn:1", ONLY_ATTRIBUTE_CERTIFICATES), 2, revoked), "attribute");
+        assertFalse(a.credentials.isRevoked(m.id()));
+    }
+
+    @Test
+    void shouldSendCrlsWithoutDistributionPointFirstForNodesOfFirstRelease() throws GeneralSecurityException
+    {
+        final TestCa intermediate = new TestCa("intermediate", ca, TestCa.END);
+        install(a, partitions(ca, 20) + intermediate.crl(7) + intermediate.pem());
+
+        final Crl.Unverified first = Crl.Unverified.read(ByteBuffer.wrap(a.credentials.crls()));
+        assertEquals(Set.of(), first.crl().getCriticalExtensionOIDs());
+    }
+
+    @Test
+    void shouldAdoptCrlThatFollowsManyPartitionsOfUnknownCa()
+    {
+        final TestCa unknown = new TestCa("unknown");
+        final TestCa intermediate = new TestCa("intermediate", ca, TestCa.END);
+        a.installCertificate(ca.issue("a"), ca, unknown);
+        install(a, partitions(unknown, 20) + partitions(intermediate, 1) + intermediate.pem());
+
+        assertFalse(send(a, b));
+        assertEquals("1", b.credentials.crlNumbers());
+    }
+
+    @Test
+    void shouldReportPartitionsOfIntermediateCaBeyondLimit()
+    {
+        final TestCa intermediate = new TestCa("intermediate", ca, TestCa.END);
+        a.installCertificate(ca.issue("a"), ca, intermediate);
+        install(a, partitions(intermediate, Revocations.MAX_INTERMEDIATES + 1));
+
+        send(a, b);
+        b.credentials.checkExpiry();
+
+        assertEquals(1, b.errors.size(), b.errors::toString);
+        assertTrue(b.errors.get(0).contains("Add CN=intermediate to ca.crt"), b.errors::toString);
+    }
+
+    @Test
+    @Tag("ci")
+    void shouldReportPartitionsThatDoNotFitIntoStatus()
+    {
+        install(a, partitions(ca, Revocations.MAX_SHARED + 1));
+        a.credentials.checkExpiry();
+
+        assertTrue(a.credentials.crlStatus().length <= ControlFlyweight.MAX_MESSAGE_LENGTH);
+        assertEquals(1, a.errors.size(), a.errors::toString);
+        assertTrue(a.errors.get(0).contains("Install it on every node"), a.errors::toString);
     }
 
     /** This is finding 6 of the security review. */
@@ -270,6 +370,17 @@ class CrlTest
     {
         final String message = assertThrows(UncheckedIOException.class, () -> a.installCrl(crl)).getMessage();
         assertTrue(message.contains("ca.crl") && message.contains(reason), message);
+    }
+
+    private static String partitions(final TestCa issuer, final int count)
+    {
+        return IntStream.range(0, count).mapToObj(i -> issuer.crl(distributionPoint("urn:" + i), 1))
+            .collect(Collectors.joining());
+    }
+
+    private static boolean hasNewer(final TestNode node, final TestNode other)
+    {
+        return node.credentials.hasNewerCrl(node.credentials.crlStatus(), other.credentials.crlStatus());
     }
 
     private static void install(final TestNode node, final String crl)
