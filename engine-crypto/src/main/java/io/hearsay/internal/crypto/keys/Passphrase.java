@@ -23,7 +23,7 @@ public final class Passphrase
      * The minimum number of characters. Twelve random letters have 56 bits of entropy. Guessing them by brute force
      * takes about 200 million core-years at 0.1 s per Argon2id guess.
      */
-    private static final int MIN_LENGTH = 12;
+    static final int MIN_LENGTH = 12;
 
     /** Matches the variable references that shells, Spring, Kubernetes, Maven and template engines leave unresolved. */
     private static final Pattern PLACEHOLDER = Pattern.compile(

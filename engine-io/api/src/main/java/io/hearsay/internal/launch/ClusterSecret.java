@@ -14,6 +14,7 @@ import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.keys.Passphrase;
+import io.hearsay.internal.crypto.keys.PassphraseStrength;
 import io.hearsay.internal.crypto.protection.ClusterProtection;
 import io.hearsay.internal.crypto.protection.Keyring;
 import io.hearsay.internal.keys.KeyFiles;
@@ -175,6 +176,11 @@ final class ClusterSecret
         {
             try
             {
+                Passphrase.validate(passphrase);
+                if (PassphraseStrength.isGuessable(passphrase))
+                {
+                    throw new IllegalArgumentException(PassphraseStrength.GUESSABLE);
+                }
                 keys.add(Passphrase.deriveKey(passphrase, clusterName));
             }
             finally

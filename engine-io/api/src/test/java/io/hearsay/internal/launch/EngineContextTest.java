@@ -284,7 +284,7 @@ class EngineContextTest
     void shouldReadPassphraseFile() throws IOException
     {
         final Path file = Files.writeString(
-            directory.resolve("passphrase"), "lantern orchid gravel tundra copper meadow\n");
+            directory.resolve("passphrase"), "plum anvil fjord gecko bishop\n");
         final ClusterSecret secret = new ClusterSecret();
         secret.passphraseFile = file;
         Posix.chmod(file, "rw-r--r--");

@@ -33,7 +33,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class SecretsInOutputTest
 {
     private static final String HEX = "9f3ac1d27e5b8046a1f0e2d3c4b59687" + "76859a4b3c2d1e0f6408b5e72d1ca3f9";
-    private static final String PASSPHRASE = "correct horse battery staple 7";
+    private static final String PASSPHRASE = "bishop anvil fjord gecko 7";
 
     @TempDir
     Path directory;
@@ -108,7 +108,7 @@ class SecretsInOutputTest
         {
             assertFalse(lower.contains(HEX.substring(at, at + 12)), "The output contains the key");
         }
-        for (final String word : List.of("correct", "horse", "battery", "staple"))
+        for (final String word : List.of("bishop", "anvil", "fjord", "gecko"))
         {
             assertFalse(lower.contains(word), "The output contains the passphrase");
         }

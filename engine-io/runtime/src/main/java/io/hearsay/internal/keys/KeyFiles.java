@@ -56,6 +56,17 @@ public final class KeyFiles
         }
     }
 
+    /** Reminds the operator to finish a rotation, if the last {@link #read} has found a guessable passphrase. */
+    void reportGuessable(final ErrorHandler errorHandler)
+    {
+        if (sources.stream().anyMatch(KeySource::hasGuessable))
+        {
+            errorHandler.onError(Warning.withoutStackTrace(new IllegalStateException(
+                this + " lists a passphrase that is easy to guess. Anyone who guesses it can join the cluster until " +
+                "you finish the key rotation and remove it.")));
+        }
+    }
+
     boolean isEmpty()
     {
         return sources.isEmpty();

@@ -62,6 +62,7 @@ public final class KeyRotation implements AutoCloseable
     {
         if (!files.isEmpty())
         {
+            files.reportGuessable(errorHandler);
             keyring.entries(); // The first call takes milliseconds to link, which must not delay a duty cycle.
             thread = host.newScheduler("hearsay-keys");
             thread.scheduleWithFixedDelay(
@@ -138,6 +139,7 @@ public final class KeyRotation implements AutoCloseable
             if (!keys.isEmpty())
             {
                 CloseHelper.closeAll(pending.getAndSet(keys.stream().map(PreparedKey::new).toList()));
+                files.reportGuessable(this::onError);
             }
         }
         finally

@@ -19,6 +19,7 @@ public final class KeySource
     private final Path file;
     private final boolean isPassphrase;
     private byte[] derivedDigest;
+    private boolean hasGuessable;
 
     private KeySource(final Path file, final boolean isPassphrase)
     {
@@ -46,6 +47,12 @@ public final class KeySource
         return isPassphrase;
     }
 
+    /** Returns true if the last successful {@link #read} has found a guessable passphrase. */
+    boolean hasGuessable()
+    {
+        return hasGuessable;
+    }
+
     /**
      * Reads the cluster keys, which the caller must close. Deriving one from a passphrase takes several hundred
      * milliseconds, so the result is empty if the passphrases have not changed since the last successful call.
@@ -63,6 +70,7 @@ public final class KeySource
                 final List<ClusterKey> keys =
                     Arrays.equals(digest, derivedDigest) ? List.of() : passphrases.deriveKeys(clusterName);
                 derivedDigest = digest;
+                hasGuessable = passphrases.hasGuessable();
                 return keys;
             }
         }

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import io.hearsay.internal.crypto.cipher.Sha256;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.keys.Passphrase;
+import io.hearsay.internal.crypto.keys.PassphraseStrength;
 import io.hearsay.internal.crypto.keys.SecretFile;
 import io.hearsay.internal.crypto.keys.SecretLines;
 import io.hearsay.internal.crypto.protection.Keyring;
@@ -24,6 +25,8 @@ import io.hearsay.internal.crypto.protection.Keyring;
  * Any text could be a passphrase, so no list of comment styles can identify the lines that a tool has added. A bare
  * passphrase must therefore be the only one of the file's {@link SecretLines}. Otherwise each line needs the explicit
  * form {@code passphrase="..."}.
+ * <p>
+ * A guessable passphrase is accepted only beside a strong one, so that a running cluster can rotate away from it.
  */
 final class PassphraseFile implements AutoCloseable
 {
@@ -60,6 +63,16 @@ final class PassphraseFile implements AutoCloseable
             throw new FileSystemException(
                 file.toString(), null, "The passphrase file is empty or has only comments." + REMEDY);
         }
+        if (passphrases.stream().allMatch(PassphraseStrength::isGuessable))
+        {
+            close();
+            throw new FileSystemException(file.toString(), null, PassphraseStrength.GUESSABLE);
+        }
+    }
+
+    boolean hasGuessable()
+    {
+        return passphrases.stream().anyMatch(PassphraseStrength::isGuessable);
     }
 
     List<char[]> passphrases()

@@ -21,7 +21,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 class PassphraseFileTest
 {
-    private static final String SECRET = "walnut harbor m\u00f6ll";
+    private static final String SECRET = "walnut fjord m\u00f6ll";
 
     private Path file;
 
@@ -41,7 +41,7 @@ class PassphraseFileTest
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"Managed by Puppet", "+3q2+7wAAAC6/sr+3q2+7w==", "walnut#harbor;\"\"quiet"})
+    @ValueSource(strings = {"Managed by Puppet", "+3q2+7wAAAC6/sr+3q2+7w==", "walnut#fjord;\"\"gecko"})
     void shouldAcceptBareTextOnlyAsSinglePassphrase(final String text) throws IOException
     {
         assertEquals(List.of(text), read(text));
@@ -86,7 +86,8 @@ class PassphraseFileTest
     @Test
     void shouldEnforceLimits() throws IOException
     {
-        assertEquals(List.of("a\"".repeat(1_360)), read(explicit("a\"".repeat(1_360))));
+        final String longest = SECRET + "a\"".repeat(1_354);
+        assertEquals(List.of(longest), read(explicit(longest)));
         assertRejected((explicit(SECRET) + "\n").repeat(9), "Line 9 exceeds");
     }
 

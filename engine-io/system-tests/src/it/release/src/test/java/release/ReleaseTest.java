@@ -24,7 +24,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 @Timeout(120)
 class ReleaseTest
 {
-    private static final String PASSPHRASE = "correct horse battery staple";
+    private static final String PASSPHRASE = "plum anvil fjord gecko bishop";
 
     @TempDir
     Path directory;

@@ -152,7 +152,7 @@ class ServiceTest
     void shouldReportMissingPassphraseDependency()
     {
         final Exception failure = assertThrows(Exception.class, () -> GossipEngine.launch(new GossipEngine.Context()
-            .directory(directory.resolve("a")).bind("127.0.0.1:0").passphrase("correct horse battery staple")));
+            .directory(directory.resolve("a")).bind("127.0.0.1:0").passphrase("plum anvil fjord gecko bishop")));
         assertTrue(failure.getMessage().contains("org.bouncycastle:bcprov-jdk18on"), failure::toString);
     }
 

@@ -335,6 +335,10 @@ public final class SimulatedHost implements Host
     {
         final Map<EngineProperty, String> values = new EnumMap<>(EngineProperty.class);
         OVERRIDDEN.forEach(option -> values.put(option, properties.getOrDefault(option.key(), option.defaultValue())));
+        if (properties.containsKey(EngineProperty.PASSPHRASE_FILE.key()))
+        {
+            values.remove(EngineProperty.KEY_FILE);
+        }
         return values;
     }
 

@@ -143,7 +143,10 @@ public final class Simulation implements AutoCloseable
         final Map<String, String> properties = new HashMap<>(options);
         properties.put(EngineProperty.NODE_NAME.key(), name);
         properties.put(EngineProperty.DIRECTORY.key(), directory.resolve("node-" + name).toString());
-        properties.putIfAbsent(EngineProperty.KEY_FILE.key(), clusterKey.toString());
+        if (!properties.containsKey(EngineProperty.PASSPHRASE_FILE.key()))
+        {
+            properties.putIfAbsent(EngineProperty.KEY_FILE.key(), clusterKey.toString());
+        }
         properties.put(EngineProperty.DISCOVERY.key(), seed);
         final SimulatedHost host = new SimulatedHost(this, address, properties, random.split());
         hosts.removeIf(SimulatedHost::isDead);
