@@ -186,7 +186,7 @@ final class Recovery
         {
             if (isForced)
             {
-                JournalDirectory.forceFile(disk, segment.path);
+                segment.sync(disk);
             }
             segment.indexed(SegmentIndex.write(disk, segment, history, isForced));
         }

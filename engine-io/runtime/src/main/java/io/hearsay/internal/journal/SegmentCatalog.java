@@ -79,7 +79,7 @@ final class SegmentCatalog
         {
             if (context.isForced())
             {
-                JournalDirectory.forceFile(context.disk(), segment.path);
+                segment.sync(context.disk());
             }
             segment.indexed(SegmentIndex.write(context.disk(), segment, history, context.isForced()));
             isIndexFailing = false;

@@ -2,7 +2,9 @@ package io.hearsay.internal.journal;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 import net.openhft.chronicle.bytes.BytesStore;
@@ -39,7 +41,11 @@ final class SegmentWriter
     private StoredSegment stored;
     private RandomAccessFile file;
     private int endOffset;
-    private boolean isTruncated;
+    private boolean isAbandoned;
+
+    /** Is true from a failed sync until the unsynced records have been synced and read back. */
+    private boolean hasSyncFailed;
+    private volatile int lossCount;
 
     /** The first position of the segment that has to be created once the chunk is written, or {@link #NONE}. */
     private long nextFirst;
@@ -80,6 +86,12 @@ final class SegmentWriter
     long syncedPosition()
     {
         return syncedPosition;
+    }
+
+    /** Returns the number of segments that have lost records while they were being written. Thread-safe. */
+    int lossCount()
+    {
+        return lossCount;
     }
 
     boolean isSynced()
@@ -181,24 +193,67 @@ final class SegmentWriter
         writtenPosition = stored.endPosition();
     }
 
-    /** Records that follow a hole could not be found, so the journal leaves a segment that has been truncated. */
     void checkLength() throws IOException
     {
-        if (file != null && !isTruncated && file.length() < endOffset)
+        if (file != null && !isAbandoned && file.length() < endOffset)
         {
-            isTruncated = true;
-            queue.abandon(segment.segment);
-            damage.onDamage(
-                stored.path, file.length(), "The file was truncated while the journal was writing to it. The " +
-                "records after this offset are lost.");
+            abandon(file.length(), "The file was truncated while the journal was writing to it.");
         }
+    }
+
+    /** Records that follow a hole could not be found, so the journal leaves a segment that has lost records. */
+    private void abandon(final long offset, final String cause)
+    {
+        isAbandoned = true;
+        queue.abandon(segment.segment);
+        lossCount = lossCount + 1;
+        damage.onDamage(stored.path, offset, cause + " The records after this offset are lost.");
     }
 
     void sync() throws IOException
     {
         final long position = writtenPosition;
-        JournalDirectory.forceFile(context.disk(), stored.path);
+        try
+        {
+            stored.sync(context.disk());
+        }
+        catch (final IOException ex)
+        {
+            hasSyncFailed = true;
+            throw ex;
+        }
+        if (hasSyncFailed && !isAbandoned)
+        {
+            checkUnsyncedRecords();
+        }
+        hasSyncFailed = false;
         syncedPosition = position;
+    }
+
+    /** Finds any records that the kernel discarded before {@link SegmentSync} could write them again. */
+    private void checkUnsyncedRecords() throws IOException
+    {
+        int offset = (int)Math.max(SegmentDescriptor.HEADER_LENGTH, syncedPosition - stored.firstPosition);
+        try (SegmentInput input = segment.segment.open())
+        {
+            cursor.wrap(input, offset);
+            while (offset < endOffset && cursor.next() == RecordCursor.RECORD)
+            {
+                offset = (int)(cursor.nextPosition() - stored.firstPosition);
+            }
+        }
+        catch (final NoSuchFileException ignore)
+        {
+            // All of the unsynced records are lost.
+        }
+        catch (final UncheckedIOException ex)
+        {
+            throw ex.getCause();
+        }
+        if (stored.firstPosition + offset < stored.endPosition())
+        {
+            abandon(offset, "The operating system discarded data after a failed sync.");
+        }
     }
 
     /** The index is written before the next segment, so that its stream states cover no record that can be lost. */
@@ -243,7 +298,7 @@ final class SegmentWriter
         segment = SegmentInput.of(opened, chunk);
         file = new RandomAccessFile(opened.path().toFile(), "rw");
         endOffset = (int)opened.fileLength();
-        isTruncated = false;
+        isAbandoned = false;
     }
 
     void close()

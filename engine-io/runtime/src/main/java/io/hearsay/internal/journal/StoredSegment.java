@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
+import io.hearsay.internal.host.Disk;
+
 /**
  * The in-memory metadata of a segment on disk. Confined to the maintenance thread.
  */
@@ -12,6 +14,7 @@ final class StoredSegment
     final Path path;
     final long firstPosition;
     final int length;
+    private final SegmentSync sync;
     /**
      * The sequence number ranges of the messages in this journal segment, or null once the ranges have been written to
      * the segment's index file.
@@ -35,8 +38,14 @@ final class StoredSegment
         this.path = path;
         this.firstPosition = firstPosition;
         this.length = length;
+        sync = new SegmentSync(path);
         endPosition = firstPosition + SegmentDescriptor.HEADER_LENGTH;
         ranges = new StreamTable<>(maxOrigins, StoredRange::new);
+    }
+
+    void sync(final Disk disk) throws IOException
+    {
+        sync.sync(disk);
     }
 
     StreamTable<StoredRange> ranges()

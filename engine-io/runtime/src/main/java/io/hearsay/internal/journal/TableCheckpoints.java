@@ -51,6 +51,9 @@ final class TableCheckpoints implements TableArchive
 
     /** The position from which a restart needs the journal, or {@link Long#MAX_VALUE} if the tables are not stored. */
     private volatile long storedPosition = Long.MAX_VALUE;
+
+    /** The writer's loss count when the last checkpoint began. A later loss may include table writes. */
+    private int begunLossCount;
     private boolean isOpen;
     private IOException failure;
     private boolean isFailing;
@@ -168,7 +171,7 @@ final class TableCheckpoints implements TableArchive
     @Override
     public boolean isDue(final long tableLength)
     {
-        return isWanted ||
+        return isWanted || writer.lossCount() != begunLossCount ||
             queue.position() - begunPosition >= Math.max(context.limits().segmentLength(), 2 * tableLength);
     }
 
@@ -188,6 +191,7 @@ final class TableCheckpoints implements TableArchive
     public void begin()
     {
         begunPosition = queue.position();
+        begunLossCount = writer.lossCount();
         state = State.COPYING;
         isWanted = false;
     }
