@@ -63,6 +63,8 @@ public final class EngineInputs
     final Host host = Host.CURRENT.get();
     final Settings settings = new Settings();
     final ClusterSecret secret = new ClusterSecret();
+    /** Is true if the key is random, so that the node cannot pass its journal's contents to any cluster. */
+    boolean isIsolated;
     boolean hasWarmUp;
     boolean usesTcp;
     boolean hasExitDetection;
@@ -169,6 +171,7 @@ public final class EngineInputs
     public void key(final byte[] key)
     {
         secret.key = ClusterKey.take(key.clone());
+        isIsolated = false;
     }
 
     public void keyFile(final Path... files)
@@ -209,6 +212,7 @@ public final class EngineInputs
         new SecureRandom().nextBytes(key);
         secret.clear();
         key(key);
+        isIsolated = true;
         customDiscoveries.clear();
         hasJdbcDiscovery = false;
     }

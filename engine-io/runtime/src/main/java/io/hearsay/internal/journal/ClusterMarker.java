@@ -10,8 +10,6 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
-import io.hearsay.internal.host.Disk;
-
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
@@ -38,50 +36,45 @@ final class ClusterMarker
             return PREFIX + encoded;
         }
 
+        return PREFIX + encoded.substring(0, MAX_NAME_LENGTH) + "-" + checksum(cluster);
+    }
+
+    static String checksum(final String cluster)
+    {
         final CRC32C crc = new CRC32C();
         crc.update(cluster.getBytes(UTF_8));
-        return PREFIX + encoded.substring(0, MAX_NAME_LENGTH) + "-" + HexFormat.of().toHexDigits((int)crc.getValue());
+        return HexFormat.of().toHexDigits((int)crc.getValue());
     }
 
     /** Returns the sorted file names of a directory's markers. */
     static List<String> list(final Path directory) throws IOException
     {
-        return markers(JournalDirectory.names(directory));
-    }
-
-    private static List<String> markers(final List<String> names)
-    {
-        return names.stream().filter(name -> name.startsWith(PREFIX)).sorted().toList();
+        return JournalDirectory.names(directory).stream().filter(name -> name.startsWith(PREFIX)).sorted().toList();
     }
 
     /**
      * Checks that a cluster may use a directory, without modifying the directory.
      *
-     * @return true if the directory has the cluster's marker, or false if it has neither a marker nor journal data.
-     * @throws FileSystemException if the journal belongs to another cluster, or its cluster is unknown.
+     * @return true if the directory has the cluster's marker, or false if it has no marker. Such a journal is new
+     *     or older than the markers, and adopts the cluster.
+     * @throws FileSystemException if the journal belongs to another cluster.
      */
     static boolean verify(final Path directory, final String cluster) throws IOException
     {
         final String expected = fileName(cluster);
-        final List<String> names = JournalDirectory.names(directory);
-        final List<String> markers = markers(names);
+        final List<String> markers = list(directory);
         if (markers.equals(List.of(expected)))
         {
             return true;
         }
-        if (markers.isEmpty() && names.stream().noneMatch(JournalDirectory::isDataFile))
+        if (markers.isEmpty())
         {
             return false;
         }
 
         final String problem;
         final String adoption;
-        if (markers.isEmpty())
-        {
-            problem = "has journal files but no record of their cluster";
-            adoption = "If you are sure that the files are from this cluster, create the empty file " + expected;
-        }
-        else if (markers.size() == 1)
+        if (markers.size() == 1)
         {
             problem = "belongs to " + describeMarker(markers.get(0));
             adoption = "If you have deliberately renamed the cluster, rename the file " + markers.get(0) + " to " +
@@ -101,11 +94,9 @@ final class ClusterMarker
         throw new FileSystemException(directory.toString(), null, reason.replaceAll("\\p{C}", "?"));
     }
 
-    /** Creates the marker and syncs it under every sync policy, so that no journal data can outlive it. */
-    static void create(final Path directory, final String cluster, final Disk disk) throws IOException
+    static void create(final Path directory, final String cluster) throws IOException
     {
         JournalDirectory.create(directory.resolve(fileName(cluster))).close();
-        JournalDirectory.force(disk, directory);
     }
 
     private static String describeMarker(final String fileName)

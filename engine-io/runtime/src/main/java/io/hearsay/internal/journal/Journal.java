@@ -56,6 +56,7 @@ public final class Journal implements MessageJournal, AutoCloseable
     private final RememberedMembers members;
     private final StoredOffers offers;
     private final StateFile positionFile;
+    private final TrustMarkers trust;
     private final JournalMaintenance maintenance;
     private final UnsafeBuffer gap = new UnsafeBuffer(new byte[RecordDescriptor.GAP_LENGTH]);
     private final UnsafeBuffer stream = new UnsafeBuffer(new byte[RecordDescriptor.LOST_LENGTH]);
@@ -106,9 +107,10 @@ public final class Journal implements MessageJournal, AutoCloseable
         isSyncedPerBatch = context.timing().syncPolicy() == SyncPolicy.EACH_BATCH;
         writer = new SegmentWriter(context, recovery, queue, catalog, history, damage);
         tables = new TableCheckpoints(context, queue, writer, damage, signal::signal);
+        trust = new TrustMarkers(context);
         maintenance = new JournalMaintenance(
             context, directory, writer, catalog, new RangeScan(readRequests, catalog, damage), tables,
-            members.file, offers.file, positionFile);
+            trust, members.file, offers.file, positionFile);
     }
 
     private static JournalContext fitToVolume(final JournalContext context, final Recovery recovery)
@@ -123,13 +125,13 @@ public final class Journal implements MessageJournal, AutoCloseable
      * Opens a journal, recovers its contents and reports any corruption. For a new journal, this method also creates
      * the first segment, unless the disk is full or {@link JournalContext#isManualMaintenance} is set.
      *
-     * @throws IOException if the directory is in use or belongs to another cluster, a file operation fails, or
-     *     Chronicle Bytes is missing.
+     * @throws IOException if the directory is in use or belongs to another cluster, a file has an unknown version, a
+     *     file operation fails, or Chronicle Bytes is missing.
      */
     public static Journal open(final JournalContext context) throws IOException
     {
         ByteWindow.requireLibrary();
-        final DirectoryLock directory = JournalDirectory.claim(context.directory(), context.cluster(), context.disk());
+        final DirectoryLock directory = JournalDirectory.claim(context);
         try
         {
             final Journal journal = new Journal(context, directory);
@@ -391,6 +393,13 @@ public final class Journal implements MessageJournal, AutoCloseable
     public boolean arePositionsStored()
     {
         return positionFile.isFlushed();
+    }
+
+    /** Records a {@linkplain TrustMarkers trust ID} that the running node has loaded. Thread-safe. */
+    public void addTrust(final String id)
+    {
+        trust.offer(id);
+        signal.signal();
     }
 
     public Path directory()

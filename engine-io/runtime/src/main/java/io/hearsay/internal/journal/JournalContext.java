@@ -1,6 +1,7 @@
 package io.hearsay.internal.journal;
 
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.host.Disk;
@@ -15,6 +16,8 @@ import org.agrona.concurrent.NanoClock;
  *
  * @param directory           a directory that is used only for this journal. It is created if it does not exist.
  * @param cluster             the name of the cluster that the journal must belong to, which may be empty.
+ * @param trustIds            the {@linkplain TrustMarkers IDs} of the node's keys and CAs. If there are none, the
+ *     journal's keys and CAs are not checked.
  * @param host                the real or simulated machine that runs the background maintenance.
  * @param errorHandler        the thread-safe handler for I/O errors.
  * @param disk                the device that holds the directory.
@@ -23,6 +26,7 @@ import org.agrona.concurrent.NanoClock;
 public record JournalContext(
     Path directory,
     String cluster,
+    Set<String> trustIds,
     Limits limits,
     Timing timing,
     Host host,
@@ -82,18 +86,20 @@ public record JournalContext(
     public JournalContext(
         final Path directory, final String cluster, final Limits limits, final Timing timing, final Host host)
     {
-        this(directory, cluster, limits, timing, host, ErrorLogger.INSTANCE, host.disk(directory), false);
+        this(directory, cluster, Set.of(), limits, timing, host, ErrorLogger.INSTANCE, host.disk(directory), false);
     }
 
-    public JournalContext withErrorHandler(final ErrorHandler handler)
+    /** Adds the parts of the configuration that are known only once the engine is starting. */
+    public JournalContext forEngine(final Set<String> ids, final ErrorHandler handler)
     {
-        return new JournalContext(directory, cluster, limits, timing, host, handler, disk, isManualMaintenance);
+        return new JournalContext(directory, cluster, ids, limits, timing, host, handler, disk, isManualMaintenance);
     }
 
     JournalContext withSegmentLength(final int length)
     {
         final Limits changed = new Limits(length, limits.retainedLength, limits.retainedMs, limits.maxOrigins);
-        return new JournalContext(directory, cluster, changed, timing, host, errorHandler, disk, isManualMaintenance);
+        return new JournalContext(
+            directory, cluster, trustIds, changed, timing, host, errorHandler, disk, isManualMaintenance);
     }
 
     /** Returns true if a segment must be synced to disk before it is indexed. */

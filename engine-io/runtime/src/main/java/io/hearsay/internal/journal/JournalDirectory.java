@@ -44,12 +44,13 @@ final class JournalDirectory
 
     /**
      * Creates the journal directory if necessary, locks it, records its cluster, and deletes leftover temporary files.
-     * The directory of another cluster is refused before any file changes.
+     * The directory of another cluster or with an unknown format is refused before any file changes.
      */
-    static DirectoryLock claim(final Path path, final String cluster, final Disk disk) throws IOException
+    static DirectoryLock claim(final JournalContext context) throws IOException
     {
-        PathCheck.ofProcess().createDirectory(path);
-        ClusterMarker.verify(path, cluster);
+        final Path path = context.directory();
+        createDirectory(context.disk(), path);
+        verify(context);
         requireNoForeignFiles(path);
         final DirectoryLock lock = DirectoryLock.tryAcquire(path, LOCK_NAME);
         if (lock == null)
@@ -62,9 +63,14 @@ final class JournalDirectory
         try
         {
             // Another node may have used the directory before this node acquired the lock.
-            if (!ClusterMarker.verify(path, cluster))
+            final boolean hasClusterMarker = verify(context);
+            if (!hasClusterMarker)
             {
-                ClusterMarker.create(path, cluster, disk);
+                ClusterMarker.create(path, context.cluster());
+            }
+            if (TrustMarkers.record(context) || !hasClusterMarker)
+            {
+                force(context.disk(), path); // No journal data may outlive the markers, whatever the sync policy.
             }
             removeTemporaryFiles(path);
             return lock;
@@ -74,6 +80,34 @@ final class JournalDirectory
             lock.close();
             throw ex;
         }
+    }
+
+    /** Syncs the names of new directories, without which a power failure could remove the whole journal. */
+    private static void createDirectory(final Disk disk, final Path path) throws IOException
+    {
+        final List<Path> parents = new ArrayList<>();
+        for (Path child = path.toAbsolutePath(); child.getParent() != null && Files.notExists(child);)
+        {
+            child = child.getParent();
+            parents.add(child);
+        }
+        PathCheck.ofProcess().createDirectory(path);
+        for (final Path parent : parents)
+        {
+            if (Files.isReadable(parent))
+            {
+                force(disk, parent);
+            }
+        }
+    }
+
+    /** Checks that a node may use its directory, and returns true if the directory has a cluster marker. */
+    private static boolean verify(final JournalContext context) throws IOException
+    {
+        FormatVersions.verify(context.directory());
+        final boolean hasClusterMarker = ClusterMarker.verify(context.directory(), context.cluster());
+        TrustMarkers.verify(context, hasClusterMarker);
+        return hasClusterMarker;
     }
 
     /** Protects the files that recovery would delete. Only a directory with a lock file can have incomplete files. */

@@ -33,9 +33,7 @@ public final class JournalInspector
         scan = new SegmentScan(damage);
     }
 
-    /**
-     * Throws an exception if the directory contains no journal segment or index file. File contents are not checked.
-     */
+    /** Throws an exception if the directory contains no segment or index file, or a file with an unknown version. */
     public static void requireJournal(final Path directory) throws IOException
     {
         if (JournalDirectory.list(directory, SegmentDescriptor.SEGMENT_SUFFIX).isEmpty() &&
@@ -43,6 +41,7 @@ public final class JournalInspector
         {
             throw new InvalidFileException(directory + " does not contain a journal. Check the path.");
         }
+        FormatVersions.verify(directory);
     }
 
     /**

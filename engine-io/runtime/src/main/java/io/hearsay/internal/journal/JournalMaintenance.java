@@ -33,6 +33,7 @@ final class JournalMaintenance implements Agent
     private final SegmentCatalog catalog;
     private final RangeScan rangeScan;
     private final TableCheckpoints tables;
+    private final TrustMarkers trust;
     private final StateFile members;
     private final StateFile offers;
     private final StateFile positions;
@@ -58,6 +59,7 @@ final class JournalMaintenance implements Agent
         final SegmentCatalog catalog,
         final RangeScan rangeScan,
         final TableCheckpoints tables,
+        final TrustMarkers trust,
         final StateFile members,
         final StateFile offers,
         final StateFile positions)
@@ -68,6 +70,7 @@ final class JournalMaintenance implements Agent
         this.catalog = catalog;
         this.rangeScan = rangeScan;
         this.tables = tables;
+        this.trust = trust;
         this.members = members;
         this.offers = offers;
         this.positions = positions;
@@ -213,6 +216,7 @@ final class JournalMaintenance implements Agent
 
         try
         {
+            trust.flush();
             members.flush(); // A replay needs the name and the identity of each sender in the journal.
             final int length = writer.write();
             hasWritten = length > 0;
@@ -314,6 +318,7 @@ final class JournalMaintenance implements Agent
     {
         try
         {
+            trust.flush();
             members.flush();
             while (writer.write() > 0 || tables.write() > 0)
             {

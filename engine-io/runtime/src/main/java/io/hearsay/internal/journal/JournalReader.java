@@ -5,6 +5,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 import io.hearsay.internal.shm.InvalidFileException;
@@ -32,6 +33,7 @@ public final class JournalReader implements AutoCloseable
 
     /** The cluster markers that the directory must have when a segment is opened, or null for any markers. */
     private List<String> pinnedMarkers;
+    private Set<String> pinnedTrustIds = Set.of();
 
     /** Identifies the latest valid record that this reader has passed. The segment is -1 if there is none. */
     private long passedSegment = -1;
@@ -71,6 +73,13 @@ public final class JournalReader implements AutoCloseable
     public void pinCluster() throws IOException
     {
         pinnedMarkers = ClusterMarker.list(directory);
+        pinnedTrustIds = TrustMarkers.list(directory);
+    }
+
+    private boolean hasOtherCluster() throws IOException
+    {
+        return !pinnedMarkers.equals(ClusterMarker.list(directory)) ||
+            TrustMarkers.conflict(pinnedTrustIds, TrustMarkers.list(directory));
     }
 
     public void seekToBeginning() throws IOException
@@ -434,7 +443,7 @@ public final class JournalReader implements AutoCloseable
     /** Opens the first segment that ends after the current position, and returns false if there is none. */
     private boolean enter(final JournalHandler handler) throws IOException
     {
-        if (pinnedMarkers != null && !pinnedMarkers.equals(ClusterMarker.list(directory)))
+        if (pinnedMarkers != null && hasOtherCluster())
         {
             return false;
         }

@@ -82,11 +82,6 @@ final class SegmentDescriptor
         {
             return "is not a valid journal segment.";
         }
-        if (header.getInt(VERSION_OFFSET) != VERSION)
-        {
-            return "has layout version " + header.getInt(VERSION_OFFSET) + ", but only version " + VERSION +
-                " is supported. Use the Hearsay release that created the file.";
-        }
         if (header.getInt(CRC_OFFSET) != crc(header))
         {
             return "has a CRC mismatch in its segment header.";

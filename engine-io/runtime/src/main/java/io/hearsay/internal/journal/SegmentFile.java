@@ -21,6 +21,7 @@ record SegmentFile(Path path, long firstPosition, int length, long fileLength, i
      * Reads and validates a segment header.
      *
      * @throws InvalidFileException if the file is not a valid segment, or other users can modify it.
+     * @throws java.nio.file.FileSystemException if the segment has an unknown version.
      */
     static SegmentFile read(final Path path, final long firstPosition) throws IOException
     {
@@ -38,6 +39,7 @@ record SegmentFile(Path path, long firstPosition, int length, long fileLength, i
                     path + " is not a valid journal segment: it has only " + fileLength + " bytes.");
             }
 
+            FormatVersions.verify(path, header.array());
             final UnsafeBuffer buffer = new UnsafeBuffer(header.array());
             final String violation = SegmentDescriptor.violation(buffer, firstPosition);
             if (violation != null)

@@ -30,8 +30,9 @@ import org.agrona.CloseHelper;
 final class StateFile
 {
     /** The ASCII bytes of "HEARSAYS". */
-    private static final long MAGIC = 0x4845_4152_5341_5953L;
-    private static final int VERSION = 1;
+    static final long MAGIC = 0x4845_4152_5341_5953L;
+    static final int VERSION = 1;
+
     private static final int HEADER_LENGTH = Long.BYTES + Integer.BYTES;
     private static final int BLOCK_LENGTH = 64 * 1024;
     private static final String DAMAGED_SUFFIX = ".damaged";

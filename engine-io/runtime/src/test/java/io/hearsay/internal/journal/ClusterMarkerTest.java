@@ -7,9 +7,11 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 import io.hearsay.internal.formats.GoldenFiles;
+import org.agrona.IoUtil;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,23 +60,86 @@ class ClusterMarkerTest
         open("staging");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"members", "offers", "subscriptions", "table.checkpoint", ".index", ".journal"})
-    void shouldRefuseAPartialCopyUntilItHasAMarker(final String suffix) throws IOException
+    @Test
+    void shouldAdoptTheClusterOfTheFirstNodeIfThereAreNoMarkers() throws IOException
     {
         for (final Map.Entry<String, byte[]> file : GoldenFiles.read("journal").entrySet())
         {
-            if (file.getKey().endsWith(suffix))
-            {
-                Files.write(directory.resolve(file.getKey()), file.getValue());
-            }
+            Files.write(directory.resolve(file.getKey()), file.getValue());
         }
+        Files.delete(directory.resolve("cluster="));
 
-        assertRefused("", "no record of their cluster");
-        assertRefused("staging", "create the empty file cluster=staging");
+        open("staging", "key-1");
 
-        Files.createFile(directory.resolve("cluster=staging"));
-        open("staging");
+        assertRefused("", "belongs to the cluster \"staging\"", "key-1");
+        assertRefused("staging", "another key: its IDs are [1], and this node has [2]", "key-2");
+    }
+
+    @Test
+    void shouldAcceptEveryKeyThatANodeOfTheJournalHasHad() throws IOException
+    {
+        open("", "key-1");
+        open("", "key-2", "key-1");
+        open("", "key-3", "key-2");
+
+        open("", "key-3");
+        open("", "key-1");
+        assertRefused("", "another key", "key-4", "key-5");
+    }
+
+    @Test
+    void shouldRequireBothAKeyAndACaOfTheJournal() throws IOException
+    {
+        open("", "key-1");
+        open("", "key-1", "ca-a");
+
+        assertRefused("", "another key", "key-2", "ca-a");
+        assertRefused("", "another CA: its IDs are [a], and this node has [b]", "key-1", "ca-b");
+        open("", "key-1", "ca-a", "ca-b");
+        open("", "key-1", "ca-b");
+    }
+
+    @Test
+    void shouldReplaceTheKeysWhenTheClusterIsRenamed() throws IOException
+    {
+        open("a", "key-1");
+        Files.move(directory.resolve("cluster=a"), directory.resolve("cluster=b"));
+
+        open("b", "key-2");
+
+        assertEquals(Set.of("key-2"), TrustMarkers.list(directory));
+        assertRefused("b", "another key", "key-1");
+    }
+
+    @Test
+    void shouldCheckTheKeysOfACopyWithoutItsClusterMarker() throws IOException
+    {
+        open("production", "key-1");
+        Files.delete(directory.resolve("cluster=production"));
+
+        assertRefused("staging", "another key", "key-2");
+        open("production", "key-1");
+    }
+
+    @Test
+    void shouldNotLetAPinnedReaderEnterTheJournalOfAnotherKey() throws IOException
+    {
+        final JournalFixture fixture = new JournalFixture(directory);
+        open("", "key-1");
+        try (JournalReader reader = JournalReader.open(directory))
+        {
+            reader.pinCluster();
+            IoUtil.delete(directory.toFile(), false);
+            try (fixture)
+            {
+                fixture.open(context -> context.trustIds("key-2"));
+                fixture.append(2, 1, 1, 100);
+            }
+
+            assertEquals(List.of(), JournalFixture.read(reader));
+            reader.pinCluster();
+            assertEquals(List.of("2/1+1"), JournalFixture.read(reader));
+        }
     }
 
     @ParameterizedTest
@@ -98,15 +163,15 @@ class ClusterMarkerTest
         open("staging");
     }
 
-    private void open(final String cluster) throws IOException
+    private void open(final String cluster, final String... trustIds) throws IOException
     {
-        new JournalBuilder(directory).cluster(cluster).open().close();
+        new JournalBuilder(directory).cluster(cluster).trustIds(trustIds).open().close();
     }
 
-    private void assertRefused(final String cluster, final String reason) throws IOException
+    private void assertRefused(final String cluster, final String reason, final String... trustIds) throws IOException
     {
         final Map<String, Integer> before = hashes();
-        final String message = assertThrows(FileSystemException.class, () -> open(cluster)).getMessage();
+        final String message = assertThrows(FileSystemException.class, () -> open(cluster, trustIds)).getMessage();
 
         assertTrue(message.startsWith(directory.toString()) && message.contains(reason), message);
         assertTrue(message.chars().noneMatch(Character::isISOControl), message);

@@ -2,6 +2,7 @@ package io.hearsay.internal.journal;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Set;
 
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.host.Disk;
@@ -17,6 +18,7 @@ public final class JournalBuilder
 {
     private final Path directory;
     private String cluster = "";
+    private Set<String> trustIds = Set.of();
     private int segmentLength = Disk.REAL.segmentLength();
     private SyncPolicy syncPolicy = SyncPolicy.INTERVAL;
     private long syncIntervalNs = JournalContext.Timing.DEFAULT_SYNC_INTERVAL_NS;
@@ -37,20 +39,32 @@ public final class JournalBuilder
 
     public Journal open() throws IOException
     {
-        return Journal.open(new JournalContext(
+        return Journal.open(build());
+    }
+
+    JournalContext build()
+    {
+        return new JournalContext(
             directory,
             cluster,
+            trustIds,
             new JournalContext.Limits(segmentLength, retainedLength, retainedMs, maxOrigins),
             new JournalContext.Timing(syncPolicy, syncIntervalNs, retryIntervalNs, epochClock, nanoClock),
             Host.REAL,
             errorHandler,
             disk,
-            manualMaintenance));
+            manualMaintenance);
     }
 
     public JournalBuilder cluster(final String value)
     {
         cluster = value;
+        return this;
+    }
+
+    JournalBuilder trustIds(final String... values)
+    {
+        trustIds = Set.of(values);
         return this;
     }
 

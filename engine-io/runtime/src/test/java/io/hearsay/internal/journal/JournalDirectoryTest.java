@@ -5,7 +5,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import io.hearsay.internal.host.Disk;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,8 +20,8 @@ class JournalDirectoryTest
     {
         final Path file = Files.writeString(path.resolve(name), "user data");
 
-        assertThrows(FileSystemException.class, () -> JournalDirectory.claim(path, "", Disk.REAL).close());
-        assertThrows(FileSystemException.class, () -> JournalDirectory.claim(path, "", Disk.REAL).close());
+        assertThrows(FileSystemException.class, () -> new JournalBuilder(path).open().close());
+        assertThrows(FileSystemException.class, () -> new JournalBuilder(path).open().close());
         assertEquals("user data", Files.readString(file));
     }
 }

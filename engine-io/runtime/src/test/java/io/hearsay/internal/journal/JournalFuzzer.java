@@ -3,6 +3,7 @@ package io.hearsay.internal.journal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /**
@@ -115,6 +117,15 @@ class JournalFuzzer
             Files.write(directory.resolve(file.getKey()), file.getValue());
         }
 
+        try
+        {
+            FormatVersions.verify(directory);
+        }
+        catch (final FileSystemException ignore)
+        {
+            assertThrows(FileSystemException.class, new JournalBuilder(directory)::open);
+            return;
+        }
         check(directory);
     }
 

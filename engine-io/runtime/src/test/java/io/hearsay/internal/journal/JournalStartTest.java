@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-import io.hearsay.internal.host.Disk;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,7 +82,7 @@ class JournalStartTest
         // Copy the segment before any shutdown work, to get the state that a killed process leaves.
         try (JournalFixture restarted = new JournalFixture(directory.resolve("copy")))
         {
-            JournalDirectory.claim(restarted.directory, "", Disk.REAL).close();
+            JournalDirectory.claim(restarted.context().build()).close();
             Files.copy(fixture.segment(0), restarted.segment(0));
             restarted.open();
             assertEquals(List.of("2:50"), starts(restarted));
