@@ -197,7 +197,6 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
         final String count = isOne ? "1 message" : last + " messages";
         return switch (cause)
         {
-            case DISCONNECTED, LISTENER_FAILED -> "Messages may be missing: " + cause.explanation();
             case LOST -> "Lost " + messages + ": no reachable node has a copy.";
             case NOT_IN_JOURNAL -> last == 0 ? "Part of the journal has been deleted or cannot be read." :
                 "The journal skipped " + count + " while it was blocked.";
@@ -206,6 +205,7 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
                 "Could not deliver " + count + " to " + origin + ": the node left or is unreachable.";
             case INCOMPLETE -> "Dropped an incomplete fragmented message from " + origin + " (sequence numbers " +
                 first + " to " + last + ").";
+            default -> "Messages may be missing: " + cause.explanation();
         };
     }
 }
