@@ -157,7 +157,8 @@ public final class Departure
      */
     private int awaitWithdrawal()
     {
-        final boolean awaitsHandover = handover.serve(false) != null && expiryNs - clock.nowNs() > closeTimeoutNs / 5;
+        final boolean isNeeded = handover.serve(false) != null || handover.needsCopyForWrites();
+        final boolean awaitsHandover = isNeeded && expiryNs - clock.nowNs() > closeTimeoutNs / 5;
         if (awaitsHandover || awaitsEndpoints() || awaitsClients())
         {
             return 0;

@@ -82,6 +82,11 @@ public final class Handover
         tables.onClosing();
     }
 
+    boolean needsCopyForWrites()
+    {
+        return tables.needsCopyForWrites();
+    }
+
     /**
      * Sends the queries that are due, and returns a member for which this node must stay, or null.
      *

@@ -27,6 +27,7 @@ public final class ReceiveWindow
     private long highestSkipped;
     private long highestMissed;
     private long highestRefused;
+    private long highestInvalid;
     private long acceptedCount;
     private long lostCount;
 
@@ -66,6 +67,7 @@ public final class ReceiveWindow
         highestSkipped = newBase;
         highestMissed = newBase;
         highestRefused = 0;
+        highestInvalid = 0;
         acceptedCount = 0;
         lostCount = 0;
     }
@@ -117,15 +119,28 @@ public final class ReceiveWindow
         return highestMissed;
     }
 
-    /** Records a message whose table entry could not be stored. */
-    public void onRefused(final long sequence)
+    /** Records a table write for which the receiver had no space. */
+    public void onNoSpace(final long sequence)
     {
         highestRefused = Math.max(highestRefused, sequence);
+    }
+
+    /** Records a table write that the receiver could not store for any other reason. */
+    public void onRefused(final long sequence)
+    {
+        onNoSpace(sequence);
+        highestInvalid = Math.max(highestInvalid, sequence);
     }
 
     public long highestRefused()
     {
         return highestRefused;
+    }
+
+    /** Returns the highest table write that was refused for a reason other than a lack of space. */
+    public long highestInvalid()
+    {
+        return highestInvalid;
     }
 
     public boolean hasHoles()

@@ -37,6 +37,7 @@ final class MemberAnnouncer implements EndpointRegistry
     private NodeState state = NodeState.NONE;
     private boolean isMinority;
     private boolean awaitsSeeds;
+    private boolean hasPartialTables;
     private long forgottenMs;
     private long changedNs = CycleClock.NEVER;
 
@@ -162,6 +163,11 @@ final class MemberAnnouncer implements EndpointRegistry
             state = current;
             isDue = true;
         }
+        if (hasPartialTables != (counters.get(EngineField.TABLES_PARTIAL) != 0))
+        {
+            hasPartialTables = !hasPartialTables;
+            isDue = true;
+        }
         timer.armDeferrable(STATE_INTERVAL_NS);
 
         if (outbox.isBroken())
@@ -208,6 +214,10 @@ final class MemberAnnouncer implements EndpointRegistry
         if (awaitsSeeds)
         {
             result = result.with(MemberEntry.AWAITS_SEEDS, "true");
+        }
+        if (hasPartialTables)
+        {
+            result = result.with(MemberEntry.TABLES, "partial");
         }
         return forgottenMs == 0 ? result : result.with(MemberEntry.FORGOTTEN, Long.toString(forgottenMs));
     }

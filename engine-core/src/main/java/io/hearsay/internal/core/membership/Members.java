@@ -10,6 +10,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BinaryOperator;
 
+import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
@@ -53,6 +55,7 @@ public final class Members
     private static final int TIMEOUTS_TO_DISPROVE_DEPARTURE = 5;
 
     private final CycleClock clock;
+    private final EngineCounters counters;
     private final ErrorHandler errorHandler;
     private final Timer announcementTimer;
     private final Timer timer;
@@ -98,6 +101,7 @@ public final class Members
         final MemberEntry self)
     {
         clock = env.clock();
+        counters = env.counters();
         errorHandler = env.errorHandler();
         timer = env.timer(TimerId.MEMBER_CHECK).handler(this::checkMembers);
         announcementTimer = env.timer(TimerId.ANNOUNCEMENT).handler(this::announce).poller(this::pollDescription);
@@ -160,6 +164,12 @@ public final class Members
     public boolean hasEndpoints()
     {
         return announcer.hasEndpoints();
+    }
+
+    /** Returns the longest absence of a failed member that may return with table writes, or 0. */
+    public long longestAbsenceNs()
+    {
+        return missing.longestAbsenceNs();
     }
 
     public MemberRegistry registry()
@@ -563,6 +573,7 @@ public final class Members
         zones.assign(member);
         updateState(member, isLive);
         missing.check(member);
+        reportPartialTables(member);
         conflicts.check(member);
         successors.suspectPredecessor(member, clock.nowNs());
         if (peers.expected().contains(member.id()) && successors.hasActiveSuccessor(member))
@@ -577,6 +588,18 @@ public final class Members
         else
         {
             rows.write(member); // The time of the last packet changes without a transition.
+        }
+    }
+
+    private void reportPartialTables(final KnownMember member)
+    {
+        if (member.isLive() && member.id() != localNode.id() && member.entry().hasPartialTables())
+        {
+            counters.set(EngineField.PARTIAL_MEMBER, member.id());
+        }
+        else if (counters.get(EngineField.PARTIAL_MEMBER) == member.id())
+        {
+            counters.set(EngineField.PARTIAL_MEMBER, 0);
         }
     }
 

@@ -1,9 +1,12 @@
 package io.hearsay.internal.core.membership;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.IdentityHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.EngineField;
@@ -33,6 +36,7 @@ final class MissingMembers
     /** An address that discovery has removed earlier than this before a failure says nothing about that failure. */
     private static final long MAX_DELISTED_NS = 60_000 * CycleClock.MS_NS;
     private static final long FORGET_NS = 60_000 * CycleClock.MS_NS;
+    private static final long MAX_PARTITION_NS = TimeUnit.DAYS.toNanos(30);
     private static final long LOST_HALF_NS = 60 * FORGET_NS;
 
     private final CycleClock clock;
@@ -47,6 +51,9 @@ final class MissingMembers
 
     /** The time since which each member has been missing. */
     private final Map<KnownMember, Long> sinceNs = new IdentityHashMap<>();
+
+    /** The members that have stopped counting only because time has passed, and may still be running. */
+    private final Set<KnownMember> expired = Collections.newSetFromMap(new IdentityHashMap<>());
     private Set<String> listedAddresses = Set.of();
     private boolean isListComplete;
 
@@ -82,6 +89,30 @@ final class MissingMembers
         return sinceNs.containsKey(member);
     }
 
+    /**
+     * Returns the longest absence of a failed member that may return with writes, or 0. A member that is known to have
+     * ended can restart from its journal, and is awaited for as long as it is listed.
+     */
+    long longestAbsenceNs()
+    {
+        long longestNs = 0;
+        final List<KnownMember> members = registry.all();
+        for (int i = 0; i < members.size(); i++)
+        {
+            final KnownMember member = members.get(i);
+            if (member.state() == State.FAILED)
+            {
+                final long absenceNs = Math.max(1, member.absenceNs(clock.nowNs()));
+                final boolean mayBeRunning = contains(member) || expired.contains(member);
+                if (absenceNs < (mayBeRunning ? MAX_PARTITION_NS : Members.LISTED_NS))
+                {
+                    longestNs = Math.max(longestNs, absenceNs);
+                }
+            }
+        }
+        return longestNs;
+    }
+
     /** Returns true if the list has changed. Only a complete list shows that an address has been removed. */
     boolean onDiscovery(final Set<String> addresses, final boolean isComplete)
     {
@@ -114,6 +145,7 @@ final class MissingMembers
                 remove(member);
             }
         }
+        expired.removeIf(member -> member.aliveNs() <= timeNs);
         publish();
     }
 
@@ -142,6 +174,7 @@ final class MissingMembers
         {
             member.isCounted(true);
             sinceNs.remove(member);
+            expired.remove(member);
         }
         else if (member.state() == State.LEFT || !member.isRegistered())
         {
@@ -150,6 +183,11 @@ final class MissingMembers
         else if (member.state() == State.FAILED && member.isCounted())
         {
             checkFailed(member);
+        }
+        else if (expired.contains(member) &&
+            (isDelisted(member, member.aliveNs()) || hasEnded(member) || hasNamesake(member)))
+        {
+            remove(member);
         }
         publish();
     }
@@ -165,17 +203,26 @@ final class MissingMembers
         final long missingNs = sinceNs.getOrDefault(member, clock.nowNs());
         final boolean isExpired =
             clock.nowNs() - Math.max(majorityNs, Math.max(missingNs, member.aliveNs())) >= FORGET_NS;
-        final boolean isDelisted = isListComplete && !listedAddresses.contains(member.address()) &&
-            member.listedNs() >= missingNs - MAX_DELISTED_NS;
         if (isExpired && sinceNs.size() == counters.get(EngineField.MEMBERS))
         {
             expiredHalf = sinceNs.size();
             halfExpiredNs = clock.nowNs();
         }
-        if (isExpired || isDelisted || hasEnded(member) || isNew && hasNamesake(member))
+        if (isDelisted(member, missingNs) || hasEnded(member) || isNew && hasNamesake(member))
         {
             remove(member);
         }
+        else if (isExpired)
+        {
+            remove(member);
+            expired.add(member);
+        }
+    }
+
+    private boolean isDelisted(final KnownMember member, final long missingNs)
+    {
+        return isListComplete && !listedAddresses.contains(member.address()) &&
+            member.listedNs() >= missingNs - MAX_DELISTED_NS;
     }
 
     private boolean hasEnded(final KnownMember member)
@@ -203,6 +250,7 @@ final class MissingMembers
     private void remove(final KnownMember member)
     {
         member.isCounted(false);
+        expired.remove(member);
         sinceNs.remove(member);
     }
 

@@ -230,7 +230,8 @@ public final class AckSender
         putStream(body + AckFlyweight.POINT_TO_POINT_OFFSET, pointToPoint,
             OriginTable.pointToPointId(peer.id(), localNode.id()));
         send(peer.address(), broadcast == null ? AckFlyweight.LENGTH : AckFlyweight.putOptional(
-            sender.packet(), body, broadcast.window.heldCount(), broadcast.window.highestRefused()));
+            sender.packet(), body, broadcast.window.heldCount(), broadcast.window.highestRefused(),
+            broadcast.window.highestInvalid()));
         acks.onSent(pushWindow == 0, QUICK_ACK_COUNT, ACK_DELAY_NS, clock.nowNs());
     }
 
@@ -250,8 +251,8 @@ public final class AckSender
         final Origin origin = origins.find(publisherId);
         putStream(body + AckFlyweight.BROADCAST_OFFSET, origin, publisherId);
         AckFlyweight.putStream(sender.packet(), body + AckFlyweight.POINT_TO_POINT_OFFSET, AckFlyweight.NONE, 0);
-        send(address, AckFlyweight.putOptional(sender.packet(), body, 0, origin == null ? 0 :
-            origin.window.highestRefused()));
+        send(address, origin == null ? AckFlyweight.LENGTH : AckFlyweight.putOptional(
+            sender.packet(), body, 0, origin.window.highestRefused(), origin.window.highestInvalid()));
         return 1;
     }
 

@@ -13,6 +13,7 @@ import io.hearsay.internal.core.log.MessageStore;
 import io.hearsay.internal.core.log.Origin;
 import io.hearsay.internal.core.log.RecordDescriptor;
 import io.hearsay.internal.core.log.SendWindow;
+import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
 import io.hearsay.internal.core.peer.PeerTable;
@@ -43,6 +44,7 @@ public final class BroadcastStream extends OutboundStream
     private final EngineCounters counters;
     private final ErrorHandler errorHandler;
     private final PacketSender sender;
+    private final boolean hasMinMembers;
     private final MemberCounts memberCounts = new MemberCounts();
     private BooleanSupplier isJoining = () -> false;
 
@@ -73,6 +75,7 @@ public final class BroadcastStream extends OutboundStream
         counters = env.counters();
         errorHandler = env.errorHandler();
         this.sender = sender;
+        hasMinMembers = env.settings().get(EngineOption.MIN_MEMBERS) > 0;
     }
 
     /** Sets the function that returns whether this node is new, and may have yet to reach a member. */
@@ -231,10 +234,24 @@ public final class BroadcastStream extends OutboundStream
         return requiredCount() - 1;
     }
 
-    /** Returns the number of members, including this node, that must have a message. */
+    /**
+     * Returns the number of members, including this node, that must have a message. By default, a member that is not in
+     * sync is like a missing one, because this node may be cut off again right after it has made contact.
+     */
     private int requiredCount()
     {
-        return Math.max(1, (int)counters.get(EngineField.REQUIRED_MEMBERS));
+        long required = counters.get(EngineField.REQUIRED_MEMBERS);
+        if (!hasMinMembers)
+        {
+            final long missingCount = counters.get(EngineField.MISSING_MEMBERS);
+            long absentCount = missingCount;
+            for (int i = 0; i < members().size(); i++)
+            {
+                absentCount += members().get(i).broadcastProgress().isInSync() ? 0 : 1;
+            }
+            required = Math.max(required, Math.min(absentCount, (members().size() + missingCount + 2) / 2));
+        }
+        return (int)Math.max(1, required);
     }
 
     @Override
@@ -290,20 +307,34 @@ public final class BroadcastStream extends OutboundStream
         assert !isConfirmed || isReceivedByAll(last) : "A broadcast was confirmed although a member is missing it";
         final long count = last - settled();
         int memberCount = 1;
+        int fullCount = 0;
         boolean isAcked = false;
         Peer refusing = null;
+        Peer full = null;
         for (int i = 0; i < members().size(); i++)
         {
             final PeerProgress progress = members().get(i).broadcastProgress();
             isAcked |= progress.acked() >= last;
             memberCount += progress.hasReceived(settled() + 1, last) ? 1 : 0;
-            if (counts(progress) && progress.highestRefused() > settled())
+            if (counts(progress) && progress.highestInvalid() > settled())
             {
                 refusing = members().get(i);
             }
+            else if (progress.highestRefused() > settled() && progress.hasReceived(settled() + 1, last))
+            {
+                full = members().get(i);
+                fullCount++;
+            }
         }
-        memberCounts.add(numberOf(last), memberCount);
-        final boolean isSufficient = isConfirmed && memberCount >= requiredCount();
+        // Full members are out of sync, as long as they would not be a majority.
+        final int requiredCount = requiredCount();
+        if (refusing == null && (memberCount - fullCount < requiredCount || 2 * fullCount > members().size() + 1))
+        {
+            refusing = full;
+        }
+        final boolean isLacking = fullCount > 0 && mayBeTableWrite(settled() + 1);
+        memberCounts.add(numberOf(last), isLacking ? memberCount - fullCount : memberCount);
+        final boolean isSufficient = isConfirmed && memberCount >= requiredCount;
         if (!isAcked && (!isConfirmed || members().isEmpty() && mayBePartitioned()))
         {
             onIsolated(last, isConfirmed);

@@ -7,7 +7,7 @@ import io.hearsay.internal.core.table.EntryHandler;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
 
-/** Broadcasts the ephemeral entries that the engine writes again. Anti-entropy spreads those that do not fit. */
+/** Broadcasts the entries that the engine writes again. Anti-entropy spreads those that do not fit. */
 public final class RewriteBroadcaster implements EntryHandler
 {
     private static final int MAX_QUEUED_LENGTH = 256 * 1024;

@@ -7,6 +7,7 @@ import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.WorkBudget;
+import io.hearsay.internal.core.table.EarlyWrites;
 import io.hearsay.internal.core.table.MergeResult;
 import io.hearsay.internal.core.table.Reconciliation;
 import io.hearsay.internal.core.table.TableHealth;
@@ -33,6 +34,7 @@ final class SyncRequester
     private final WorkBudget budget;
     private final SyncChannel channel;
     private final Reconciliation reconciliation;
+    private final EarlyWrites earlyWrites;
     private final TableHealth health;
     private final LongPredicate isAvailable;
     private final EngineCounters counters;
@@ -54,6 +56,7 @@ final class SyncRequester
         final Env env,
         final SyncChannel channel,
         final Reconciliation reconciliation,
+        final EarlyWrites earlyWrites,
         final TableHealth health,
         final LongPredicate isAvailable)
     {
@@ -61,6 +64,7 @@ final class SyncRequester
         budget = env.budget();
         this.channel = channel;
         this.reconciliation = reconciliation;
+        this.earlyWrites = earlyWrites;
         this.health = health;
         this.isAvailable = isAvailable;
         counters = env.counters();
@@ -141,6 +145,7 @@ final class SyncRequester
         if (type == TableSyncFlyweight.ENTRY)
         {
             final int entry = offset + TableSyncFlyweight.BODY_OFFSET;
+            earlyWrites.onCopied(buffer, entry, length - TableSyncFlyweight.BODY_OFFSET);
             final MergeResult result =
                 reconciliation.onEntry(buffer, entry, length - TableSyncFlyweight.BODY_OFFSET, peerUs);
             health.onMerged(result, channel.peerId(), buffer, entry);

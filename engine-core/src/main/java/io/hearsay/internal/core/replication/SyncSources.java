@@ -16,6 +16,11 @@ public record SyncSources(
         return authorization.writesTables(nodeId) && !entries.apply(nodeId).get(MemberEntry.TABLES).equals("none");
     }
 
+    boolean isPartial(final long nodeId)
+    {
+        return entries.apply(nodeId).hasPartialTables();
+    }
+
     /** Returns true if this node is no source itself, and knows that a writer may not write tables. */
     boolean isDenied(final long writerId)
     {

@@ -71,6 +71,8 @@ public final class Warning extends IllegalStateException
 
         // Tables
         TABLE_FULL(Level.ERROR),
+        TABLE_NEARLY_FULL(Level.WARNING),
+        REMOVALS_FORGOTTEN(Level.WARNING),
         TOO_MANY_WRITERS(Level.ERROR),
         FUTURE_DATED_ENTRY(Level.WARNING),
         NO_SYNC_SOURCE(Level.ERROR),

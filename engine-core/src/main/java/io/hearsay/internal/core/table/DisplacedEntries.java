@@ -1,20 +1,14 @@
 package io.hearsay.internal.core.table;
 
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-
 import io.hearsay.internal.core.table.EntryOwners.Owner;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Int2ObjectHashMap;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Keeps the ephemeral entries of local clients while those of other clients or members replace them, so that this node
- * can write them again when the other owner has gone. An entry is kept only for as long as its key
- * {@linkplain EntryFlyweight#keepsOwners keeps its owners}.
+ * can write them again when the other owner has gone. An entry is kept for as long as its key
+ * {@linkplain EntryFlyweight#keepsOwners keeps its owners}, and counts toward the capacity like a stored value.
  */
 final class DisplacedEntries
 {
@@ -23,112 +17,130 @@ final class DisplacedEntries
      * reach each other only through a third node would otherwise override each other continuously.
      */
     static final long PAUSE_US = 3_000_000;
-    private static final int ENTRY_OVERHEAD = 250;
 
-    /** A list is never empty, has at most one entry per owner, and ends with the most recently displaced entry. */
-    private final Map<ByteBuffer, List<Entry>> entries = new HashMap<>();
-    private final ByteBuffer key = ByteBuffer.allocate(
-        EntryFlyweight.HEADER_LENGTH + EntryFlyweight.MAX_NAME_LENGTH + EntryFlyweight.MAX_KEY_LENGTH);
-    private final long capacity;
+    /** A chain has at most one entry per key and owner, and starts with the most recently displaced entry. */
+    private final Int2ObjectHashMap<Entry> chains = new Int2ObjectHashMap<>();
+    private final UnsafeBuffer view = new UnsafeBuffer();
+    private final long seed;
     private long length;
-    private boolean hasOverflowed;
 
     /** An entry, and the earliest table time at which it may be written again. */
-    record Entry(Owner owner, UnsafeBuffer buffer, long dueUs)
+    static final class Entry
     {
+        final Owner owner;
+        final byte[] bytes;
+        final long dueUs;
+        private Entry next;
+
+        private Entry(final Owner owner, final byte[] bytes, final long dueUs)
+        {
+            this.owner = owner;
+            this.bytes = bytes;
+            this.dueUs = dueUs;
+        }
     }
 
-    DisplacedEntries(final int tableLength)
+    DisplacedEntries(final long seed)
     {
-        capacity = tableLength / 16;
+        this.seed = seed;
+    }
+
+    /** Returns the number of bytes that the entries would occupy in the store. */
+    long length()
+    {
+        return length;
     }
 
     /** Keeps a copy of an entry, in the place of its owner's previous entry for the key. */
     void add(final Owner owner, final DirectBuffer buffer, final int entry, final int entryLength, final long dueUs)
     {
         remove(owner, buffer, entry);
-        if (length + ENTRY_OVERHEAD + entryLength > capacity)
-        {
-            hasOverflowed = true;
-            return;
-        }
-
-        final byte[] bytes = new byte[entryLength];
-        buffer.getBytes(entry, bytes);
-        final ByteBuffer newKey = ByteBuffer.wrap(Arrays.copyOfRange(
-            bytes, EntryFlyweight.NAME_LENGTH_OFFSET, EntryFlyweight.keyEnd(buffer, entry)));
-        entries.computeIfAbsent(newKey, ignore -> new ArrayList<>(1))
-            .add(new Entry(owner, new UnsafeBuffer(bytes), dueUs));
-        length += ENTRY_OVERHEAD + entryLength;
+        final Entry added = new Entry(owner, new byte[entryLength], dueUs);
+        buffer.getBytes(entry, added.bytes);
+        added.next = chains.put(EntryFlyweight.keyHash(buffer, entry, seed), added);
+        length += TableRecord.footprint(entryLength);
     }
 
     /** Discards a key's entries that belong to the given owner, which may be null, or to a client that has ended. */
     void remove(final Owner owner, final DirectBuffer buffer, final int entry)
     {
-        final List<Entry> list = listOf(buffer, entry);
-        for (int i = list.size() - 1; i >= 0; i--)
+        for (Entry each = chainOf(buffer, entry); each != null; each = each.next)
         {
-            if (list.get(i).owner == owner || list.get(i).owner.hasEnded())
+            if ((each.owner == owner || each.owner.hasEnded()) && hasKey(each, buffer, entry))
             {
-                length -= ENTRY_OVERHEAD + list.remove(i).buffer.capacity();
-            }
-            if (list.isEmpty())
-            {
-                entries.remove(key);
+                unlink(each, buffer, entry);
             }
         }
     }
 
-    /** Discards all entries for a key, and records an overflow if they are lost for lack of space. */
-    void removeAll(final DirectBuffer buffer, final int entry, final boolean isOverflow)
+    /** Discards all entries for a key. */
+    void removeAll(final DirectBuffer buffer, final int entry)
     {
-        if (!listOf(buffer, entry).isEmpty())
+        for (Entry each = find(buffer, entry); each != null; each = find(buffer, entry))
         {
-            entries.remove(key).forEach(removed -> length -= ENTRY_OVERHEAD + removed.buffer.capacity());
-            hasOverflowed |= isOverflow;
+            unlink(each, buffer, entry);
         }
     }
 
     /** Returns the most recently displaced entry with the same key as another entry, or null. */
     Entry find(final DirectBuffer buffer, final int entry)
     {
-        final List<Entry> list = listOf(buffer, entry);
-        return list.isEmpty() ? null : list.get(list.size() - 1);
+        Entry each = chainOf(buffer, entry);
+        while (each != null && !hasKey(each, buffer, entry))
+        {
+            each = each.next;
+        }
+        return each;
     }
 
     /** Returns an owner's entry with the same key as another entry, or null. */
     Entry find(final Owner owner, final DirectBuffer buffer, final int entry)
     {
-        final List<Entry> list = listOf(buffer, entry);
-        for (int i = 0; i < list.size(); i++)
+        Entry each = chainOf(buffer, entry);
+        while (each != null && !(each.owner == owner && hasKey(each, buffer, entry)))
         {
-            if (list.get(i).owner == owner)
+            each = each.next;
+        }
+        return each;
+    }
+
+    /** Returns a buffer that starts with an entry, and is valid until the next call to this object. */
+    DirectBuffer view(final Entry entry)
+    {
+        view.wrap(entry.bytes);
+        return view;
+    }
+
+    private Entry chainOf(final DirectBuffer buffer, final int entry)
+    {
+        return chains.isEmpty() ? null : chains.get(EntryFlyweight.keyHash(buffer, entry, seed));
+    }
+
+    private boolean hasKey(final Entry candidate, final DirectBuffer buffer, final int entry)
+    {
+        return EntryFlyweight.isSameKey(view(candidate), 0, buffer, entry);
+    }
+
+    private void unlink(final Entry removed, final DirectBuffer buffer, final int entry)
+    {
+        final int hash = EntryFlyweight.keyHash(buffer, entry, seed);
+        Entry previous = chains.get(hash);
+        if (previous != removed)
+        {
+            while (previous.next != removed)
             {
-                return list.get(i);
+                previous = previous.next;
             }
+            previous.next = removed.next;
         }
-
-        return null;
-    }
-
-    /** Returns true once after an entry could not be kept. */
-    boolean pollOverflow()
-    {
-        final boolean result = hasOverflowed;
-        hasOverflowed = false;
-        return result;
-    }
-
-    /** Looks up an entry's key, which remains in {@link #key} if it is found. */
-    private List<Entry> listOf(final DirectBuffer buffer, final int entry)
-    {
-        if (entries.isEmpty())
+        else if (removed.next != null)
         {
-            return List.of();
+            chains.put(hash, removed.next);
         }
-
-        key.limit(EntryFlyweight.keyEnd(buffer, entry) - EntryFlyweight.NAME_LENGTH_OFFSET);
-        buffer.getBytes(entry + EntryFlyweight.NAME_LENGTH_OFFSET, key.array(), 0, key.limit());
-        return entries.getOrDefault(key, List.of());
+        else
+        {
+            chains.remove(hash);
+        }
+        length -= TableRecord.footprint(removed.bytes.length);
     }
 }

@@ -26,10 +26,10 @@ public final class TableLayout
     static final int SLOT_COUNT_OFFSET = SEED_OFFSET + Long.BYTES;
     static final int SEGMENT_COUNT_OFFSET = SLOT_COUNT_OFFSET + Integer.BYTES;
 
-    /** Contains 1 once the initial sync has finished. */
+    /** Contains 1 or {@link #PARTIAL} once the initial sync has finished. */
     static final int COMPLETE_OFFSET = SEGMENT_COUNT_OFFSET + Integer.BYTES;
 
-    /** Contains 1 once the replica has the cluster's tables, which is the first part of the initial sync. */
+    /** Contains the same once the replica has the cluster's tables, which is the first part of the initial sync. */
     static final int COPIED_OFFSET = COMPLETE_OFFSET + Integer.BYTES;
 
     /** Table time minus the engine's monotonic time, in microseconds. */
@@ -46,6 +46,9 @@ public final class TableLayout
     /** The used length at which the system has refused more memory, or 0. Clients may not exceed it. */
     static final int REFUSED_OFFSET = USED_OFFSET + Long.BYTES;
     static final int DIRECTORY_OFFSET = 2 * BitUtil.CACHE_LINE_LENGTH;
+
+    /** The state of a replica that has had the tables, but is missing entries for which it had no space. */
+    static final int PARTIAL = 2;
 
     /** One segment is being filled, and compaction needs up to three more. */
     static final int MIN_SEGMENTS = 4;
@@ -115,6 +118,12 @@ public final class TableLayout
     int replicaLimit()
     {
         return tableLength / 8 * 5;
+    }
+
+    /** Returns the limit for values and tombstones together. The rest keeps the cost of compaction low. */
+    int recordLimit()
+    {
+        return tableLength / 4 * 3;
     }
 
     int segment(final int index)

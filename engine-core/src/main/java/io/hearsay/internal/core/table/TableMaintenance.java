@@ -144,6 +144,7 @@ public final class TableMaintenance
                 !replica.vector().find(id).hasEphemeralValues());
         }
         replica.store().retryGrowth();
+        replica.publishUsedLength();
         final boolean isNearlyFull =
             replica.usedLength() > layout.clientLimit() / 8 * 7 || replica.store().isOutOfMemory();
         if (lifetimes.updatePresence(isNearlyFull ? MAX_ABSENCE_WHEN_FULL_US : MAX_ABSENCE_US))
@@ -231,13 +232,14 @@ public final class TableMaintenance
         {
             return false;
         }
-        if ((displaced.dueUs() <= clock.nowUs() || isUrgent) && replica.rewrite(
-            record, displaced.buffer(), 0, displaced.buffer().capacity(), currentId, displaced.owner(), rewrites))
+        if ((displaced.dueUs <= clock.nowUs() || isUrgent) && replica.rewrite(
+            record, replica.displaced().view(displaced), 0, displaced.bytes.length, currentId, displaced.owner,
+            rewrites))
         {
             return true;
         }
 
-        lifetimes.schedule(record, Math.max(displaced.dueUs(), clock.nowUs() + MAX_IDLE_US));
+        lifetimes.schedule(record, Math.max(displaced.dueUs, clock.nowUs() + MAX_IDLE_US));
         return false;
     }
 }

@@ -48,6 +48,9 @@ final class TableStore
     private long valueLength;
     private long tombstoneLength;
     private int largestRecord;
+
+    /** The length of the latest run of tombstones that the listener has kept although they exceed their share. */
+    private long deniedLength;
     private long growthRetryUs = Long.MIN_VALUE;
 
     /** Receives the changes of the store. */
@@ -60,7 +63,7 @@ final class TableStore
          * Decides whether compaction discards a tombstone.
          *
          * @param isWanted true if the tombstones exceed their share of the memory.
-         * @param isRequired true if the store has run out of memory, in which case the result must be true.
+         * @param isRequired true if the store needs the space.
          */
         boolean purge(int record, boolean isWanted, boolean isRequired);
     }
@@ -202,6 +205,12 @@ final class TableStore
         }
     }
 
+    /** Lets compaction look for tombstones again, after some may have become expendable. */
+    void retryPurge()
+    {
+        deniedLength = 0;
+    }
+
     /**
      * Makes an entry the current one for its key. Compaction may invalidate all record offsets.
      *
@@ -225,7 +234,6 @@ final class TableStore
         // Update the index before the head, so that a watcher that sees the change can also look it up.
         link(index.find(entry.buffer(), StagedEntry.ENTRY), record, TableRecord.REPLACED);
         log.commit(footprint);
-        memory.putLongRelease(TableLayout.USED_OFFSET, valueLength);
         return true;
     }
 
@@ -321,7 +329,9 @@ final class TableStore
     /** Returns the log length that limits the garbage to a third, so that a record is copied about twice. */
     private long targetSpan()
     {
-        final long current = valueLength + Math.min(tombstoneLength, tombstoneBudget());
+        final boolean isPurgeDenied = deniedLength > layout.segmentLength / 4;
+        final long kept = isPurgeDenied ? tombstoneLength : Math.min(tombstoneLength, tombstoneBudget());
+        final long current = valueLength + kept;
         return Math.min(layout.maxSegments / 8 * 7, SPARE_SEGMENTS + (current + current / 2) / layout.segmentLength);
     }
 
@@ -345,7 +355,7 @@ final class TableStore
         else if (TableRecord.isCurrent(memory, record))
         {
             final int link = index.find(memory, TableRecord.entry(record));
-            if (isTombstone(record) && listener.purge(record, tombstoneLength > tombstoneBudget(), isOutOfSpace))
+            if (isTombstone(record) && purge(record, isOutOfSpace))
             {
                 TableRecord.addFlag(memory, record, TableRecord.RELOCATED);
                 lists.remove(record);
@@ -357,6 +367,15 @@ final class TableStore
                 relocate(link, record);
             }
         }
+    }
+
+    private boolean purge(final int record, final boolean isOutOfSpace)
+    {
+        final boolean isWanted = tombstoneLength > tombstoneBudget();
+        final boolean isRequired = isOutOfSpace || valueLength + tombstoneLength > layout.recordLimit();
+        final boolean isPurged = listener.purge(record, isWanted, isRequired);
+        deniedLength = isWanted && !isPurged ? deniedLength + footprint(record) : 0;
+        return isPurged;
     }
 
     private void relocate(final int link, final int record)

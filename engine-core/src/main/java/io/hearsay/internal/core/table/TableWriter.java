@@ -9,6 +9,9 @@ import org.agrona.MutableDirectBuffer;
 /** Assigns a version and a dot to each entry that this node writes, and stores the entry before it is broadcast. */
 public final class TableWriter
 {
+    /** More nodes are unlikely to fill the tables in the same instant, and a smaller share would slow one writer. */
+    private static final int MAX_CONCURRENT_WRITERS = 8;
+
     private final TableReplica replica;
     private final TableHealth health;
 
@@ -22,6 +25,12 @@ public final class TableWriter
      */
     private int pendingKeyHash;
     private long pendingVersion;
+
+    /** The net number of bytes that local writes have added: in total, up to a broadcast, and as all peers know. */
+    private long growth;
+    private long markedGrowth;
+    private long markedNumber;
+    private long deliveredGrowth;
 
     public TableWriter(final TableReplica replica, final TableHealth health)
     {
@@ -79,6 +88,25 @@ public final class TableWriter
         }
     }
 
+    /**
+     * Returns false while this node must wait for its earlier writes to arrive. Each node checks the capacity against
+     * its own replica, so the writes in flight of all nodes together must fit into what a replica has beyond that.
+     *
+     * @param lastNumber the number of this node's latest broadcast.
+     * @param deliveredNumber the number up to which the responsive members have the broadcasts.
+     */
+    public boolean admitsWrite(final long lastNumber, final long deliveredNumber, final int memberCount)
+    {
+        if (deliveredNumber >= markedNumber)
+        {
+            deliveredGrowth = deliveredNumber >= lastNumber ? growth : markedGrowth;
+            markedGrowth = growth;
+            markedNumber = lastNumber;
+        }
+        final long free = Math.max(0, replica.layout().replicaLimit() - replica.store().valueLength());
+        return growth - deliveredGrowth <= free / (2L * Math.min(memberCount, MAX_CONCURRENT_WRITERS));
+    }
+
     private boolean stamp(
         final MutableDirectBuffer buffer, final int entry, final int length, final long nodeId, final long clientId)
     {
@@ -119,7 +147,9 @@ public final class TableWriter
 
     private boolean store(final long clientId, final DirectBuffer buffer, final int entry, final int length)
     {
+        final long before = replica.store().valueLength();
         final MergeResult result = replica.applyLocal(clientId, buffer, entry, length);
+        growth += replica.store().valueLength() - before;
         if (result.isRejected())
         {
             health.onLocalWriteRejected(result);

@@ -17,6 +17,7 @@ import org.agrona.MutableDirectBuffer;
  *      48      16  point-to-point stream: the same two fields
  *      64       8  optional: the number of broadcasts above contiguous that have been received
  *      72       8  optional: the highest broadcast with a table entry that was not stored
+ *      80       8  optional: the highest such broadcast for a reason other than space; by default the previous field
  * </pre>
  */
 public final class AckFlyweight
@@ -34,7 +35,8 @@ public final class AckFlyweight
     public static final int OUT_OF_ORDER_OFFSET = LENGTH;
     public static final int EXTENDED_LENGTH = OUT_OF_ORDER_OFFSET + Long.BYTES;
     public static final int REFUSED_OFFSET = EXTENDED_LENGTH;
-    public static final int MAX_LENGTH = REFUSED_OFFSET + Long.BYTES;
+    public static final int INVALID_OFFSET = REFUSED_OFFSET + Long.BYTES;
+    public static final int MAX_LENGTH = INVALID_OFFSET + Long.BYTES;
 
     /** The packet number or contiguous sequence number of a node that has nothing to acknowledge yet. */
     public static final long NONE = -1;
@@ -112,15 +114,20 @@ public final class AckFlyweight
         return Unchecked.getLongBigEndian(buffer, streamOffset + Long.BYTES);
     }
 
-    /** Appends the optional fields up to the last that is not 0. Returns the length of the body. */
+    /** Appends the optional fields up to the last that differs from its default. Returns the length of the body. */
     public static int putOptional(
-        final MutableDirectBuffer buffer, final int offset, final long outOfOrder, final long refused)
+        final MutableDirectBuffer buffer,
+        final int offset,
+        final long outOfOrder,
+        final long refused,
+        final long invalid)
     {
         Unchecked.putLongBigEndian(buffer, offset + OUT_OF_ORDER_OFFSET, outOfOrder);
         Unchecked.putLongBigEndian(buffer, offset + REFUSED_OFFSET, refused);
+        Unchecked.putLongBigEndian(buffer, offset + INVALID_OFFSET, invalid);
         if (refused != 0)
         {
-            return MAX_LENGTH;
+            return invalid == refused ? INVALID_OFFSET : MAX_LENGTH;
         }
         return outOfOrder != 0 ? EXTENDED_LENGTH : LENGTH;
     }
@@ -132,6 +139,12 @@ public final class AckFlyweight
 
     public static long refused(final DirectBuffer buffer, final int offset, final int length)
     {
-        return length >= MAX_LENGTH ? Unchecked.getLongBigEndian(buffer, offset + REFUSED_OFFSET) : 0;
+        return length >= INVALID_OFFSET ? Unchecked.getLongBigEndian(buffer, offset + REFUSED_OFFSET) : 0;
+    }
+
+    public static long invalid(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return length >= MAX_LENGTH ?
+            Unchecked.getLongBigEndian(buffer, offset + INVALID_OFFSET) : refused(buffer, offset, length);
     }
 }

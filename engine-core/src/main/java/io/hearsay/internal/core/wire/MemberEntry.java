@@ -84,7 +84,10 @@ public record MemberEntry(Map<String, String> attributes)
     /** Marks a failed member that others may still reach. It is not sent, but added to the list by each engine. */
     public static final String REACHED_BY_OTHERS = "reached-by-others";
 
-    /** Is <code>none</code> if the member is a minimal implementation that does not replicate tables. */
+    /**
+     * Is <code>none</code> if the member is a minimal implementation that does not replicate tables, and
+     * <code>partial</code> while it is missing entries for which it had no space.
+     */
     public static final String TABLES = "tables";
 
     /** Member state: this node recently received a packet from the member. */
@@ -187,6 +190,12 @@ public record MemberEntry(Map<String, String> attributes)
     public boolean is(final String attribute)
     {
         return Boolean.parseBoolean(get(attribute));
+    }
+
+    /** Returns true if the member is missing table entries for which it had no space. */
+    public boolean hasPartialTables()
+    {
+        return get(TABLES).equals("partial");
     }
 
     /** Returns the value of {@link #FORGOTTEN}, or 0. */

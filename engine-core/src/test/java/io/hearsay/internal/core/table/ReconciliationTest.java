@@ -328,19 +328,20 @@ class ReconciliationTest
     }
 
     @Test
-    void shouldBoundTheMemoryOfReplacedEphemeralValues()
+    void shouldCountReplacedEphemeralValuesAndRestoreAllOfThem()
     {
         a.livePeers.add(b.id);
         IntStream.range(0, 200).forEach(i -> a.putEphemeral("key-" + i, "a"));
+        final long length = a.table.usedLength();
         run(SECOND_US);
         IntStream.range(0, 200).forEach(i -> a.receive(b.putEphemeral("key-" + i, "b")));
-        a.health.updateGauges();
+        assertEquals(2 * length, a.table.usedLength());
 
         a.livePeers.clear();
         run(SECOND_US);
 
-        assertTrue(a.values().size() > 50 && a.values().size() < 100, a.values()::toString);
-        assertTrue(a.errors.get(0).getMessage().contains("will not return"), a.errors::toString);
+        assertEquals(200, a.values().size());
+        assertEquals(length, a.table.usedLength());
     }
 
     /** Finding 1 of the security review: an empty summary with a horizon of age 0 erased all tables. */

@@ -53,7 +53,7 @@ class TableStoreTest
             else
             {
                 rejectedCount++;
-                assertTrue(replica.table.usedLength() + value.length() + 84 > tableLength / 8 * 5);
+                assertTrue(replica.table.usedLength() > tableLength / 16 * 9);
             }
             assertEquals(expected.get(key), replica.get(key));
         }

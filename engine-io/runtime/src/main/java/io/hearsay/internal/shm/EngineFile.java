@@ -245,23 +245,43 @@ public final class EngineFile implements AutoCloseable
         header.putIntRelease(ADDRESS_LENGTH_OFFSET, length);
     }
 
-    /** Returns the journal's latest write error as one printable line. A concurrent update can garble the text. */
+    /** Returns the journal's latest write error. */
     public String journalError()
     {
-        final int length = Math.min(
-            header.getIntVolatile(EngineFileDescriptor.JOURNAL_ERROR_LENGTH_OFFSET),
-            EngineFileDescriptor.MAX_JOURNAL_ERROR_LENGTH);
-        return header.getStringWithoutLengthUtf8(EngineFileDescriptor.JOURNAL_ERROR_OFFSET, Math.max(0, length))
+        return getText(EngineFileDescriptor.JOURNAL_ERROR_OFFSET);
+    }
+
+    public void journalError(final String error)
+    {
+        putText(EngineFileDescriptor.JOURNAL_ERROR_OFFSET, error);
+    }
+
+    /** Returns the name of the largest table if the store is nearly full, or an empty string. */
+    public String largestTable()
+    {
+        return getText(EngineFileDescriptor.LARGEST_TABLE_OFFSET);
+    }
+
+    public void largestTable(final String name)
+    {
+        putText(EngineFileDescriptor.LARGEST_TABLE_OFFSET, name);
+    }
+
+    /** Returns a text as one printable line. A concurrent update can garble it. */
+    private String getText(final int offset)
+    {
+        final int length = Math.min(header.getIntVolatile(offset), EngineFileDescriptor.MAX_TEXT_LENGTH);
+        return header.getStringWithoutLengthUtf8(offset + Integer.BYTES, Math.max(0, length))
             .replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
     }
 
-    /** Records a write error of the journal. A long text loses its beginning, because the reason follows the path. */
-    public void journalError(final String error)
+    /** A long text loses its beginning, because the reason of an error follows the path. */
+    private void putText(final int offset, final String text)
     {
-        final byte[] bytes = error.getBytes(StandardCharsets.UTF_8);
-        final int length = Math.min(bytes.length, EngineFileDescriptor.MAX_JOURNAL_ERROR_LENGTH);
-        header.putBytes(EngineFileDescriptor.JOURNAL_ERROR_OFFSET, bytes, bytes.length - length, length);
-        header.putIntRelease(EngineFileDescriptor.JOURNAL_ERROR_LENGTH_OFFSET, length);
+        final byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        final int length = Math.min(bytes.length, EngineFileDescriptor.MAX_TEXT_LENGTH);
+        header.putBytes(offset + Integer.BYTES, bytes, bytes.length - length, length);
+        header.putIntRelease(offset, length);
     }
 
     /**

@@ -67,7 +67,9 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  +---------------------------------------------------------------+
  *  |   fields, see EngineField    ...  to offset 1536              |
  *  +---------------------------------------------------------------+
- *  |   latest journal write error ...  to offset 2048              |
+ *  |   latest journal write error ...  to offset 1792              |
+ *  +---------------------------------------------------------------+
+ *  |   name of the largest table  ...  to offset 2048              |
  *  +---------------------------------------------------------------+
  *  |   key IDs, see KeyTable      ...  to offset 4096              |
  *  +---------------------------------------------------------------+
@@ -117,9 +119,11 @@ public final class EngineFileDescriptor
     public static final int FIELDS_OFFSET = 20 * BitUtil.CACHE_LINE_LENGTH;
 
     /** The length of the journal's latest write error, which is followed by its text in UTF-8. */
-    public static final int JOURNAL_ERROR_LENGTH_OFFSET = 24 * BitUtil.CACHE_LINE_LENGTH;
-    public static final int JOURNAL_ERROR_OFFSET = JOURNAL_ERROR_LENGTH_OFFSET + Integer.BYTES;
-    public static final int MAX_JOURNAL_ERROR_LENGTH = 252;
+    public static final int JOURNAL_ERROR_OFFSET = 24 * BitUtil.CACHE_LINE_LENGTH;
+
+    /** The name of the largest table of a store that is nearly full, in the same format. */
+    public static final int LARGEST_TABLE_OFFSET = 28 * BitUtil.CACHE_LINE_LENGTH;
+    public static final int MAX_TEXT_LENGTH = 252;
     public static final int KEY_TABLE_OFFSET = 2_048;
     public static final int KEY_TABLE_LENGTH = PageAlignment.PAGE_SIZE - KEY_TABLE_OFFSET;
 

@@ -127,6 +127,12 @@ public final class EngineStatus implements AutoCloseable
         return file.journalError();
     }
 
+    /** Returns the name of the largest table if the store is nearly full, or an empty string. */
+    String largestTable()
+    {
+        return file.largestTable();
+    }
+
     /** Returns the last heartbeat in epoch milliseconds, or {@link EngineFileDescriptor#ACTIVITY_CLOSED}. */
     public long activityMs()
     {

@@ -154,7 +154,8 @@ class ClientRegistryTest
             },
             () -> {},
             () -> true,
-            () -> Long.MAX_VALUE));
+            () -> Long.MAX_VALUE,
+            () -> ""));
         try (ClientFile leaving = create(2))
         {
             command.putLong(CommandDescriptor.CLIENT_ID_OFFSET, 2);

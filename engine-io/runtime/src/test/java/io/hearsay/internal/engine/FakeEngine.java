@@ -98,7 +98,7 @@ public final class FakeEngine implements Agent
             1);
         protocol = new ProtocolAgent(
             this, () -> this.nodeId, this::attach, this::detach, this::abandon, () -> {}, () -> hasLeft,
-            () -> Long.MAX_VALUE);
+            () -> Long.MAX_VALUE, () -> "");
         wakeups = new Wakeups(resources, null, () -> 0, new Host() {}); // The clients are in another process.
         agent = new EngineAgent(resources, protocol, keys, wakeups, "fake", Long.MAX_VALUE);
     }

@@ -183,6 +183,23 @@ class MinorityTest extends HostsFixture
     }
 
     @Test
+    void shouldNotConfirmAloneAfterABriefContact()
+    {
+        startCluster(3);
+        cutOff(2);
+        assertFails(NotConfirmedException.class, write(2));
+        network.heal();
+        while (node(2).members().size() == 1)
+        {
+            simulation.run(Duration.ofNanos(10_000));
+        }
+
+        cutOff(2);
+
+        assertFails(NotConfirmedException.class, write(2));
+    }
+
+    @Test
     void shouldStopCountingMembersThatDiscoveryNoLongerLists() throws IOException
     {
         final Path file = Files.write(simulation.directory().resolve("seeds"), addresses.subList(0, 3));

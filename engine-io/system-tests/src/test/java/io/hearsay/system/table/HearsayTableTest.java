@@ -172,22 +172,6 @@ class HearsayTableTest extends SimulatedFixture
     }
 
     @Test
-    void shouldFailReceiptsAndBeUnhealthyWhileAReplicaIsFull()
-    {
-        final Table<String> table = join("a").table("t");
-        final Hearsay b = join("b", context -> context.option("hearsay.tableLength", "256k"));
-
-        final Map<String, String> entries = entries(300, 1_000);
-        assertFails("could not store this table write", table.putAll(entries));
-        awaitProblem(b, "table");
-        awaitError("The table is full");
-
-        IntStream.range(50, 300).forEach(i -> table.remove("key-" + i));
-        awaitHealthy(b);
-        await(() -> contents(table).equals(contents(b.table("t"))), "the replicas to converge");
-    }
-
-    @Test
     void shouldReadOwnWritesBeforeTheEngineHasAppliedThem()
     {
         final Table<String> table = join("a", this::freezable).table("t");

@@ -1,0 +1,173 @@
+package io.hearsay.system.table;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import io.hearsay.Hearsay;
+import io.hearsay.NotConfirmedException;
+import io.hearsay.NotSyncedException;
+import io.hearsay.Receipt;
+import io.hearsay.Table;
+import io.hearsay.test.TestCluster;
+import org.junit.jupiter.api.Test;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+/** Checks what a store that is full, or nearly so, does to its own member and to the others. */
+class FullStoreTest
+{
+    private static final int SMALL = 256 << 10;
+    private static final int LARGE = 4 << 20;
+    private static final String VALUE = "v".repeat(1_000);
+
+    private final List<String> errors = new ArrayList<>();
+
+    @Test
+    void shouldConfirmWritesWithoutAMemberThatIsFull()
+    {
+        TestCluster.test(1, cluster ->
+        {
+            final List<Hearsay> nodes = start(cluster, LARGE, LARGE, SMALL);
+            final Table<String> table = nodes.get(0).table("t");
+            final Hearsay small = nodes.get(2);
+
+            assertEquals(2, table.putAll(entries("key-", 300)).join().memberCount());
+            assertThrows(NotSyncedException.class, () -> small.table("t").get("absent"));
+            assertEquals(3, table.remove("absent").join().memberCount());
+            cluster.run(Duration.ofSeconds(3));
+            assertEquals(Hearsay.State.DEGRADED, small.state());
+            assertTrue(notices(nodes.get(0)).contains("n2 is out of sync, because it has no space"));
+
+            IntStream.range(50, 300).forEach(i -> table.remove("key-" + i));
+            cluster.run(Duration.ofSeconds(20));
+            assertEquals(Hearsay.State.RUNNING, small.state());
+            assertEquals(table.asMap(), small.table("t").asMap());
+            assertNull(small.table("t").get("absent"));
+            assertEquals("", notices(nodes.get(0)));
+        });
+    }
+
+    @Test
+    void shouldFailAWriteThatOnlyAMinorityHasStored()
+    {
+        TestCluster.test(1, cluster ->
+        {
+            final Table<String> table = start(cluster, LARGE, SMALL, SMALL).get(0).table("t");
+
+            final Throwable error =
+                assertThrows(CompletionException.class, table.putAll(entries("key-", 300))::join).getCause();
+
+            assertInstanceOf(NotConfirmedException.class, error);
+            assertTrue(error.getMessage().contains("could not store this table write"), error::getMessage);
+        });
+    }
+
+    @Test
+    void shouldNotReportAKeyAsAbsentOnAFullMemberThatIsCutOff()
+    {
+        TestCluster.test(1, cluster ->
+        {
+            final List<Hearsay> nodes = start(cluster, LARGE, LARGE, SMALL);
+            nodes.get(0).table("t").putAll(entries("key-", 300)).join();
+
+            cluster.partition("n2");
+            cluster.run(Duration.ofSeconds(90));
+
+            assertThrows(NotSyncedException.class, () -> nodes.get(2).table("t").get("absent"));
+        });
+    }
+
+    @Test
+    void shouldNotFinishTheCopyFromAMemberThatIsFull()
+    {
+        TestCluster.test(1, cluster ->
+        {
+            start(cluster, SMALL, LARGE).get(1).table("t").putAll(entries("key-", 300)).join();
+            cluster.run(Duration.ofSeconds(1));
+            cluster.seedNodes("n0");
+            cluster.delay("n1", "late", Duration.ofMillis(300));
+
+            assertEquals(300, start(cluster, "late", LARGE).table("t").asMap().size());
+        });
+    }
+
+    @Test
+    void shouldStayHealthyAtTheCommonLimit()
+    {
+        TestCluster.test(1, cluster ->
+        {
+            final List<Hearsay> nodes = start(cluster, LARGE, LARGE, LARGE, LARGE, LARGE);
+            final List<CompletableFuture<Receipt>> puts = new ArrayList<>();
+            for (int i = 0; i < 5_000; i++)
+            {
+                puts.add(nodes.get(i % nodes.size()).table("t").put("key-" + i, VALUE));
+                cluster.run(Duration.ofMillis(i % 100 == 0 ? 1 : 0));
+            }
+            cluster.run(Duration.ofSeconds(10));
+
+            assertTrue(puts.stream().anyMatch(CompletableFuture::isCompletedExceptionally));
+            for (final Hearsay node : nodes)
+            {
+                assertEquals(List.of(), node.health().problems());
+                assertEquals(nodes.get(0).table("t").asMap(), node.table("t").asMap());
+            }
+        });
+    }
+
+    @Test
+    void shouldNameTheLargestTableOfAStoreThatIsNearlyFull()
+    {
+        TestCluster.test(1, cluster ->
+        {
+            final Hearsay node = start(cluster, SMALL).get(0);
+            node.table("limits").putAll(entries("key-", 40)).join();
+            node.table("products").putAll(entries("key-", 50)).join();
+            cluster.run(Duration.ofSeconds(3));
+            assertEquals("", notices(node) + String.join("", errors));
+
+            node.table("flags").putAll(entries("key-", 10)).join();
+            cluster.run(Duration.ofSeconds(90));
+            final String expected = "the tables use 81% of their capacity, and the largest is \"products\"";
+            assertTrue(notices(node).contains(expected), () -> notices(node));
+            assertEquals(1, errors.stream().filter(error -> error.contains(expected)).count());
+
+            node.table("products").asMap().clear();
+            cluster.run(Duration.ofSeconds(3));
+            assertEquals("", notices(node));
+        });
+    }
+
+    private static String notices(final Hearsay node)
+    {
+        return String.join("; ", node.health().notices());
+    }
+
+    private static Map<String, String> entries(final String prefix, final int count)
+    {
+        return IntStream.range(0, count).boxed().collect(Collectors.toMap(i -> prefix + i, i -> VALUE));
+    }
+
+    private List<Hearsay> start(final TestCluster cluster, final int... tableLengths)
+    {
+        final List<Hearsay> nodes =
+            IntStream.range(0, tableLengths.length).mapToObj(i -> start(cluster, "n" + i, tableLengths[i])).toList();
+        cluster.run(Duration.ofSeconds(5));
+        return nodes;
+    }
+
+    private Hearsay start(final TestCluster cluster, final String name, final int tableLength)
+    {
+        return cluster.start(name, () -> Hearsay.builder().tableLength(tableLength)
+            .errorHandler(error -> errors.add(error.getMessage())).build().start());
+    }
+}
