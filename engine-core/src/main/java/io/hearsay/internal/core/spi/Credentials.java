@@ -27,6 +27,9 @@ public interface Credentials extends OriginAuthenticator
 
         /** Called when this node has a new certificate, which peers obtain in their next handshake with it. */
         void onCertificateChanged();
+
+        /** Called once when a session has sealed half of the packets that its key allows, and must be replaced. */
+        void onRekeyDue(long peerId);
     }
 
     /**

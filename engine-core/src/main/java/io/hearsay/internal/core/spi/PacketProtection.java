@@ -93,6 +93,15 @@ public interface PacketProtection extends AutoCloseable
     @Override
     void close();
 
+    /**
+     * Returns the number of packets that one key may seal, which is at most 2^32. The upper 32 bits of the packet
+     * number select the key, so the caller must skip the other numbers.
+     */
+    default long maxPacketsPerKey()
+    {
+        return 1L << Integer.SIZE;
+    }
+
     /** Returns true if {@link #onCycle} has work left that it spreads over several cycles. */
     default boolean hasPendingWork()
     {

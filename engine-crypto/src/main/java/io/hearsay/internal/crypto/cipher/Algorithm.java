@@ -83,6 +83,12 @@ public enum Algorithm
         throw new IllegalArgumentException("Unknown algorithm " + label + ". Choose one of " + known + ".");
     }
 
+    /** Returns the number of packets that one key may seal. For GCM, this is the limit of RFC 9001, section 6.6. */
+    public long maxPacketsPerKey()
+    {
+        return this == AES_256_GCM ? 1L << 23 : 1L << 32;
+    }
+
     public int keyLength()
     {
         return keyLength;

@@ -307,7 +307,7 @@ public final class CertificateCredentials implements Credentials
     @Override
     public boolean hasResults()
     {
-        return !completions.isEmpty();
+        return !completions.isEmpty() || sessions.isRekeyDue();
     }
 
     @Override
@@ -323,6 +323,10 @@ public final class CertificateCredentials implements Credentials
         for (; work < POLL_LIMIT && !completions.isEmpty(); work++)
         {
             completions.poll().accept(listener);
+        }
+        while (sessions.isRekeyDue())
+        {
+            listener.onRekeyDue(sessions.pollRekeyDue());
         }
         if (store.pollAdmissionChanged())
         {

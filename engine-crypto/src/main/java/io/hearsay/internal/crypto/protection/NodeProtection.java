@@ -52,6 +52,12 @@ final class NodeProtection implements Keyring, PairwiseProtection
     }
 
     @Override
+    public long maxPacketsPerKey()
+    {
+        return handshake.maxPacketsPerKey();
+    }
+
+    @Override
     public void onCycle(final long nowNs, final long nowUs)
     {
         handshake.onCycle(nowNs, nowUs);

@@ -23,6 +23,7 @@ final class SessionKey implements AutoCloseable
 
     /** The accepted packet numbers, or null if this node sends with the key. */
     private final ReplayWindow window;
+    private long sealedCount;
 
     SessionKey(final ClusterKey key, final long sender, final CipherFactory factory, final ReplayWindow window)
     {
@@ -37,9 +38,15 @@ final class SessionKey implements AutoCloseable
         return keys.keyId();
     }
 
+    long sealedCount()
+    {
+        return sealedCount;
+    }
+
     /** Seals the packet at offset 0, and returns its length. */
     int seal(final Algorithm algorithm, final MutableDirectBuffer packet, final int bodyLength)
     {
+        sealedCount++;
         PacketFlyweight.putProtection(
             packet, 0, algorithm.number(), BODY_OFFSET + algorithm.sealedLength(bodyLength), id());
         return BODY_OFFSET +
@@ -75,7 +82,7 @@ final class SessionKey implements AutoCloseable
         Arrays.stream(ciphers).filter(Objects::nonNull).forEach(PacketCipher::wipe);
     }
 
-    /** The epoch in the derivation is always 0, because the key is replaced every hour. */
+    /** The epoch in the derivation is always 0, because a handshake replaces the key. */
     private PacketCipher cipher(final Algorithm algorithm)
     {
         if (ciphers[algorithm.ordinal()] == null)

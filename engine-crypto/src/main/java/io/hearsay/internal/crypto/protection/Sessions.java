@@ -16,6 +16,7 @@ import io.hearsay.internal.crypto.keys.ClusterKey;
 import org.agrona.CloseHelper;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.collections.Long2ObjectHashMap;
+import org.agrona.collections.LongArrayList;
 
 import static io.hearsay.internal.core.options.ProtocolParameters.REPLAY_WINDOW;
 import static io.hearsay.internal.core.wire.PacketFlyweight.BODY_OFFSET;
@@ -36,6 +37,7 @@ public final class Sessions implements AutoCloseable
     private final Long2ObjectHashMap<PeerSessions> peers = new Long2ObjectHashMap<>();
     private final CipherFactory ciphers = new CipherFactory(MAX_PACKET_LENGTH);
 
+    private final LongArrayList rekeyDue = new LongArrayList();
     private long localId;
     private long nowNs;
     private long sweptNs;
@@ -87,6 +89,17 @@ public final class Sessions implements AutoCloseable
         CloseHelper.close(peers.remove(peerId));
     }
 
+    public boolean isRekeyDue()
+    {
+        return !rekeyDue.isEmpty();
+    }
+
+    /** Removes and returns a peer whose session has sealed half of its packets. Requires {@link #isRekeyDue()}. */
+    public long pollRekeyDue()
+    {
+        return rekeyDue.removeAt(rekeyDue.size() - 1);
+    }
+
     public boolean canSendTo(final long peerId)
     {
         return sendingSession(peerId) != null;
@@ -127,8 +140,17 @@ public final class Sessions implements AutoCloseable
     int sealFor(final long receiver, final MutableDirectBuffer packet, final int bodyLength)
     {
         final Session session = sendingSession(receiver);
-        return session == null ?
-            PairwiseProtection.NO_SESSION : session.sending.seal(ring.sending().algorithm(), packet, bodyLength);
+        if (session == null)
+        {
+            return PairwiseProtection.NO_SESSION;
+        }
+
+        final Algorithm algorithm = ring.sending().algorithm();
+        if (session.sending.sealedCount() == algorithm.maxPacketsPerKey() / 2)
+        {
+            rekeyDue.addLong(receiver);
+        }
+        return session.sending.seal(algorithm, packet, bodyLength);
     }
 
     int open(final MutableDirectBuffer packet, final int offset, final int length)
@@ -160,6 +182,9 @@ public final class Sessions implements AutoCloseable
     private Session sendingSession(final long peerId)
     {
         final PeerSessions peer = peers.get(peerId);
-        return peer == null ? null : peer.sending();
+        final Session session = peer == null ? null : peer.sending();
+        final boolean isUsable =
+            session != null && session.sending.sealedCount() < ring.sending().algorithm().maxPacketsPerKey();
+        return isUsable ? session : null;
     }
 }

@@ -83,6 +83,12 @@ final class SuiteProtection implements Keyring
     }
 
     @Override
+    public long maxPacketsPerKey()
+    {
+        return ring.sending().algorithm().maxPacketsPerKey();
+    }
+
+    @Override
     public void onCycle(final long nowNs, final long nowUs)
     {
         this.nowNs = nowNs;

@@ -14,6 +14,7 @@ import io.hearsay.internal.core.spi.PacketProtection;
 import io.hearsay.internal.core.testing.TestCa;
 import io.hearsay.internal.core.wire.ControlFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.cipher.Sha256;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.protection.ClusterProtection;
@@ -37,6 +38,8 @@ final class CertificateCluster implements AutoCloseable
     final SimulatedCluster nodes;
     final List<TestNode> members = new ArrayList<>();
     final List<TestCa.Issued> certificates = new ArrayList<>();
+
+    Algorithm algorithm = Algorithm.AES_256_OCB;
 
     private final Path directory;
     private final Random random;
@@ -77,7 +80,8 @@ final class CertificateCluster implements AutoCloseable
         final Path files = certificate.writeTo(directory.resolve("node-" + members.size()), trusted);
         nodes.protections(settings ->
         {
-            final TestNode member = new TestNode(files, TestNode.ANY, "", null, clock, new Random(seed), settings);
+            final TestNode member = new TestNode(files, TestNode.ANY, "", null, clock, new Random(seed),
+                new ClusterProtection().settings(settings).algorithm(algorithm));
             member.handshakeThread = newThread(MS_NS);
             member.signatureThread = newThread(MS_NS / 10);
             members.add(member);

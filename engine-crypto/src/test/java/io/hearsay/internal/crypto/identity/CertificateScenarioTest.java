@@ -13,6 +13,7 @@ import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.core.testing.TestCa;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.core.wire.PacketFlyweight;
+import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.internal.simnet.cluster.SecondAddress;
 import io.hearsay.internal.simnet.cluster.SimulatedClient;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
 import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -38,6 +40,7 @@ class CertificateScenarioTest
     Path directory;
 
     private CertificateCluster cluster;
+    private long unusedPacketNumber;
 
     @BeforeEach
     void create()
@@ -69,6 +72,46 @@ class CertificateScenarioTest
         cluster.nodes.runUntil(() -> cluster.nodes.sum(CounterDescriptor.PEERS_LIVE) == 6, 10 * SECOND_NS);
         publish(30);
         cluster.nodes.settle(10 * SECOND_NS);
+    }
+
+    @Test
+    @Tag("ci")
+    void shouldReplaceGcmSessionAtHalfOfItsLimit()
+    {
+        cluster.algorithm = Algorithm.AES_256_GCM;
+        cluster.start(2).nodes.run(2 * SECOND_NS);
+        final int first = sealRepeatedly(1);
+
+        assertEquals(first, sealRepeatedly(1 << 22));
+        cluster.nodes.run(100 * MS_NS);
+        assertNotEquals(first, sealRepeatedly(1));
+        publish(10);
+        cluster.nodes.settle(10 * SECOND_NS);
+    }
+
+    @Test
+    @Tag("long")
+    void shouldStopUsingGcmSessionAtItsLimit()
+    {
+        cluster.algorithm = Algorithm.AES_256_GCM;
+        cluster.start(2).nodes.run(2 * SECOND_NS);
+
+        assertEquals(0, sealRepeatedly(1 << 23));
+        publish(10);
+        cluster.nodes.settle(10 * SECOND_NS);
+    }
+
+    /** Seals packets that are never sent, and returns the key ID of the last, or 0 if it could not be sealed. */
+    private int sealRepeatedly(final int count)
+    {
+        final UnsafeBuffer packet = new UnsafeBuffer(new byte[PacketFlyweight.BODY_OFFSET + 32]);
+        int length = 0;
+        for (int i = 0; i < count; i++)
+        {
+            PacketFlyweight.putHeader(packet, 0, PacketFlyweight.PUSH_MESSAGE, 1, --unusedPacketNumber, 0);
+            length = cluster.members.get(0).protection.sealFor(cluster.members.get(1).id(), packet, 0);
+        }
+        return length < 0 ? 0 : PacketFlyweight.keyId(packet, 0);
     }
 
     @Test

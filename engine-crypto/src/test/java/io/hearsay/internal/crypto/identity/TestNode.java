@@ -50,6 +50,18 @@ final class TestNode implements CertificateCredentials.Workers, Credentials.List
         final RandomGenerator random,
         final Settings settings)
     {
+        this(directory, patterns, cluster, archive, clock, random, new ClusterProtection().settings(settings));
+    }
+
+    TestNode(
+        final Path directory,
+        final List<String> patterns,
+        final String cluster,
+        final Path archive,
+        final EpochClock clock,
+        final RandomGenerator random,
+        final ClusterProtection builder)
+    {
         this.directory = directory;
         try
         {
@@ -61,7 +73,7 @@ final class TestNode implements CertificateCredentials.Workers, Credentials.List
         {
             throw new UncheckedIOException(ex.getMessage(), ex);
         }
-        protection = (PairwiseProtection)new ClusterProtection().settings(settings).credentials(created ->
+        protection = (PairwiseProtection)builder.credentials(created ->
         {
             sessions = created;
             credentials = new CertificateCredentials(trust, created, this);
@@ -178,6 +190,11 @@ final class TestNode implements CertificateCredentials.Workers, Credentials.List
 
     @Override
     public void onCertificateChanged()
+    {
+    }
+
+    @Override
+    public void onRekeyDue(final long peerId)
     {
     }
 }

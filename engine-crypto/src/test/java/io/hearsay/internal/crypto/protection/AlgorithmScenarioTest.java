@@ -2,6 +2,7 @@ package io.hearsay.internal.crypto.protection;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -11,8 +12,10 @@ import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.testing.ProtectedCluster;
 import io.hearsay.internal.crypto.testing.TestProtection;
 import io.hearsay.internal.simnet.cluster.SimulatedNode;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 import static io.hearsay.internal.core.testing.TimeUnits.MS_NS;
@@ -59,6 +62,35 @@ class AlgorithmScenarioTest
             assertTrue(types.containsAll(Set.of(
                 PacketFlyweight.PUSH_MESSAGE, PacketFlyweight.PUSH_ACK, PacketFlyweight.PULL_SYNC,
                 PacketFlyweight.PULL_REQUEST, PacketFlyweight.PULL_RESPONSE)), types.toString());
+        }
+    }
+
+    /** Receivers need no rule for this, because the packet number has always selected the key. */
+    @ParameterizedTest
+    @EnumSource(names = {"AES_256_GCM", "AES_256_OCB"})
+    void shouldChangeOnlyGcmKeyAfterItsPacketLimit(final Algorithm algorithm)
+    {
+        try (ProtectedCluster cluster = new ProtectedCluster(3).start(2, algorithm))
+        {
+            final long limit = 1 << 23;
+            final SimulatedNode node = cluster.node(0);
+            node.agent().state().sender.nextPacketNumber(limit - 5);
+            cluster.takeCaptured();
+            final long rejectedCount = ProtectedCluster.rejectedCount(cluster.node(1));
+            for (int i = 0; i < 20; i++)
+            {
+                node.client().offer("message " + i);
+                cluster.run(10 * MS_NS);
+            }
+
+            final Map<Integer, Long> countByEpoch = cluster.takeCaptured().stream()
+                .filter(captured -> captured.from().equals(node.address()))
+                .map(captured -> PacketFlyweight.packetNumber(new UnsafeBuffer(captured.datagram()), 0)).distinct()
+                .collect(Collectors.groupingBy(Sender::epoch, Collectors.counting()));
+            assertEquals(algorithm == Algorithm.AES_256_GCM ? Set.of(0, 1) : Set.of(0), countByEpoch.keySet());
+            assertEquals(algorithm == Algorithm.AES_256_GCM, countByEpoch.get(0) == 5, countByEpoch::toString);
+            assertEquals(20, cluster.node(1).client().texts().size());
+            assertEquals(rejectedCount, ProtectedCluster.rejectedCount(cluster.node(1)));
         }
     }
 

@@ -5,6 +5,7 @@ import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.membership.Members;
+import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.security.handshake.CredentialExchange;
 import io.hearsay.internal.core.security.handshake.KeyExchange;
@@ -81,5 +82,15 @@ public final class AdmissionEnforcer implements Credentials.Listener
     {
         keyExchange.reconnectAll();
         members.announceAgain();
+    }
+
+    @Override
+    public void onRekeyDue(final long peerId)
+    {
+        final Peer peer = peers.find(peerId);
+        if (peer != null)
+        {
+            keyExchange.connect(peer.address());
+        }
     }
 }
