@@ -1,5 +1,7 @@
 package io.hearsay;
 
+import java.time.Instant;
+
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +18,8 @@ public interface Change<V>
         PUT,
 
         /**
-         * The entry was removed. A listener that has missed a removal, because it fell far behind or its engine
-         * restarted, sees {@link #EXPIRED} if the old value's time to live has ended, and otherwise this cause.
+         * The entry was removed. If the node has missed the removal itself, for example while its engine restarted, the
+         * cause is {@link #OWNER_ABSENT} for an ephemeral value, and {@link #EXPIRED} if the time to live has ended.
          */
         REMOVED,
 
@@ -71,4 +73,11 @@ public interface Change<V>
      * @return the writer's {@linkplain Member#nodeId() node ID} if the cause is {@link Cause#PUT}, and otherwise 0.
      */
     long nodeId();
+
+    /**
+     * Returns the time at which the new value was written, as described for {@link TableEntry#writtenAt()}.
+     *
+     * @return the time on the writer's clock if the cause is {@link Cause#PUT}, and otherwise null.
+     */
+    @Nullable Instant writtenAt();
 }

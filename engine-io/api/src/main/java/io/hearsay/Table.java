@@ -1,6 +1,7 @@
 package io.hearsay;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -50,6 +51,18 @@ public interface Table<V>
     @Nullable V get(String key);
 
     /**
+     * Works like {@link #get}, but also returns the writer of the value, the time of the write and the expiry.
+     *
+     * @param key the key.
+     * @return the entry, or null if there is none.
+     * @throws CodecException if the stored value cannot be decoded.
+     * @throws IllegalStateException if the node has not been started.
+     * @throws NodeClosedException if the node is closed.
+     * @throws NotSyncedException if the key is not found, and the copy does not finish in time or the store is full.
+     */
+    @Nullable TableEntry<V> entry(String key);
+
+    /**
      * Copies the entries whose keys start with a prefix. This takes time in proportion to the whole table. A value that
      * cannot be decoded is skipped, and reported to the error handler.
      *
@@ -86,6 +99,38 @@ public interface Table<V>
      * @throws IllegalStateException if the node has not been started.
      */
     CompletableFuture<Receipt> put(String key, V value, Duration ttl);
+
+    /**
+     * Sets the value of a key unless that would block. The write is replicated and ordered like any other, but has no
+     * receipt.
+     *
+     * @param key   the key.
+     * @param value the value.
+     * @return true if the write was accepted, or false during back pressure, in which case it has no effect.
+     * @throws CodecException if the value cannot be encoded.
+     * @throws IllegalArgumentException if the key or the value is too long.
+     * @throws IllegalStateException if the node has not been started.
+     * @throws NodeClosedException if the node is closed.
+     * @throws NotConfirmedException if an attached node loses its engine during the call.
+     * @throws TableFullException if this node has no space for the entry.
+     */
+    boolean tryPut(String key, V value);
+
+    /**
+     * Works like {@link #tryPut(String, Object)}, but sets a value that expires.
+     *
+     * @param key   the key.
+     * @param value the value.
+     * @param ttl   the time to live, as described for {@link #put(String, Object, Duration)}.
+     * @return true if the write was accepted, or false during back pressure, in which case it has no effect.
+     * @throws CodecException if the value cannot be encoded.
+     * @throws IllegalArgumentException if the key or the value is too long, or the time to live is not positive.
+     * @throws IllegalStateException if the node has not been started.
+     * @throws NodeClosedException if the node is closed.
+     * @throws NotConfirmedException if an attached node loses its engine during the call.
+     * @throws TableFullException if this node has no space for the entry.
+     */
+    boolean tryPut(String key, V value, Duration ttl);
 
     /**
      * Sets a value that this node owns, for presence and service discovery. The entry disappears when this node closes
@@ -163,10 +208,13 @@ public interface Table<V>
     Map<String, V> asMap();
 
     /**
-     * Adds a listener that receives every existing entry as a {@link Change.Cause#PUT}, and then each change. A slow
-     * listener may skip intermediate values of a key, but always reaches the latest state and never applies back
-     * pressure. A value that cannot be decoded {@linkplain Change.Cause#UNDECODABLE counts as absent}. The node keeps a
-     * copy of the table on the heap for each listener.
+     * Adds a listener that receives every existing entry as a {@link Change.Cause#PUT}, and then each change. A value
+     * that cannot be decoded {@linkplain Change.Cause#UNDECODABLE counts as absent}. The node keeps a copy of the table
+     * on the heap for each listener.
+     * <p>
+     * A slow listener never applies back pressure. The changed keys wait in the order in which they first changed, and
+     * each call has its key's latest value. The listener thus skips intermediate values, and receives every changed
+     * key within one pass over the waiting keys.
      *
      * @param listener receives the changes on one of the {@linkplain Hearsay node's threads}.
      * @return the subscription, which is {@linkplain Subscription#ready() ready} after the existing entries.
@@ -208,4 +256,28 @@ public interface Table<V>
      * @throws NodeClosedException if the node is closed.
      */
     Subscription watch(String keyPrefix, Consumer<? super Change<V>> listener, Executor executor);
+
+    /**
+     * Works like {@link #watch(Consumer)}, but only for the given keys, which need not exist yet. The cost does not
+     * depend on the other keys of the table.
+     *
+     * @param keys     the keys, which are copied.
+     * @param listener receives the changes on one of the {@linkplain Hearsay node's threads}.
+     * @return the subscription, which is {@linkplain Subscription#ready() ready} after the existing entries.
+     * @throws IllegalArgumentException if a key is too long, or contains an unpaired surrogate.
+     * @throws NodeClosedException if the node is closed.
+     */
+    Subscription watchKeys(Collection<String> keys, Consumer<? super Change<V>> listener);
+
+    /**
+     * Works like {@link #watchKeys(Collection, Consumer)}, but runs the listener on an executor.
+     *
+     * @param keys     the keys, which are copied.
+     * @param listener receives the changes in order and one at a time.
+     * @param executor runs the codec and the listener. The node does not shut it down.
+     * @return the subscription, which is {@linkplain Subscription#ready() ready} after the existing entries.
+     * @throws IllegalArgumentException if a key is too long, or contains an unpaired surrogate.
+     * @throws NodeClosedException if the node is closed.
+     */
+    Subscription watchKeys(Collection<String> keys, Consumer<? super Change<V>> listener, Executor executor);
 }

@@ -53,7 +53,7 @@ public interface ChangeHandler
      * @param keyOffset the offset of the key in the buffer, in bytes.
      * @param keyLength the key length in bytes.
      * @param cause {@link Change.Cause#REMOVED}, {@link Change.Cause#EXPIRED} or {@link Change.Cause#OWNER_ABSENT}.
-     *     The first is also reported if the handler was too slow to observe the actual cause.
+     *     If the client has missed the removal itself, the cause is inferred from the previous value.
      */
     default void onRemove(final DirectBuffer buffer, final int keyOffset, final int keyLength, final Change.Cause cause)
     {
@@ -61,9 +61,10 @@ public interface ChangeHandler
     }
 
     /**
-     * Called before all current entries are delivered. This happens in the first poll, and again if the handler has
-     * fallen too far behind or the engine has restarted. Removals may have been missed, so a handler that keeps state
-     * must discard every key that is not delivered again before {@link #onSnapshotEnd()}.
+     * Called before all current entries are delivered. This happens in the first poll, and again after
+     * {@link SharedTable#watchPrefix} or {@link SharedTable#watchKeys}. The keys of an earlier selection are not
+     * reported as removed, so a handler that keeps state must discard every key that is not delivered again before
+     * {@link #onSnapshotEnd()}.
      */
     default void onSnapshotStart()
     {
@@ -76,7 +77,7 @@ public interface ChangeHandler
 
     /**
      * Called once, when the node has finished its {@linkplain SharedTable#awaitInitialSync initial sync} and all
-     * existing entries have been delivered. It is called again after {@link SharedTable#watchPrefix}.
+     * existing entries have been delivered. It is called again after each new selection of keys.
      */
     default void onInitialSync()
     {

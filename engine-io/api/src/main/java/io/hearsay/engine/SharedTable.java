@@ -1,5 +1,6 @@
 package io.hearsay.engine;
 
+import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.NotSyncedException;
@@ -147,13 +148,15 @@ public interface SharedTable
         int valueOffset);
 
     /**
-     * Delivers the table's existing entries in no particular order, followed by later changes in the order in which
-     * this node applied them. Once a call returns a count below <code>limit</code>, all existing entries have been
-     * delivered.
+     * Delivers the table's existing entries in no particular order, and then its changes. Once a call returns a count
+     * below <code>limit</code>, all existing entries have been delivered.
      * <p>
-     * A slow reader skips overwritten values and never causes back pressure. The handler may receive a value twice, or
-     * the removal of a key that it has not seen. If it falls far behind or the engine restarts, it receives
-     * {@linkplain ChangeHandler#onSnapshotStart() a new snapshot}.
+     * A slow reader never causes back pressure. The changed keys wait in the order in which they first changed, and are
+     * delivered with their latest values, so each is delivered within one pass over the waiting keys. After falling far
+     * behind or after an engine restart, the handler receives the differences in no particular order.
+     * <p>
+     * The client keeps each watched key on the heap until this object becomes unreachable, so this method allocates
+     * while the number of keys grows.
      *
      * @param changeHandler the handler for values and removals.
      * @param limit the maximum number of changes to deliver.
@@ -173,6 +176,23 @@ public interface SharedTable
      * @throws IllegalArgumentException if the length is negative.
      */
     void watchPrefix(DirectBuffer keyPrefix, int prefixOffset, int prefixLength);
+
+    /**
+     * Limits {@link #poll} to the given keys, instead of any earlier keys or prefix. The next poll starts a new
+     * snapshot, which takes time in proportion to the number of keys. This method allocates.
+     *
+     * @param keys the keys, each of which fills its buffer. They are copied, and need not exist yet.
+     * @throws IllegalArgumentException if a key is longer than {@link #MAX_KEY_LENGTH}.
+     */
+    void watchKeys(Collection<? extends DirectBuffer> keys);
+
+    /**
+     * Returns the writer, time and expiry of the value that this object has most recently found with <code>get</code>,
+     * or passed to {@link ChangeHandler#onPut}. A handler may call this method.
+     *
+     * @return the header, which changes with the next value.
+     */
+    EntryHeader header();
 
     /**
      * Blocks until {@link #poll} may have something to deliver. A change to any table ends the wait.

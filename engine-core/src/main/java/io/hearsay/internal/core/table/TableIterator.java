@@ -17,6 +17,7 @@ public final class TableIterator
     private final TableReader reader;
     private final UnsafeBuffer memory;
     private final KeyPrefix prefix;
+    private final boolean copiesValues;
 
     /** The entry at the position, or only its key if it was skipped. */
     private ExpandableArrayBuffer current = new ExpandableArrayBuffer();
@@ -38,10 +39,22 @@ public final class TableIterator
     /** Creates an iterator that is positioned before the first entry. */
     public TableIterator(final TableReader reader, final KeyPrefix prefix)
     {
+        this(reader, prefix, true);
+    }
+
+    private TableIterator(final TableReader reader, final KeyPrefix prefix, final boolean copiesValues)
+    {
         this.reader = reader;
         this.prefix = prefix;
+        this.copiesValues = copiesValues;
         memory = reader.memory();
         reset();
+    }
+
+    /** Creates an iterator whose entries end after the key. It includes values that the engine has yet to expire. */
+    static TableIterator ofKeys(final TableReader reader, final KeyPrefix prefix)
+    {
+        return new TableIterator(reader, prefix, false);
     }
 
     /** Positions this iterator before the first entry. */
@@ -116,10 +129,11 @@ public final class TableIterator
         final long nextOrdinal = TableRecord.ordinal(memory, next);
         final boolean isWanted = nextOrdinal < lowestOrdinal && !TableRecord.isHidden(memory, next) &&
             !EntryFlyweight.isRemoved(memory, entry) && prefix.matches(memory, entry, entryLength);
-        final int copiedLength = isWanted ? entryLength : Math.min(entryLength, EntryFlyweight.keyEnd(memory, entry));
+        final boolean isWhole = isWanted && copiesValues;
+        final int copiedLength = isWhole ? entryLength : Math.min(entryLength, EntryFlyweight.keyEnd(memory, entry));
         spare.putBytes(0, memory, entry, copiedLength);
         final boolean isValid =
-            isWanted ? EntryFlyweight.isValid(spare, 0, copiedLength) : EntryFlyweight.keyEnd(spare, 0) == copiedLength;
+            isWhole ? EntryFlyweight.isValid(spare, 0, copiedLength) : EntryFlyweight.keyEnd(spare, 0) == copiedLength;
         final boolean isDescending = previous == TableRecord.NONE || nextOrdinal < ordinal;
         if (!isValid || !isDescending || !reader.isUnchanged(startEpoch))
         {
@@ -127,7 +141,8 @@ public final class TableIterator
         }
 
         moveTo(next, nextOrdinal, startEpoch, copiedLength);
-        return isWanted && !reader.isExpired(current, 0) ? Step.VALUE : Step.SKIPPED;
+        final boolean isExpired = isWhole && reader.isExpired(current, 0);
+        return isWanted && !isExpired ? Step.VALUE : Step.SKIPPED;
     }
 
     /** Returns the record at the position, or {@link TableRecord#NONE} if the iterator must begin at the start. */

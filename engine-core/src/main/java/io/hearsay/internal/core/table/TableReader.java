@@ -34,11 +34,12 @@ public final class TableReader
 
     private final UnsafeBuffer memory;
     private final TableLayout layout;
-    private final ExpandableArrayBuffer valueBuffer = new ExpandableArrayBuffer();
+    private final ExpandableArrayBuffer lastEntry = new ExpandableArrayBuffer();
     private final NanoClock nanoClock;
     private long lastDeadlineUs;
     private int lastRecord;
     private long lastEpoch;
+    private boolean wasHidden;
 
     /**
      * Creates a reader.
@@ -58,6 +59,18 @@ public final class TableReader
     public int lastRecord()
     {
         return lastRecord;
+    }
+
+    /** Returns a copy of the entry that the latest successful {@link #get} has found. */
+    public DirectBuffer lastEntry()
+    {
+        return lastEntry;
+    }
+
+    /** Returns true if readers must treat the entry that the latest {@link #copyEntry} has found as absent. */
+    boolean wasHidden()
+    {
+        return wasHidden;
     }
 
     /** Returns the epoch in which {@link #lastRecord()} was valid. */
@@ -182,7 +195,7 @@ public final class TableReader
         final int length = lookup(entry, offset, false);
         if (length > 0)
         {
-            value.putBytes(valueOffset, valueBuffer, 0, length);
+            value.putBytes(valueOffset, lastEntry, EntryFlyweight.valueOffset(lastEntry, 0), length);
         }
         return length;
     }
@@ -201,6 +214,7 @@ public final class TableReader
             final int record = find(key, 0);
             final int length = entryLength(record);
             copy.putBytes(0, memory, length == 0 ? 0 : TableRecord.entry(record), length);
+            wasHidden = length != 0 && TableRecord.isHidden(memory, record);
             if (isUnchanged(epoch))
             {
                 if (record != TableRecord.NONE && !EntryFlyweight.isValid(copy, 0, length))
@@ -369,7 +383,7 @@ public final class TableReader
         // The flags can change while the engine reuses the memory, so the field is located by the checked offset.
         lastDeadlineUs = EntryFlyweight.hasExpiry(memory, entry) ?
             memory.getLong(entry + valueOffset - Long.BYTES, ByteOrder.BIG_ENDIAN) : NO_DEADLINE;
-        valueBuffer.putBytes(0, memory, entry + valueOffset, length - valueOffset);
+        lastEntry.putBytes(0, memory, entry, length);
         return hasPassed(lastDeadlineUs) ? NO_VALUE : length - valueOffset;
     }
 

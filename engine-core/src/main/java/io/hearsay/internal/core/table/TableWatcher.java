@@ -1,218 +1,383 @@
 package io.hearsay.internal.core.table;
 
-import java.lang.invoke.VarHandle;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 
+import io.hearsay.internal.core.table.WatchEvent.Type;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.collections.ArrayListUtil;
+import org.agrona.collections.Object2ObjectHashMap;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a snapshot of one table, and then follows the log of changes. The engine does not wait for watchers. If it
- * compacts records that a watcher has not read, those may include removals, so the watcher starts a new snapshot. Not
- * thread-safe.
+ * Tracks which write of each key one consumer has received, and which keys are <em>pending</em> because they may have
+ * changed since. Pending keys wait in the order in which they first changed, and a key's value is read when its turn
+ * comes. A busy key therefore neither overtakes the others nor falls behind them.
+ * <p>
+ * A key has a slot only while it has a delivered or a pending value, so a consumer that stops polling costs no more
+ * memory than its keys. Only the {@link ChangeFeed} uses a watcher's state. Not thread-safe.
  */
+@NullMarked
 public final class TableWatcher
 {
-    private static final long NO_POSITION = -1;
+    private static final int MIN_SPARE_SLOTS = 1_024;
 
-    /** The number of records that a poll may skip, such as those of other tables. */
-    private static final int MAX_SKIPPED = 1_024;
+    final byte[] name;
 
-    private final KeyPrefix prefix;
-    private final ExpandableArrayBuffer copy = new ExpandableArrayBuffer();
-    private TableReader reader;
-    private UnsafeBuffer memory;
-    private TableLayout layout;
-    private TableIterator snapshot;
-    private boolean isInSnapshot;
+    /** The chosen keys, or the one prefix. */
+    final ArrayList<WatchedTable.Selector> selectors = new ArrayList<>(1);
+    boolean hasChosenKeys;
 
-    /** The position of the next change, or {@link #NO_POSITION} if a snapshot must be started. */
-    private long position = NO_POSITION;
+    /** The table with which this watcher is registered, and its index among the feed's watchers. */
+    @Nullable WatchedTable table;
+    int index;
 
-    /** The position that includes the whole initial sync, or {@link #NO_POSITION} while the sync is in progress. */
-    private long syncedPosition = NO_POSITION;
-    private boolean isSyncReported;
-    private int skippedCount;
+    private final Runnable onPending;
+    private final Object2ObjectHashMap<WatchedKey, Slot> slotByKey = new Object2ObjectHashMap<>();
+    private final ArrayList<Slot> slots = new ArrayList<>();
+    private final ArrayDeque<Slot> spareSlots = new ArrayDeque<>(0);
 
-    /** Receives the events of a watcher. The buffers are valid only during the call. */
-    public interface Handler
+    /** The head of the circular list of pending slots. */
+    private final Slot pending = new Slot(Type.NONE);
+    private final Slot snapshotStart = new Slot(Type.SNAPSHOT_START);
+    private final Slot snapshotEnd = new Slot(Type.SNAPSHOT_END);
+    private final Slot initialSync = new Slot(Type.INITIAL_SYNC);
+    private boolean hasSnapshot;
+    private boolean hasInitialSync;
+    private Search search = Search.IDLE;
+    private boolean mustSearchAgain;
+    private boolean wasSyncedAtSearch;
+
+    /** The numbers of slots and of chosen keys that the search has yet to visit, in descending order. */
+    private int slotCursor;
+    private int keyCursor;
+
+    /** A search finds the changes that the log does not show. It reviews the slots, and then looks for new keys. */
+    private enum Search
     {
-        void onSnapshotStart();
+        IDLE, QUEUED, REVIEWING, AWAITING_SCAN, SCANNING
+    }
 
-        /**
-         * Handles a value or a tombstone.
-         *
-         * @param isHidden true if the entry is a value that readers must treat as absent.
-         */
-        void onEntry(DirectBuffer buffer, int offset, int length, boolean isHidden);
+    /** The state of a key, or a marker in the list of pending slots. */
+    private static final class Slot extends WatchedKey
+    {
+        private final Type type;
+        private Slot previous = this;
+        private Slot next = this;
+        private int index;
 
-        void onSnapshotEnd();
+        /** The flags of the latest removal that the log has shown, in case its tombstone is purged, or 0. */
+        private int removalFlags;
 
-        /** Called once, when the entries that the node's initial sync has fetched have been delivered. */
-        void onInitialSync();
+        /** The following fields describe the delivered value, if there is one. */
+        private boolean isDelivered;
+        private boolean isEphemeral;
+        private int generation;
+        private long writer;
+        private long counter;
+        private long deadlineUs;
+
+        Slot(final Type type)
+        {
+            this.type = type;
+        }
+
+        void unlink()
+        {
+            previous.next = next;
+            next.previous = previous;
+            previous = this;
+            next = this;
+        }
     }
 
     /**
-     * Creates a watcher, which must be {@linkplain #attach attached} before it is polled.
+     * Creates a watcher that is not registered yet.
      *
      * @param name the name of the table in UTF-8.
+     * @param onPending runs when an event becomes available after there was none. It must not use the feed.
      */
-    public TableWatcher(final byte[] name)
+    public TableWatcher(final byte[] name, final Runnable onPending)
     {
-        prefix = new KeyPrefix(name);
+        this.name = name;
+        this.onPending = onPending;
     }
 
-    /**
-     * Switches to another mapping of table memory.
-     *
-     * @param isSameEngine true if the memory has the same contents as before, so that no snapshot is needed.
-     */
-    public void attach(final TableReader newReader, final boolean isSameEngine)
+    /** Returns the flags of the tombstone that describes an entry without a visible value, or 0 if it has one. */
+    static int removalFlags(final DirectBuffer entry, final boolean isHidden)
     {
-        reader = newReader;
-        memory = newReader.memory();
-        layout = newReader.layout();
-        snapshot = new TableIterator(newReader, prefix);
-        if (!isSameEngine || isInSnapshot)
+        if (!isHidden && !EntryFlyweight.isRemoved(entry, 0))
         {
-            position = NO_POSITION;
+            return 0;
         }
-        if (!isSameEngine)
+        if (EntryFlyweight.keepsOwners(entry, 0))
         {
-            syncedPosition = NO_POSITION;
+            return EntryFlyweight.REMOVED | EntryFlyweight.WITHDRAWN;
         }
-        isInSnapshot = false;
+
+        final boolean isExpired = isHidden || EntryFlyweight.hasFlag(entry, 0, EntryFlyweight.EXPIRED);
+        return isExpired ? EntryFlyweight.REMOVED | EntryFlyweight.EXPIRED : EntryFlyweight.REMOVED;
     }
 
-    /** Limits this watcher to the keys with a prefix, and makes the next poll start a new snapshot. */
-    public void prefix(final DirectBuffer buffer, final int offset, final int length)
+    /** Discards all keys and any search. */
+    void clear()
     {
-        prefix.set(buffer, offset, length);
-        position = NO_POSITION;
-        isInSnapshot = false;
-        isSyncReported = false;
+        while (!slots.isEmpty())
+        {
+            release(slots.get(slots.size() - 1));
+        }
+        while (pending.next != pending)
+        {
+            pending.next.unlink();
+        }
+        hasSnapshot = false;
+        hasInitialSync = false;
+        search = Search.IDLE;
+        mustSearchAgain = false;
     }
 
-    /**
-     * Delivers up to <code>limit</code> entries. Entries that have already been replaced are skipped.
-     *
-     * @return the number of entries, or the limit if the call has ended early after skipping many records.
-     * @throws IllegalStateException if the table memory is corrupt.
-     */
-    public int poll(final Handler handler, final int limit)
+    void beginSnapshot()
     {
-        if (syncedPosition == NO_POSITION && reader.isComplete())
-        {
-            syncedPosition = head();
-        }
-        skippedCount = 0;
-        int count = isInSnapshot || position == NO_POSITION ? 0 : readChanges(handler, limit);
-        if (position == NO_POSITION)
-        {
-            position = head();
-            snapshot.reset();
-            isInSnapshot = true;
-            handler.onSnapshotStart();
-        }
-        while (isInSnapshot && count < limit && skippedCount < MAX_SKIPPED)
-        {
-            final TableIterator.Step step = snapshot.step();
-            if (step == TableIterator.Step.VALUE)
-            {
-                count++;
-                handler.onEntry(snapshot.buffer(), 0, snapshot.length(), false);
-            }
-            else if (step == TableIterator.Step.SKIPPED)
-            {
-                skippedCount++;
-            }
-            else
-            {
-                isInSnapshot = false;
-                handler.onSnapshotEnd();
-            }
-        }
-        if (!isSyncReported && !isInSnapshot && syncedPosition != NO_POSITION && position >= syncedPosition)
-        {
-            isSyncReported = true;
-            handler.onInitialSync();
-        }
-        return skippedCount < MAX_SKIPPED ? count : limit;
+        enqueue(snapshotStart);
     }
 
-    /** Returns true if {@link #poll} may have something to report. */
-    public boolean hasChanges()
+    int keyCount()
     {
-        return isInSnapshot || position != head() || isSyncUnreported();
+        return slots.size();
     }
 
-    private boolean isSyncUnreported()
+    boolean isSearching()
     {
-        return !isSyncReported && reader.isComplete();
+        return search != Search.IDLE;
     }
 
-    private int readChanges(final Handler handler, final int limit)
+    /** Handles a record of the log, with the result of {@link #removalFlags}. */
+    void onChange(final WatchedKey key, final int removalFlags, final WatchedReplica replica)
     {
-        final long head = head();
-        int count = 0;
-        while (count < limit && skippedCount < MAX_SKIPPED && position < head && position != NO_POSITION)
+        final Slot slot = slotByKey.get(key);
+        if (slot == null)
         {
-            final int record = layout.offset(memory, position);
-            final int flags = TableRecord.flags(memory, record);
-            final boolean isEnd = TableRecord.entryLength(memory, record) == TableRecord.END;
-            final int length = reader.entryLength(record);
-            final boolean isChange =
-                (flags & TableRecord.COPY) == 0 && prefix.matches(memory, TableRecord.entry(record), length);
-            final boolean isWanted = isChange && (flags & TableRecord.REPLACED) == 0;
-            if (isChange && !isWanted && position < syncedPosition)
+            if (removalFlags == 0)
             {
-                // The key's current entry is further ahead, and must be delivered before the initial sync is reported.
-                syncedPosition = head();
+                add(key);
             }
-            if (isWanted)
+            return;
+        }
+
+        slot.removalFlags = removalFlags;
+        if (removalFlags == 0)
+        {
+            enqueue(slot);
+        }
+        else
+        {
+            review(slot, replica);
+        }
+    }
+
+    /** Returns true if the caller must queue this watcher. A search that has begun is completed before the next. */
+    boolean requestSearch()
+    {
+        if (search == Search.IDLE)
+        {
+            search = Search.QUEUED;
+            return true;
+        }
+
+        mustSearchAgain = search != Search.QUEUED;
+        return false;
+    }
+
+    /** Visits one slot or chosen key. Returns false if all have been visited. */
+    boolean reviewNext(final WatchedReplica replica, final boolean isSynced)
+    {
+        if (search == Search.QUEUED)
+        {
+            search = Search.REVIEWING;
+            wasSyncedAtSearch = isSynced;
+            slotCursor = slots.size();
+            keyCursor = hasChosenKeys ? selectors.size() : 0;
+        }
+
+        slotCursor = Math.min(slotCursor, slots.size()); // Indexes never increase, so removals hide no slot.
+        if (slotCursor > 0)
+        {
+            review(slots.get(--slotCursor), replica);
+        }
+        else if (keyCursor > 0)
+        {
+            addIfUnknown(selectors.get(selectors.size() - keyCursor--));
+        }
+        else
+        {
+            search = Search.AWAITING_SCAN;
+        }
+        return search == Search.REVIEWING;
+    }
+
+    void onScanStart()
+    {
+        search = Search.SCANNING;
+    }
+
+    void onScanned(final WatchedKey key)
+    {
+        if (search == Search.SCANNING)
+        {
+            addIfUnknown(key);
+        }
+    }
+
+    /** Ends the search. Returns true if the caller must queue this watcher for another one. */
+    boolean finishSearch()
+    {
+        if (!hasSnapshot)
+        {
+            hasSnapshot = true;
+            enqueue(snapshotEnd);
+        }
+        if (!hasInitialSync && wasSyncedAtSearch)
+        {
+            hasInitialSync = true;
+            enqueue(initialSync);
+        }
+
+        search = mustSearchAgain ? Search.QUEUED : Search.IDLE;
+        mustSearchAgain = false;
+        return search == Search.QUEUED;
+    }
+
+    /** Takes the first pending key or marker. */
+    Type next(final WatchedReplica replica, final boolean isSynced, final WatchEvent event)
+    {
+        final Slot slot = pending.next;
+        if (slot == pending)
+        {
+            return isSearching() ? Type.SEARCHING : Type.NONE;
+        }
+
+        slot.unlink();
+        if (slot.type != Type.VALUE)
+        {
+            return slot.type;
+        }
+
+        event.length = replica.copyEntry(name, slot, event.buffer);
+        if (event.length == TableReader.NO_VALUE)
+        {
+            // A new engine that has no space for a key has not removed it. A search follows when it has caught up.
+            final boolean isUnknown =
+                slot.isDelivered && slot.removalFlags == 0 && slot.generation != replica.generation && !isSynced;
+            return isUnknown ? Type.SKIPPED : remove(slot, missedRemovalFlags(slot, replica), replica, event);
+        }
+
+        final boolean isHidden = replica.reader.wasHidden() || replica.reader.isExpired(event.buffer, 0);
+        final int removalFlags = removalFlags(event.buffer, isHidden);
+        return removalFlags == 0 ? update(slot, replica, event) : remove(slot, removalFlags, replica, event);
+    }
+
+    private static Type update(final Slot slot, final WatchedReplica replica, final WatchEvent event)
+    {
+        final long writer = EntryFlyweight.writer(event.buffer, 0);
+        final long counter = EntryFlyweight.counter(event.buffer, 0);
+        final boolean isRepeat = slot.isDelivered && slot.writer == writer && slot.counter == counter;
+        slot.isEphemeral = EntryFlyweight.isEphemeral(event.buffer, 0);
+        event.isRestored = slot.isDelivered && slot.isEphemeral && slot.generation != replica.generation;
+        event.deadlineUs = replica.deadlineUs(event.buffer);
+
+        slot.isDelivered = true;
+        slot.removalFlags = 0;
+        slot.generation = replica.generation;
+        slot.writer = writer;
+        slot.counter = counter;
+        slot.deadlineUs = event.deadlineUs;
+        return isRepeat ? Type.SKIPPED : Type.VALUE;
+    }
+
+    private Type remove(final Slot slot, final int flags, final WatchedReplica replica, final WatchEvent event)
+    {
+        final Type type = slot.isDelivered ? Type.REMOVAL : Type.SKIPPED;
+        event.length = replica.putKey(event.buffer, flags, name, slot);
+        release(slot);
+        return type;
+    }
+
+    /** Without a tombstone, the most likely cause of a removal is the one that the value itself suggests. */
+    private static int missedRemovalFlags(final Slot slot, final WatchedReplica replica)
+    {
+        if (slot.removalFlags != 0)
+        {
+            return slot.removalFlags;
+        }
+        if (slot.isEphemeral)
+        {
+            return EntryFlyweight.REMOVED | EntryFlyweight.WITHDRAWN;
+        }
+
+        final boolean isExpired = slot.deadlineUs <= replica.nowUs();
+        return isExpired ? EntryFlyweight.REMOVED | EntryFlyweight.EXPIRED : EntryFlyweight.REMOVED;
+    }
+
+    /** Makes a key pending, unless it has come and gone without being delivered. */
+    private void review(final Slot slot, final WatchedReplica replica)
+    {
+        if (slot.isDelivered || replica.hasValue(name, slot))
+        {
+            enqueue(slot);
+        }
+        else
+        {
+            release(slot);
+        }
+    }
+
+    private void addIfUnknown(final WatchedKey key)
+    {
+        if (!slotByKey.containsKey(key))
+        {
+            add(key);
+        }
+    }
+
+    private void add(final WatchedKey key)
+    {
+        final Slot slot = spareSlots.isEmpty() ? new Slot(Type.VALUE) : spareSlots.pop();
+        slot.copy(key);
+        slot.isDelivered = false;
+        slot.removalFlags = 0;
+        slot.index = slots.size();
+        slots.add(slot);
+        slotByKey.put(slot, slot);
+        enqueue(slot);
+    }
+
+    private void release(final Slot slot)
+    {
+        slot.unlink();
+        slotByKey.remove(slot);
+        slots.get(slots.size() - 1).index = slot.index;
+        ArrayListUtil.fastUnorderedRemove(slots, slot.index);
+        spareSlots.push(slot);
+        while (spareSlots.size() > MIN_SPARE_SLOTS + slots.size())
+        {
+            spareSlots.pop();
+        }
+    }
+
+    /** Appends a slot to the pending list, unless it already has a place there. */
+    private void enqueue(final Slot slot)
+    {
+        if (slot.next == slot)
+        {
+            slot.previous = pending.previous;
+            slot.next = pending;
+            pending.previous.next = slot;
+            pending.previous = slot;
+            if (slot.previous == pending)
             {
-                copy.putBytes(0, memory, TableRecord.entry(record), length);
-            }
-            VarHandle.loadLoadFence();
-            // A record that compaction has passed is not flagged when its key changes, so it may be outdated.
-            if (memory.getLongVolatile(TableLayout.TAIL_OFFSET) > layout.sequence(position) ||
-                isChange && (flags & TableRecord.RELOCATED) != 0)
-            {
-                position = NO_POSITION;
-            }
-            else if (isEnd)
-            {
-                position = layout.firstPosition(layout.sequence(position) + 1);
-            }
-            else if (length == 0 || isWanted && !EntryFlyweight.isValid(copy, 0, length))
-            {
-                throw TableReader.corrupt();
-            }
-            else
-            {
-                position += TableRecord.footprint(length);
-                if (isWanted)
-                {
-                    count++;
-                    handler.onEntry(copy, 0, length, (flags & TableRecord.HIDDEN) != 0 || reader.isExpired(copy, 0));
-                }
-                else
-                {
-                    skippedCount++;
-                }
+                onPending.run();
             }
         }
-        return count;
-    }
-
-    private long head()
-    {
-        final long head = memory.getLongVolatile(TableLayout.HEAD_OFFSET);
-        if (head < 0 || (head & TableRecord.ALIGNMENT - 1) != 0)
-        {
-            throw TableReader.corrupt();
-        }
-        // The head is 0 until the engine has initialized the table.
-        return Math.max(head, layout.firstPosition(0));
     }
 }

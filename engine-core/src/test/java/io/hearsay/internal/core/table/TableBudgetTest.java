@@ -1,14 +1,11 @@
 package io.hearsay.internal.core.table;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.env.WorkBudget;
-import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -119,45 +116,16 @@ class TableBudgetTest
     @Test
     void shouldNotShowAWatcherAnOlderValueFromAPartlyCompactedSegment()
     {
-        final List<String> seen = new ArrayList<>();
-        final TableWatcher.Handler handler = new TableWatcher.Handler()
-        {
-            @Override
-            public void onEntry(final DirectBuffer buffer, final int offset, final int length, final boolean isHidden)
-            {
-                seen.add(TestReplica.value(buffer, offset, length));
-            }
-
-            @Override
-            public void onSnapshotStart()
-            {
-            }
-
-            @Override
-            public void onSnapshotEnd()
-            {
-            }
-
-            @Override
-            public void onInitialSync()
-            {
-            }
-        };
-        final TableWatcher watcher = new TableWatcher(TestReplica.NAME);
-        watcher.attach(replica.table.newReader(), false);
-        watcher.poll(handler, 0);
+        final TestWatcher watcher = new TestWatcher(TestWatcher.feed(replica)).keys("watched");
+        watcher.drain();
         final int record = replica.table.store().find(replica.put("watched", "old"), 0);
         while (TableRecord.isCurrent(replica.buffer(), record))
         {
             put(0);
         }
         replica.put("watched", "new");
-        while (watcher.hasChanges())
-        {
-            watcher.poll(handler, 10);
-        }
 
-        assertEquals(Set.of("new", VALUE), Set.copyOf(seen));
+        assertEquals(List.of("watched=new"), watcher.drain());
     }
 
     private void put(final int key)

@@ -1,6 +1,5 @@
 package io.hearsay.internal.core.table;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +19,6 @@ import io.hearsay.internal.core.testing.Seeded;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -114,52 +112,6 @@ class TableListsTest
         }
         isDone.set(true);
         reading.get();
-    }
-
-    @Test
-    void shouldBoundAPollThatSkipsManyRecords()
-    {
-        IntStream.range(0, 2_500).forEach(i -> write("table", "other-" + i, "v"));
-        final List<String> events = new ArrayList<>();
-        final TableWatcher watcher = new TableWatcher("table".getBytes(US_ASCII));
-        watcher.attach(replica.table.newReader(), false);
-        watcher.prefix(new UnsafeBuffer("room/".getBytes(US_ASCII)), 0, 5);
-        final TableWatcher.Handler handler = new Recorder(events);
-        assertEquals(List.of(9, 9, 0), IntStream.range(0, 3).mapToObj(i -> watcher.poll(handler, 9)).toList());
-
-        IntStream.range(0, 2_500).forEach(i -> write("another", "room/" + i, "v"));
-        write("table", "room", "v");
-        write("table", "room/1", "v");
-        assertEquals(List.of(9, 9, 1), IntStream.range(0, 3).mapToObj(i -> watcher.poll(handler, 9)).toList());
-        assertEquals(List.of("start", "end", "synced", "room/1"), events);
-        assertFalse(watcher.hasChanges());
-    }
-
-    private record Recorder(List<String> events) implements TableWatcher.Handler
-    {
-        @Override
-        public void onSnapshotStart()
-        {
-            events.add("start");
-        }
-
-        @Override
-        public void onEntry(final DirectBuffer buffer, final int offset, final int length, final boolean isHidden)
-        {
-            events.add(key(buffer));
-        }
-
-        @Override
-        public void onSnapshotEnd()
-        {
-            events.add("end");
-        }
-
-        @Override
-        public void onInitialSync()
-        {
-            events.add("synced");
-        }
     }
 
     private void write(final String table, final String key, final String value)

@@ -1,18 +1,13 @@
 package io.hearsay.internal.core.table;
 
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.testing.Seeded;
-import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 
 import static io.hearsay.internal.core.table.TestReplica.NAME;
@@ -24,54 +19,6 @@ class TableReaderTest
 {
     private final TestReplica replica = new TestReplica(1, 4 * 1024 * 1024);
 
-    /** Applies the events of a watcher to a map. */
-    private static final class Mirror implements TableWatcher.Handler
-    {
-        private final Map<String, String> values = new TreeMap<>();
-        private final List<String> events = new ArrayList<>();
-        private final TableWatcher watcher = new TableWatcher(NAME);
-
-        Mirror(final TableReader reader)
-        {
-            watcher.attach(reader, false);
-        }
-
-        void drain()
-        {
-            for (int idle = 0; idle < 2;)
-            {
-                idle = watcher.poll(this, 7) == 0 ? idle + 1 : 0;
-            }
-        }
-
-        @Override
-        public void onSnapshotStart()
-        {
-            values.clear();
-            events.add("start");
-        }
-
-        @Override
-        public void onEntry(final DirectBuffer buffer, final int offset, final int length, final boolean isHidden)
-        {
-            values.compute(TestReplica.key(buffer, offset), (key, old) ->
-                isHidden || EntryFlyweight.isRemoved(buffer, offset) ?
-                null : TestReplica.value(buffer, offset, length));
-        }
-
-        @Override
-        public void onSnapshotEnd()
-        {
-            events.add("end");
-        }
-
-        @Override
-        public void onInitialSync()
-        {
-            events.add("synced " + values.size());
-        }
-    }
-
     @Test
     void shouldAlwaysSeeTheOldOrTheNewValueDuringGrowthAndCompaction() throws Exception
     {
@@ -79,7 +26,7 @@ class TableReaderTest
         IntStream.range(0, keyCount).forEach(i -> replica.put("key-" + i, "0,".repeat(20)));
         final AtomicBoolean isDone = new AtomicBoolean();
         final TableReader reader = replica.table.newReader();
-        final Mirror mirror = new Mirror(replica.table.newReader());
+        final TestWatcher mirror = new TestWatcher(TestWatcher.feed(replica)).prefix("");
         final CompletableFuture<Void> reading = CompletableFuture.runAsync(() ->
         {
             final int[] latest = new int[keyCount];
@@ -95,7 +42,8 @@ class TableReaderTest
                     assertEquals(keyCount, TestReplica.values(reader).keySet().stream()
                         .filter(key -> key.startsWith("key-")).count());
                 }
-                mirror.watcher.poll(mirror, i % 2);
+                mirror.poll(i % 2);
+                mirror.events.clear();
             }
         }, task -> new Thread(task).start());
 
@@ -128,35 +76,6 @@ class TableReaderTest
 
         assertEquals(1_000, keys.stream().filter(key -> key.startsWith("key-")).count());
         assertTrue(replica.table.allocatedLength() > 2 * initialLength);
-    }
-
-    @Test
-    void shouldStartANewSnapshotIfARemovalWasPurgedUnread()
-    {
-        replica.put("kept", "1");
-        replica.put("removed", "2");
-        final Mirror mirror = new Mirror(replica.table.newReader());
-        mirror.drain();
-
-        replica.remove("removed");
-        replica.purgeTombstones();
-        mirror.drain();
-
-        assertEquals(Map.of("kept", "1"), mirror.values);
-        assertEquals(List.of("start", "end", "synced 2", "start", "end"), mirror.events);
-    }
-
-    @Test
-    void shouldReportTheInitialSyncAfterItsEntries()
-    {
-        replica.restart(2);
-        final Mirror mirror = new Mirror(replica.table.newReader());
-        mirror.drain();
-        IntStream.range(0, 100).forEach(i -> replica.put("key-" + i, "v"));
-        replica.table.announceInitialSync();
-        mirror.drain();
-
-        assertEquals(List.of("start", "end", "synced 100"), mirror.events);
     }
 
     @Test

@@ -1,7 +1,10 @@
 package io.hearsay.internal.client;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -10,13 +13,13 @@ import java.util.stream.IntStream;
 
 import io.hearsay.NotSyncedException;
 import io.hearsay.engine.ChangeHandler;
+import io.hearsay.engine.EntryHeader;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.SharedTable;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.core.table.TableReader;
-import io.hearsay.internal.core.table.TableWatcher;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.shm.ReadStamp;
@@ -44,26 +47,13 @@ public final class ClientTable implements SharedTable
     private final boolean isRates;
     private final ExpandableArrayBuffer entry = new ExpandableArrayBuffer(1_024);
     private final ExpandableArrayBuffer pendingValue = new ExpandableArrayBuffer();
-    private final TableChanges changes = new TableChanges();
-    private final TableWatcher watcher;
+    private final ReplicaAccess access;
+    private final ClientEntry header;
     private final TableScan scan;
     private final LongSupplier changeState = () -> state(Awaited.CHANGE);
 
-    /**
-     * The engine connection whose shared memory the table reader uses. When the client reattaches with a new
-     * connection, the reader must be replaced.
-     */
-    private ClientConnection connection;
-    private TableReader reader;
-    private TableReader stampReader;
-
-    /** The previous engine's replica if the latest read has used it, and otherwise null. */
-    private LastReplica last;
-
-    /** The reader of the replica that the latest read has used. */
-    private TableReader source;
-    private TableReader watched;
-    private int watchedGeneration;
+    /** Created when the application first selects keys or polls. */
+    private TablePoller poller;
     private int pendingSlot;
 
     /** The version of the latest read's slot of pending writes, or -1 if its value must not be cached. */
@@ -80,8 +70,9 @@ public final class ClientTable implements SharedTable
         this.wait = wait;
         this.name = name.getBytes(StandardCharsets.UTF_8);
         isRates = name.equals(TableLimits.RATES_TABLE);
-        watcher = new TableWatcher(this.name);
-        scan = new TableScan(this.name);
+        access = new ReplicaAccess(attachment, !isRates);
+        header = new ClientEntry(wait.host());
+        scan = new TableScan(this.name, header);
     }
 
     @Override
@@ -161,11 +152,13 @@ public final class ClientTable implements SharedTable
         {
             return true;
         }
-        if (!enter())
+        if (!access.enter())
         {
             return false;
         }
 
+        final ClientConnection connection = access.connection();
+        final TableReader reader = access.reader();
         try
         {
             final int length = EntryFlyweight.put(entry, 0, 0, name, key, 0, key.capacity()) + valueLength;
@@ -211,11 +204,13 @@ public final class ClientTable implements SharedTable
      */
     public <T> @Nullable T writeIfAllFit(final IntStream dataLengths, final Supplier<T> writes)
     {
-        if (!enter())
+        if (!access.enter())
         {
             return writes.get(); // The first write reports that the client is closed.
         }
 
+        final ClientConnection connection = access.connection();
+        final TableReader reader = access.reader();
         try
         {
             final int[] lengths = dataLengths.map(data -> EntryFlyweight.HEADER_LENGTH + name.length + data).toArray();
@@ -237,11 +232,13 @@ public final class ClientTable implements SharedTable
 
     private long offer(final int length)
     {
-        if (!enter())
+        if (!access.enter())
         {
             return GossipClient.CLOSED;
         }
 
+        final ClientConnection connection = access.connection();
+        final TableReader reader = access.reader();
         try
         {
             if (!isRates)
@@ -265,6 +262,8 @@ public final class ClientTable implements SharedTable
 
     private long offer(final PendingWrites pendingWrites, final int length)
     {
+        final ClientConnection connection = access.connection();
+        final TableReader reader = access.reader();
         final LastReplica replica = isRates ? null : attachment.tables.last();
         if (reader.mayOverflow(pendingWrites.update()) || !pendingWrites.hasCapacity(length) ||
             replica != null && !replica.writes.hasCapacity(length))
@@ -313,8 +312,8 @@ public final class ClientTable implements SharedTable
         }
 
         // The table shows only the node that has written a value. Another client's value is hidden for a moment.
-        final TableReader stored = replica == null ? reader : replica.reader;
-        final long nodeId = replica == null ? connection.nodeId() : replica.nodeId;
+        final TableReader stored = replica == null ? access.reader() : replica.reader;
+        final long nodeId = replica == null ? access.connection().nodeId() : replica.nodeId;
         return stored.copyEntry(entry, pendingValue) != NO_VALUE && EntryFlyweight.isEphemeral(pendingValue, 0) &&
             EntryFlyweight.writer(pendingValue, 0) == nodeId;
     }
@@ -343,7 +342,7 @@ public final class ClientTable implements SharedTable
         final int valueOffset,
         final boolean provesAbsence)
     {
-        if (!enterForRead())
+        if (!access.enterForRead())
         {
             throw closed();
         }
@@ -355,79 +354,115 @@ public final class ClientTable implements SharedTable
                 return NO_VALUE;
             }
 
-            final boolean hadAllKeys = source.hasAllKeys();
+            final boolean hadAllKeys = access.source().hasAllKeys();
             EntryFlyweight.put(entry, 0, 0, name, key, keyOffset, keyLength);
-            pendingSlot = PendingWrites.slot(entry);
-            final long version = connection.pendingWrites.version(pendingSlot);
-            final int length = unappliedWrites().get(entry, pendingValue);
-            pendingVersion = length == PendingWrites.NOT_PENDING && last == null ? version : -1;
-            if (length > 0)
-            {
-                value.putBytes(valueOffset, pendingValue, 0, length);
-            }
-            final int result = length == PendingWrites.NOT_PENDING ? source.get(entry, 0, value, valueOffset) : length;
-            if (result == NO_VALUE && provesAbsence && !hadAllKeys)
+            final int length = lookUp(value, valueOffset);
+            if (length == NO_VALUE && provesAbsence && !hadAllKeys)
             {
                 throw notSynced();
             }
-            return result;
+            return length;
         }
         finally
         {
-            exit(connection, last);
+            access.exit();
         }
+    }
+
+    private int lookUp(final MutableDirectBuffer value, final int valueOffset)
+    {
+        pendingSlot = PendingWrites.slot(entry);
+        final long version = access.connection().pendingWrites.version(pendingSlot);
+        final int pendingLength = access.unappliedWrites().get(entry, pendingValue);
+        pendingVersion = pendingLength == PendingWrites.NOT_PENDING && access.last() == null ? version : -1;
+        if (pendingLength >= 0)
+        {
+            value.putBytes(valueOffset, pendingValue, EntryFlyweight.valueOffset(pendingValue, 0), pendingLength);
+            header.onPending(pendingValue, 0, access.connection().nodeId());
+        }
+        if (pendingLength != PendingWrites.NOT_PENDING)
+        {
+            return pendingLength;
+        }
+
+        final TableReader source = access.source();
+        final int length = source.get(entry, 0, value, valueOffset);
+        if (length != NO_VALUE)
+        {
+            header.onStored(source.lastEntry(), source);
+        }
+        return length;
+    }
+
+    @Override
+    public EntryHeader header()
+    {
+        return header;
     }
 
     /** Returns the stamp of the value that the latest call of <code>get</code> has found. */
     public ReadStamp lastRead()
     {
+        final TableReader reader = access.reader();
         return new RecordStamp(
-            attachment, connection, stampReader, reader.lastRecord(), reader.lastEpoch(), reader.lastDeadlineUs(),
-            pendingSlot, pendingVersion);
+            attachment, access.connection(), access.stampReader(), reader.lastRecord(),
+            reader.lastEpoch(), reader.lastDeadlineUs(), pendingSlot, pendingVersion);
+    }
+
+    /** Returns the feed that all watchers of this table's client share. */
+    public TableFeed feed()
+    {
+        return attachment.tableFeed;
     }
 
     @Override
     public void watchPrefix(final DirectBuffer keyPrefix, final int prefixOffset, final int prefixLength)
     {
-        watcher.prefix(keyPrefix, prefixOffset, prefixLength);
+        poller().watchPrefix(keyPrefix, prefixOffset, prefixLength);
+    }
+
+    @Override
+    public void watchKeys(final Collection<? extends DirectBuffer> keys)
+    {
+        final List<byte[]> copies = new ArrayList<>();
+        for (final DirectBuffer key : keys)
+        {
+            if (key.capacity() > MAX_KEY_LENGTH)
+            {
+                throw new IllegalArgumentException(TableLimits.explain(key.capacity(), 0));
+            }
+            final byte[] copy = new byte[key.capacity()];
+            key.getBytes(0, copy);
+            copies.add(copy);
+        }
+        poller().watchKeys(copies);
+    }
+
+    private TablePoller poller()
+    {
+        if (poller == null)
+        {
+            // The rates never come from the last replica, which the shared feed may be reading.
+            final TableFeed feed = isRates ? new TableFeed(new ReplicaAccess(attachment, false), wait.host()) : feed();
+            poller = new TablePoller(feed, name, header);
+            poller.watchPrefix(EMPTY, 0, 0);
+        }
+        return poller;
     }
 
     @Override
     public int poll(final ChangeHandler changeHandler, final int limit)
     {
         Objects.requireNonNull(changeHandler, "changeHandler");
-        if (!enterForRead())
+        if (!access.enterForRead())
         {
             return 0;
         }
 
-        final ClientConnection entered = connection;
-        final LastReplica replica = last;
-        try
-        {
-            return attachWatcher().poll(changes.to(changeHandler), limit);
-        }
-        finally
-        {
-            exit(entered, replica);
-        }
-    }
-
-    /**
-     * Returns the time on this process's monotonic clock at which a polled value expires, which is far in the future if
-     * it has no time to live. Only {@link ChangeHandler#onPut} may call this method.
-     */
-    public long polledDeadlineNs()
-    {
-        final long remainingNs = changes.deadlineUs() == TableReader.NO_DEADLINE ?
-            MAX_TTL_NS : TimeUnit.MICROSECONDS.toNanos(changes.deadlineUs() - source.nowUs());
-        return wait.host().nanoTime() + Math.min(remainingNs, MAX_TTL_NS);
-    }
-
-    /** Returns true if a result of {@link #polledDeadlineNs()} has passed. */
-    public boolean hasPassed(final long deadlineNs)
-    {
-        return wait.host().nanoTime() - deadlineNs >= 0;
+        final TableReader source = access.source();
+        final long version = source.version();
+        access.exit();
+        return poller().isIdle(source, version) ? 0 : poller.poll(changeHandler, limit, source, version);
     }
 
     @Override
@@ -446,24 +481,25 @@ public final class ClientTable implements SharedTable
     public int forEach(
         final DirectBuffer keyPrefix, final int prefixOffset, final int prefixLength, final ChangeHandler handler)
     {
-        if (!enterForRead())
+        if (!access.enterForRead())
         {
             throw closed();
         }
 
-        final ClientConnection entered = connection;
-        final LastReplica replica = last;
+        // The handler may use this table, and thereby select another replica.
+        final ClientConnection entered = access.connection();
+        final LastReplica replica = access.last();
         try
         {
-            if (!source.hasAllKeys())
+            if (!access.source().hasAllKeys())
             {
                 throw notSynced();
             }
-            return scan.forEach(source, unappliedWrites(), keyPrefix, prefixOffset, prefixLength, handler);
+            return scan.forEach(access, keyPrefix, prefixOffset, prefixLength, handler);
         }
         finally
         {
-            exit(entered, replica);
+            ReplicaAccess.exit(entered, replica);
         }
     }
 
@@ -489,7 +525,7 @@ public final class ClientTable implements SharedTable
     private long state(final Awaited awaited)
     {
         attachment.keepAlive();
-        if (!enterForRead())
+        if (!access.enterForRead())
         {
             return attachment.isTerminated() ? Wait.CLOSED : 0;
         }
@@ -498,9 +534,9 @@ public final class ClientTable implements SharedTable
         {
             final boolean isReady = switch (awaited)
             {
-                case CHANGE -> attachWatcher().hasChanges();
-                case COPY -> source.isCopied();
-                case SYNC -> !attachment.tables.isRecovering() && reader.isComplete();
+                case CHANGE -> poller == null || !poller.isIdle(access.source(), access.source().version());
+                case COPY -> access.source().isCopied();
+                case SYNC -> !attachment.tables.isRecovering() && access.reader().isComplete();
             };
             if (isReady)
             {
@@ -510,7 +546,7 @@ public final class ClientTable implements SharedTable
         }
         finally
         {
-            exit(connection, last);
+            access.exit();
         }
     }
 
@@ -540,6 +576,7 @@ public final class ClientTable implements SharedTable
 
     private NotSyncedException notSynced()
     {
+        final TableReader source = access.source();
         final String cause = source.isCopied() && !source.hasAllKeys() ?
             "this node's store is full, so existing keys may be missing. Remove keys, or restart the node with a " +
             "larger hearsay.tableLength." :
@@ -558,93 +595,5 @@ public final class ClientTable implements SharedTable
     private static DirectBuffer bytes(final String text)
     {
         return new UnsafeBuffer(text.getBytes(StandardCharsets.UTF_8));
-    }
-
-    /**
-     * Works like {@link #enter()}, but also selects the replica to read and keeps it mapped. If this method returns
-     * true, the caller must pass {@link #connection} and {@link #last} to {@link #exit}.
-     */
-    private boolean enterForRead()
-    {
-        while (enter())
-        {
-            final LastReplica replica = isRates ? null : attachment.tables.last();
-            // Without a last replica, only the newest connection is known to have synced.
-            if (replica == null ? attachment.current() == connection : replica.uses.enter())
-            {
-                if (replica == null)
-                {
-                    source = reader;
-                }
-                else if (replica != last)
-                {
-                    source = replica.newReader();
-                }
-                last = replica;
-                return true;
-            }
-            connection.exit();
-        }
-        return false;
-    }
-
-    private static void exit(final ClientConnection entered, final LastReplica replica)
-    {
-        if (replica != null)
-        {
-            replica.uses.exit();
-        }
-        entered.exit();
-    }
-
-    /** Returns the client's writes that the selected replica does not contain. */
-    private PendingWrites unappliedWrites()
-    {
-        return last == null ? connection.pendingWrites : last.writes;
-    }
-
-    /** Moves the watcher to the selected replica, and returns it. */
-    private TableWatcher attachWatcher()
-    {
-        if (watched != source)
-        {
-            final int generation = last == null ? connection.engineGeneration() : last.engineGeneration;
-            watcher.attach(source, watched != null && generation == watchedGeneration);
-            watched = source;
-            watchedGeneration = generation;
-        }
-        return watcher;
-    }
-
-    /**
-     * Keeps the current connection's shared memory mapped, and creates a new table reader if the connection has
-     * changed. If this method returns true, the caller must call {@link ClientConnection#exit()} afterwards.
-     */
-    private boolean enter()
-    {
-        final ClientConnection current = attachment.enter();
-        if (current == null)
-        {
-            return false;
-        }
-
-        try
-        {
-            if (current != connection)
-            {
-                reader = current.view.newTableReader();
-                stampReader = current.view.stampReader();
-                connection = current;
-            }
-        }
-        finally
-        {
-            if (current != connection)
-            {
-                current.exit();
-            }
-        }
-
-        return true;
     }
 }

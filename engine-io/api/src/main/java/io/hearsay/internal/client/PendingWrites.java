@@ -127,10 +127,10 @@ final class PendingWrites
      * Looks up the newest pending write to a key.
      *
      * @param key an entry that contains the table name and the key.
-     * @param value receives the value at offset 0. Its contents are undefined if the result is negative.
+     * @param copy receives the whole entry at offset 0. Its contents are undefined if the result is negative.
      * @return the length of the value, {@link TableReader#NO_VALUE} for a removal, or {@link #NOT_PENDING}.
      */
-    int get(final DirectBuffer key, final ExpandableArrayBuffer value)
+    int get(final DirectBuffer key, final ExpandableArrayBuffer copy)
     {
         final long applied = appliedPosition.getAsLong();
         long position = lastRingPosition <= applied ? 0 : newestBySlot.get(slot(key));
@@ -149,7 +149,7 @@ final class PendingWrites
                 final int valueOffset = EntryFlyweight.valueOffset(buffer, entry);
                 final int valueLength = Math.max(0, length - valueOffset);
                 final boolean isRemoved = isRemoval(buffer, entry);
-                value.putBytes(0, buffer, entry + valueOffset, valueLength);
+                copy.putBytes(0, buffer, entry, length);
                 if (!isIntact(position))
                 {
                     return NOT_PENDING;

@@ -22,6 +22,7 @@ final class TableScan
     private static final int ENTRY_OFFSET = LENGTH_OFFSET + Integer.BYTES;
 
     private final byte[] name;
+    private final ClientEntry header;
     private final KeyPrefix prefix;
     private final ExpandableArrayBuffer scratch = new ExpandableArrayBuffer();
     private final EntryHandler onPendingWrite = this::onPendingWrite;
@@ -37,16 +38,16 @@ final class TableScan
     /** Serves the scans that a handler of this scan starts. */
     private TableScan nested;
 
-    TableScan(final byte[] name)
+    TableScan(final byte[] name, final ClientEntry header)
     {
         this.name = name;
+        this.header = header;
         prefix = new KeyPrefix(name);
     }
 
     /** Passes each value whose key has a prefix to the handler, and returns the number of values. */
     int forEach(
-        final TableReader source,
-        final PendingWrites pendingWrites,
+        final ReplicaAccess access,
         final DirectBuffer keyPrefix,
         final int prefixOffset,
         final int prefixLength,
@@ -56,11 +57,13 @@ final class TableScan
         {
             if (nested == null)
             {
-                nested = new TableScan(name);
+                nested = new TableScan(name, header);
             }
-            return nested.forEach(source, pendingWrites, keyPrefix, prefixOffset, prefixLength, handler);
+            return nested.forEach(access, keyPrefix, prefixOffset, prefixLength, handler);
         }
 
+        final TableReader source = access.source();
+        final PendingWrites pendingWrites = access.unappliedWrites();
         prefix.set(keyPrefix, prefixOffset, prefixLength);
         if (source != reader)
         {
@@ -75,7 +78,7 @@ final class TableScan
         isActive = true;
         try
         {
-            return visit(pendingWrites, handler);
+            return visit(pendingWrites, access.connection().nodeId(), handler);
         }
         finally
         {
@@ -83,7 +86,7 @@ final class TableScan
         }
     }
 
-    private int visit(final PendingWrites pendingWrites, final ChangeHandler handler)
+    private int visit(final PendingWrites pendingWrites, final long nodeId, final ChangeHandler handler)
     {
         int count = 0;
         while (iterator.next())
@@ -91,7 +94,8 @@ final class TableScan
             if (!isPending(iterator.buffer(), 0))
             {
                 count++;
-                TableChanges.deliver(handler, iterator.buffer(), 0, iterator.length());
+                header.onStored(iterator.buffer(), reader);
+                ClientEntry.deliver(handler, iterator.buffer(), 0, iterator.length());
             }
         }
         for (int write = 0; write < end; write += ENTRY_OFFSET + writes.getInt(write + LENGTH_OFFSET))
@@ -99,7 +103,8 @@ final class TableScan
             if (!pendingWrites.isRemoval(writes, write + ENTRY_OFFSET))
             {
                 count++;
-                TableChanges.deliver(handler, writes, write + ENTRY_OFFSET, writes.getInt(write + LENGTH_OFFSET));
+                header.onPending(writes, write + ENTRY_OFFSET, nodeId);
+                ClientEntry.deliver(handler, writes, write + ENTRY_OFFSET, writes.getInt(write + LENGTH_OFFSET));
             }
         }
         return count;

@@ -213,6 +213,11 @@ final class PollingAllocationProcess
             table.poll(handler, 10);
             return result;
         });
+        measure("SharedTable.header/0", table::header);
+        measure("EntryHeader.nodeId/0", table.header()::nodeId);
+        measure("EntryHeader.writtenAtUs/0", table.header()::writtenAtUs);
+        measure("EntryHeader.expiresAtUs/0", table.header()::expiresAtUs);
+        measure("EntryHeader.isEphemeral/0", table.header()::isEphemeral);
         measureOffer("SharedTable.withdraw/3,SharedTable.forEach/4,SharedTable.watchPrefix/3", () ->
         {
             table.putEphemeral(bytes, 0, 6, bytes, 0, 8);

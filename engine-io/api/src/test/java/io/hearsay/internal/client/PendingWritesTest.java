@@ -122,7 +122,8 @@ class PendingWritesTest
         {
             return "not pending";
         }
-        return length == TableReader.NO_VALUE ? "removed" : new String(value.byteArray(), 0, length, US_ASCII);
+        return length == TableReader.NO_VALUE ?
+            "removed" : new String(value.byteArray(), EntryFlyweight.valueOffset(value, 0), length, US_ASCII);
     }
 
     private static int putKey(final MutableDirectBuffer buffer, final String key, final int flags)

@@ -308,14 +308,16 @@ class AttachedTableTest extends PollingFixture
         final Hearsay service = service("service");
         get(remote.put("short", "1", ofSeconds(1)));
         get(remote.put("long", "2", ofSeconds(1_000)));
+        get(remote.putEphemeral("owned", "3"));
         recordChanges(service.table(TABLE));
 
         restartInIsolation(true);
+        remote.withdraw("owned");
         remote.remove("long");
         remote.remove("fixed");
         recover(service);
 
-        assertChanges("fixed=REMOVED", "long=REMOVED", "short=EXPIRED");
+        assertChanges("fixed=REMOVED", "long=REMOVED", "owned=OWNER_ABSENT", "short=EXPIRED");
     }
 
     @Test

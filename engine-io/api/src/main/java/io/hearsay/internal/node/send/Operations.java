@@ -305,6 +305,21 @@ public final class Operations implements Component
         return write.receipt.future;
     }
 
+    /** Offers a table write without a receipt. Returns false during back pressure. */
+    public boolean tryWrite(final LongSupplier action, final Supplier<String> tooLong)
+    {
+        final long result = offer(action, 0);
+        if (result >= 0)
+        {
+            tableWrites.onAccepted(result);
+        }
+        else if (!isBackPressure(result))
+        {
+            throw rejection(result, TABLE_FLOW, tooLong);
+        }
+        return result >= 0;
+    }
+
     /**
      * Makes a single attempt at several table writes, which returns null if it has no capacity for all of them.
      *

@@ -3,6 +3,7 @@ package io.hearsay.internal.node.table;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -22,10 +24,13 @@ import io.hearsay.NotConfirmedException;
 import io.hearsay.Receipt;
 import io.hearsay.Subscription;
 import io.hearsay.Table;
+import io.hearsay.TableEntry;
 import io.hearsay.engine.SharedTable;
 import io.hearsay.internal.client.ClientTable;
 import io.hearsay.internal.client.NodeClient;
+import io.hearsay.internal.client.TableFeed;
 import io.hearsay.internal.core.table.TableLimits;
+import io.hearsay.internal.core.table.TableWatcher;
 import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.node.message.Encoding;
 import io.hearsay.internal.node.send.Operations;
@@ -91,6 +96,12 @@ public final class NodeTable<V> implements Table<V>
     }
 
     @Override
+    public TableEntry<V> entry(final String key)
+    {
+        return reads.entry(key);
+    }
+
+    @Override
     public Map<String, V> entries(final String keyPrefix)
     {
         final Map<String, V> entries = new LinkedHashMap<>();
@@ -107,12 +118,38 @@ public final class NodeTable<V> implements Table<V>
     @Override
     public CompletableFuture<Receipt> put(final String key, final V value, final Duration ttl)
     {
+        final Write write = expiringPut(ttl);
+        return write(key, encoding.encode(value), write);
+    }
+
+    private Write expiringPut(final Duration ttl)
+    {
         final long ttlNs = TimeUnit.NANOSECONDS.convert(ttl);
         final long startNs = operations.nanoTime();
         // The time for which back pressure blocks the caller counts too.
-        return write(key, encoding.encode(value), (table, keyBytes, bytes) -> table.put(
-            keyBytes, 0, keyBytes.capacity(), bytes, 0, bytes.capacity(),
-            ttlNs <= 0 ? ttlNs : Math.max(1, ttlNs - (operations.nanoTime() - startNs)), TimeUnit.NANOSECONDS));
+        return (table, key, value) -> table.put(
+            key, 0, key.capacity(), value, 0, value.capacity(),
+            ttlNs <= 0 ? ttlNs : Math.max(1, ttlNs - (operations.nanoTime() - startNs)), TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public boolean tryPut(final String key, final V value)
+    {
+        return tryWrite(key, value, NodeTable::offerPut);
+    }
+
+    @Override
+    public boolean tryPut(final String key, final V value, final Duration ttl)
+    {
+        return tryWrite(key, value, expiringPut(ttl));
+    }
+
+    private boolean tryWrite(final String key, final V value, final Write write)
+    {
+        final byte[] bytes = encoding.encode(value);
+        final byte[] keyBytes = keyBytes(key);
+        return operations.tryWrite(
+            action(keyBytes, bytes, write), () -> TableLimits.explain(keyBytes.length, bytes.length));
     }
 
     @Override
@@ -238,28 +275,57 @@ public final class NodeTable<V> implements Table<V>
     @Override
     public Subscription watch(final String keyPrefix, final Consumer<? super Change<V>> listener)
     {
-        return add(keyPrefix, listener, null);
+        return add(prefix(keyPrefix), listener, null);
     }
 
     @Override
     public Subscription watch(
         final String keyPrefix, final Consumer<? super Change<V>> listener, final Executor executor)
     {
-        return add(keyPrefix, listener, Objects.requireNonNull(executor, "executor"));
+        return add(prefix(keyPrefix), listener, Objects.requireNonNull(executor, "executor"));
+    }
+
+    @Override
+    public Subscription watchKeys(final Collection<String> keys, final Consumer<? super Change<V>> listener)
+    {
+        return add(chosenKeys(keys), listener, null);
+    }
+
+    @Override
+    public Subscription watchKeys(
+        final Collection<String> keys, final Consumer<? super Change<V>> listener, final Executor executor)
+    {
+        return add(chosenKeys(keys), listener, Objects.requireNonNull(executor, "executor"));
+    }
+
+    private static BiConsumer<TableFeed, TableWatcher> prefix(final String keyPrefix)
+    {
+        final DirectBuffer prefix = new UnsafeBuffer(keyBytes(keyPrefix));
+        return (feed, watcher) -> feed.watchPrefix(watcher, prefix, 0, prefix.capacity());
+    }
+
+    private static BiConsumer<TableFeed, TableWatcher> chosenKeys(final Collection<String> keys)
+    {
+        final List<byte[]> encoded = new ArrayList<>();
+        for (final String key : keys)
+        {
+            final byte[] bytes = keyBytes(key);
+            if (bytes.length > SharedTable.MAX_KEY_LENGTH)
+            {
+                throw new IllegalArgumentException(
+                    "Cannot watch the key " + quote(key) + ". " + TableLimits.explain(bytes.length, 0));
+            }
+            encoded.add(bytes);
+        }
+        return (feed, watcher) -> feed.watchKeys(watcher, encoded);
     }
 
     private Subscription add(
-        final String keyPrefix, final Consumer<? super Change<V>> listener, final Executor executor)
+        final BiConsumer<TableFeed, TableWatcher> selection,
+        final Consumer<? super Change<V>> listener,
+        final Executor executor)
     {
-        Objects.requireNonNull(listener, "listener");
-        final DirectBuffer prefix = new UnsafeBuffer(keyBytes(keyPrefix));
-        final Supplier<ClientTable> tableFactory = () ->
-        {
-            final ClientTable table = client.reservedTable(name);
-            table.watchPrefix(prefix, 0, prefix.capacity());
-            return table;
-        };
-        return watchers.watch(name, tableFactory, encoding, executor, listener);
+        return watchers.watch(name, selection, encoding, executor, Objects.requireNonNull(listener, "listener"));
     }
 
     private static long offerPut(final SharedTable table, final DirectBuffer key, final DirectBuffer value)

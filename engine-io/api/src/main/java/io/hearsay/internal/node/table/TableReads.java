@@ -1,6 +1,8 @@
 package io.hearsay.internal.node.table;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
@@ -9,7 +11,9 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
+import io.hearsay.TableEntry;
 import io.hearsay.engine.ChangeHandler;
+import io.hearsay.engine.EntryHeader;
 import io.hearsay.engine.SharedTable;
 import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.node.message.Encoding;
@@ -33,7 +37,14 @@ final class TableReads<V>
     private final TableCache.Section<V> section;
     private final ConcurrentHashMap<String, Cached<V>> values;
 
-    private record Copy(ReadStamp stamp, byte[] bytes)
+    private record Copy(
+        ReadStamp stamp, byte[] bytes, long nodeId, long writtenAtUs, long expiresAtUs, boolean isEphemeral)
+    {
+    }
+
+    private record Entry<V>(
+        String key, V value, long nodeId, Instant writtenAt, Instant expiresAt, boolean isEphemeral)
+        implements TableEntry<V>
     {
     }
 
@@ -70,6 +81,24 @@ final class TableReads<V>
     {
         final Cached<V> cached = values.get(key);
         return cached != null && cached.isCurrent(client.tableGeneration()) ? cached.value : refresh(key);
+    }
+
+    TableEntry<V> entry(final String key)
+    {
+        final Copy copy = copyOrAwait(key);
+        if (copy == null)
+        {
+            return null;
+        }
+
+        final Instant expiresAt = copy.expiresAtUs == EntryHeader.NO_EXPIRY ? null : instant(copy.expiresAtUs);
+        return new Entry<>(
+            key, decode(key, copy.bytes), copy.nodeId, instant(copy.writtenAtUs), expiresAt, copy.isEphemeral);
+    }
+
+    static Instant instant(final long epochUs)
+    {
+        return Instant.EPOCH.plus(epochUs, ChronoUnit.MICROS);
     }
 
     /** Returns a copy of the encoded value, or null. */
@@ -162,8 +191,10 @@ final class TableReads<V>
         return read(reader ->
         {
             final int length = reader.table().get(keyBytes, 0, keyBytes.capacity(), reader.buffer(), 0, provesAbsence);
-            return length == SharedTable.NO_VALUE ? null :
-                new Copy(reader.table().lastRead(), Encoding.copy(reader.buffer(), 0, length));
+            final EntryHeader header = reader.table().header();
+            return length == SharedTable.NO_VALUE ? null : new Copy(
+                reader.table().lastRead(), Encoding.copy(reader.buffer(), 0, length), header.nodeId(),
+                header.writtenAtUs(), header.expiresAtUs(), header.isEphemeral());
         });
     }
 

@@ -1,205 +1,193 @@
 package io.hearsay.internal.node.table;
 
-import java.util.ArrayDeque;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Queue;
-import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 import io.hearsay.Change;
 import io.hearsay.CodecException;
-import io.hearsay.engine.ChangeHandler;
-import io.hearsay.internal.client.ClientTable;
+import io.hearsay.internal.client.ClientEntry;
+import io.hearsay.internal.core.table.EntryFlyweight;
+import io.hearsay.internal.core.table.WatchEvent;
 import io.hearsay.internal.node.callback.Registrations.Registration;
 import io.hearsay.internal.node.message.Encoding;
 import org.agrona.DirectBuffer;
 
 /**
- * Delivers the changes of a table to one listener. The next batch of changes is read only when the listener has
- * nearly processed the previous ones, so changes never accumulate in memory. The subscription keeps the values that it
- * has delivered, so that it can turn a new snapshot into the changes that a slow listener has missed.
+ * Hands table changes from the conductor to one listener. It keeps the latest update of each key that the listener has
+ * yet to receive, in the order in which those keys first changed. A call takes the first update only when it runs, so
+ * no value becomes outdated in the mailbox. The lock is never held during a call.
  */
-final class TableSubscription<V> implements ChangeHandler
+final class TableSubscription<V>
 {
-    /** Fewer queued calls do not stop the reading, so a listener that keeps up never has to wake the conductor. */
-    private static final int MAX_QUEUED = 8;
+    /** Further updates wait outside the mailbox, whose budget is shared with the topics. */
+    private static final int MAX_QUEUED = 256;
 
-    private final AtomicInteger queuedCount = new AtomicInteger();
+    /** Marks the end of the existing entries among the pending updates, as both the key and the update. */
+    private static final Update READY = new Update(null, null, 0, 0);
+
     private final Registration registration;
-    private final Supplier<ClientTable> tableFactory;
     private final Encoding<V> encoding;
     private final Consumer<? super Change<V>> listener;
+    private final Runnable call = this::deliverNext;
 
-    /** The entries that were missing from the latest snapshot, and whose removal has yet to be delivered. */
-    private final Queue<Map.Entry<String, Value>> missing = new ArrayDeque<>();
-    private Map<String, Value> delivered = new HashMap<>();
+    /** This object's lock guards these three fields. */
+    private final Map<Object, Update> pending = new LinkedHashMap<>();
+    private final Map<String, byte[]> delivered = new HashMap<>();
+    private int queuedCount;
 
-    /** The delivered entries that the current snapshot has not contained so far. */
-    private Map<String, Value> unconfirmed = new HashMap<>();
-
-    /** The keys that are absent for the listener, because their values cannot be decoded. Only its calls use this. */
-    private final Set<String> undecodable = new HashSet<>();
-    private ClientTable table;
-    private boolean isSnapshotComplete;
-
-    /** True until the changes that were made during a snapshot have been read. The snapshot may have contained them. */
-    private boolean mayRepeat;
-    private boolean hasSnapshotEvent;
-
-    private record Value(byte[] bytes, long deadlineNs)
+    /** A value, or a removal if it has no bytes. */
+    private record Update(byte[] bytes, Change.Cause cause, long nodeId, long writtenAtUs)
     {
-        static byte[] bytesOf(final Value value)
+    }
+
+    private record TableChange<V>(String key, V oldValue, V newValue, Cause cause, long nodeId, long writtenAtUs)
+        implements Change<V>
+    {
+        @Override
+        public Instant writtenAt()
         {
-            return value == null ? null : value.bytes;
+            return cause == Cause.PUT ? TableReads.instant(writtenAtUs) : null;
         }
     }
 
-    private record TableChange<V>(String key, V oldValue, V newValue, Cause cause, long nodeId)
-        implements Change<V>
-    {
-    }
-
     TableSubscription(
-        final Registration registration,
-        final Supplier<ClientTable> tableFactory,
-        final Encoding<V> encoding,
-        final Consumer<? super Change<V>> listener)
+        final Registration registration, final Encoding<V> encoding, final Consumer<? super Change<V>> listener)
     {
         this.registration = registration;
-        this.tableFactory = tableFactory;
         this.encoding = encoding;
         this.listener = listener;
     }
 
-    int poll(final int limit)
+    void onEvent(final WatchEvent.Type type, final WatchEvent event)
     {
-        if (queuedCount.get() >= MAX_QUEUED)
+        final DirectBuffer entry = event.buffer();
+        if (type == WatchEvent.Type.VALUE)
         {
-            return 0;
+            final int valueOffset = EntryFlyweight.valueOffset(entry, 0);
+            final Update update = new Update(
+                Encoding.copy(entry, valueOffset, event.length() - valueOffset), Change.Cause.PUT,
+                EntryFlyweight.writer(entry, 0), EntryFlyweight.version(entry, 0));
+            onValue(key(entry), update, event.isRestored());
         }
-
-        int count = 0;
-        for (; count < limit && !missing.isEmpty(); count++)
+        else if (type == WatchEvent.Type.REMOVAL)
         {
-            final Map.Entry<String, Value> entry = missing.remove();
-            final Value value = entry.getValue();
-            final Change.Cause cause = table.hasPassed(value.deadlineNs) ? Change.Cause.EXPIRED : Change.Cause.REMOVED;
-            submitChange(entry.getKey(), value.bytes, null, cause, 0);
+            onRemoval(key(entry), ClientEntry.cause(entry));
         }
-        if (count == 0 && isSnapshotComplete)
+        else if (type == WatchEvent.Type.INITIAL_SYNC)
         {
-            isSnapshotComplete = false;
-            submit(() -> registration.completeReady(null));
-            return 1;
-        }
-        if (count > 0)
-        {
-            return count;
-        }
-
-        hasSnapshotEvent = false;
-        if (table == null)
-        {
-            table = tableFactory.get();
-        }
-        count = table.poll(this, limit);
-        mayRepeat = hasSnapshotEvent || mayRepeat && count == limit;
-        return hasSnapshotEvent || isSnapshotComplete ? count + 1 : count;
-    }
-
-    @Override
-    public void onChange(
-        final DirectBuffer buffer, final int keyOffset, final int keyLength, final int valueOffset,
-        final int valueLength)
-    {
-        throw new UnsupportedOperationException("Tables call onPut and onRemove.");
-    }
-
-    @Override
-    public void onPut(
-        final DirectBuffer buffer, final int keyOffset, final int keyLength, final int valueOffset,
-        final int valueLength, final long nodeId)
-    {
-        final String key = buffer.getStringWithoutLengthUtf8(keyOffset, keyLength);
-        final byte[] value = Encoding.copy(buffer, valueOffset, valueLength);
-        final byte[] beforeSnapshot = Value.bytesOf(unconfirmed.remove(key));
-        final byte[] replaced = Value.bytesOf(delivered.put(key, new Value(value, table.polledDeadlineNs())));
-        if (!Arrays.equals(value, beforeSnapshot) && !(mayRepeat && Arrays.equals(value, replaced)))
-        {
-            submitChange(key, replaced == null ? beforeSnapshot : replaced, value, Change.Cause.PUT, nodeId);
+            add(READY, READY);
         }
     }
 
-    @Override
-    public void onRemove(final DirectBuffer buffer, final int keyOffset, final int keyLength, final Change.Cause cause)
+    private static String key(final DirectBuffer entry)
     {
-        final String key = buffer.getStringWithoutLengthUtf8(keyOffset, keyLength);
-        final byte[] removed = Value.bytesOf(delivered.remove(key));
-        if (removed != null)
+        return entry.getStringWithoutLengthUtf8(ClientEntry.keyOffset(entry, 0), EntryFlyweight.keyLength(entry, 0));
+    }
+
+    private synchronized void onValue(final String key, final Update update, final boolean isRestored)
+    {
+        if (!isRestored || pending.containsKey(key) || !Arrays.equals(update.bytes, delivered.get(key)))
         {
-            submitChange(key, removed, null, cause, 0);
+            add(key, update);
         }
     }
 
-    @Override
-    public void onSnapshotStart()
+    private synchronized void onRemoval(final String key, final Change.Cause cause)
     {
-        delivered.putAll(unconfirmed);
-        unconfirmed = delivered;
-        delivered = new HashMap<>();
-    }
-
-    @Override
-    public void onSnapshotEnd()
-    {
-        hasSnapshotEvent = true;
-        missing.addAll(unconfirmed.entrySet());
-        unconfirmed = new HashMap<>();
-    }
-
-    @Override
-    public void onInitialSync()
-    {
-        isSnapshotComplete = true;
-    }
-
-    private void submitChange(
-        final String key, final byte[] before, final byte[] after, final Change.Cause cause, final long nodeId)
-    {
-        submit(() ->
+        if (delivered.containsKey(key))
         {
-            final byte[] old = undecodable.remove(key) ? null : before;
-            final V newValue;
-            try
+            add(key, new Update(null, cause, 0, 0));
+        }
+        else
+        {
+            pending.remove(key);
+        }
+    }
+
+    private synchronized void add(final Object key, final Update update)
+    {
+        pending.put(key, update);
+        queueCall();
+    }
+
+    /** The values do not count toward the mailbox's length, because this subscription retains them anyway. */
+    private void queueCall()
+    {
+        if (queuedCount < Math.min(pending.size(), MAX_QUEUED))
+        {
+            registration.submit(0, call);
+            queuedCount++;
+        }
+    }
+
+    private void deliverNext()
+    {
+        final String key;
+        final Update update;
+        final byte[] before;
+        synchronized (this)
+        {
+            queuedCount--;
+            if (pending.isEmpty())
             {
-                newValue = after == null ? null : decode(key, after);
+                return;
             }
-            catch (final CodecException ex)
+
+            final Iterator<Map.Entry<Object, Update>> oldest = pending.entrySet().iterator();
+            final Map.Entry<Object, Update> entry = oldest.next();
+            update = entry.getValue();
+            oldest.remove();
+            queueCall();
+            if (update == READY)
             {
-                undecodable.add(key);
-                if (old != null)
-                {
-                    listener.accept(new TableChange<>(key, decodeOld(key, old), null, Change.Cause.UNDECODABLE, 0));
-                }
-                throw ex;
+                registration.completeReady(null);
+                return;
             }
-            if (old != null || after != null)
+
+            key = (String)entry.getKey();
+            before = update.bytes == null ? delivered.remove(key) : delivered.put(key, update.bytes);
+        }
+
+        if (before != null || update.bytes != null)
+        {
+            deliver(key, before, update);
+        }
+    }
+
+    private void deliver(final String key, final byte[] before, final Update update)
+    {
+        final V value;
+        try
+        {
+            value = update.bytes == null ? null : encoding.decode(update.bytes.clone(), new Source(key));
+        }
+        catch (final CodecException ex)
+        {
+            synchronized (this)
             {
-                listener.accept(new TableChange<>(key, decodeOld(key, old), newValue, cause, nodeId));
+                delivered.remove(key);
             }
-        });
+            if (before != null)
+            {
+                listener.accept(new TableChange<>(key, decodeOld(key, before), null, Change.Cause.UNDECODABLE, 0, 0));
+            }
+            throw ex;
+        }
+
+        listener.accept(
+            new TableChange<>(key, decodeOld(key, before), value, update.cause, update.nodeId, update.writtenAtUs));
     }
 
     private V decodeOld(final String key, final byte[] bytes)
     {
         try
         {
-            return bytes == null ? null : decode(key, bytes);
+            return bytes == null ? null : encoding.decode(bytes, new Source(key));
         }
         catch (final CodecException ignore) // The codec has accepted these bytes before. The change must not be lost.
         {
@@ -215,30 +203,5 @@ final class TableSubscription<V> implements ChangeHandler
         {
             return "key " + key;
         }
-    }
-
-    private V decode(final String key, final byte[] bytes)
-    {
-        return encoding.decode(bytes.clone(), new Source(key));
-    }
-
-    /** The values do not count toward the mailbox's length, because this subscription retains them anyway. */
-    private void submit(final Runnable call)
-    {
-        queuedCount.incrementAndGet();
-        registration.submit(0, () ->
-        {
-            try
-            {
-                call.run();
-            }
-            finally
-            {
-                if (queuedCount.getAndDecrement() == MAX_QUEUED)
-                {
-                    registration.wakePoller();
-                }
-            }
-        });
     }
 }
