@@ -62,6 +62,8 @@ class TracingTest extends SampleTestRunner
             final Map<String, FinishedSpan> spans =
                 tracing.getFinishedSpans().stream().collect(Collectors.toMap(FinishedSpan::getName, span -> span));
             assertEquals(Set.of("publish orders", "process orders", "request stock", "serve stock"), spans.keySet());
+            spans.forEach((name, span) -> assertEquals(name, span.getTags().get("messaging.operation.name") + " " +
+                span.getTags().get("messaging.destination.name")));
             assertEquals(1, spans.values().stream().map(FinishedSpan::getTraceId).distinct().count());
             assertEquals(spans.get("publish orders").getSpanId(), spans.get("process orders").getParentId());
             assertEquals(spans.get("process orders").getSpanId(), spans.get("request stock").getParentId());

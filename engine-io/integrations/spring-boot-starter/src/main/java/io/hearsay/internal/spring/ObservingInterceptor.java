@@ -53,6 +53,7 @@ public record ObservingInterceptor(ObservationRegistry registry) implements Inte
         final Observation observation = Observation.createNotStarted("hearsay." + operation, () -> context, registry)
             .contextualName(operation + " " + name)
             .lowCardinalityKeyValue("messaging.system", "hearsay")
+            .lowCardinalityKeyValue("messaging.operation.name", operation)
             .highCardinalityKeyValue("messaging.destination.name", name)
             .start();
         final T result;
