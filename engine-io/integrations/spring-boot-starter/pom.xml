@@ -80,6 +80,12 @@
             <artifactId>spring-data-commons</artifactId>
             <optional>true</optional>
         </dependency>
+        <!-- It comes with the application's reactive starters. -->
+        <dependency>
+            <groupId>io.projectreactor</groupId>
+            <artifactId>reactor-core</artifactId>
+            <optional>true</optional>
+        </dependency>
         <!-- All three come with the application's spring-boot-starter-actuator. -->
         <dependency>
             <groupId>org.springframework.boot</groupId>
@@ -152,11 +158,6 @@
         <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-cache</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>io.projectreactor</groupId>
-            <artifactId>reactor-core</artifactId>
             <scope>test</scope>
         </dependency>
         <dependency>

@@ -1,12 +1,6 @@
 package io.hearsay.internal.spring;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -18,8 +12,10 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.core.Ordered;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.ReactiveTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -30,27 +26,14 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 public final class CacheTransactions implements TransactionExecutionListener
 {
-    /** Bounds the memory that a long transaction retains for each cache. */
-    private static final int MAX_ENTRIES = 10_000;
-
     private final Node node;
     private final Duration await;
+    private final ReactiveTransactions reactive;
     private final ThreadLocal<Long> beginning = new ThreadLocal<>();
     private final AtomicBoolean warnsIfUnobserved = new AtomicBoolean(true);
 
     /** The number of transactions that have changed a cache. While it is 0, a hit need not look for a transaction. */
     private final AtomicInteger writerCount = new AtomicInteger();
-
-    /**
-     * A value that a transaction has loaded or written.
-     *
-     * @param value the value, or null if the key was evicted.
-     * @param stamp a stamp from before the value was obtained.
-     */
-    record Entry(Object value, long stamp, boolean isWritten)
-    {
-        static final Entry EVICTED = new Entry(null, InvalidatedCache.NO_STAMP, true);
-    }
 
     /** Waits after the caches have been updated, and before the application's callbacks announce the commit. */
     private record Flush(CommitWait commitWait) implements TransactionSynchronization
@@ -68,93 +51,14 @@ public final class CacheTransactions implements TransactionExecutionListener
         }
     }
 
-    /** What a transaction has done to one cache. */
-    static final class Changes
+    /** Binds a transaction to its thread, and passes on its outcome. */
+    private final class Synchronization implements TransactionSynchronization
     {
-        private final Map<Object, Entry> entries = new HashMap<>();
-        private final Set<Object> sharedLoads = new HashSet<>();
-        private boolean isCleared;
-    }
+        private final CacheTransaction transaction;
 
-    /** The state of a transaction. Only its thread uses it. */
-    final class Transaction implements TransactionSynchronization
-    {
-        final long stamp;
-        private final Map<InvalidatedCache<Object, Object>, Changes> changes = new HashMap<>();
-        private boolean isWriter;
-
-        private Transaction(final long stamp)
+        private Synchronization(final CacheTransaction transaction)
         {
-            this.stamp = stamp;
-        }
-
-        /** Returns the value that this transaction sees, given the shared value or null. */
-        Object get(final InvalidatedCache<Object, Object> cache, final Object key, final Object shared)
-        {
-            final Changes own = changes.get(cache);
-            final Entry entry = own == null ? null : own.entries.get(key);
-            if (entry == null)
-            {
-                return own != null && own.isCleared ? null : shared;
-            }
-            if (entry.isWritten || own.isCleared || shared == null)
-            {
-                return cache.isCurrent(key, entry.stamp) ? entry.value : null;
-            }
-            return shared;
-        }
-
-        void put(final InvalidatedCache<Object, Object> cache, final Object key, final Entry entry)
-        {
-            final Changes own = changes.computeIfAbsent(cache, ignore -> new Changes());
-            if (own.entries.size() < MAX_ENTRIES)
-            {
-                own.entries.merge(key, entry, (old, added) ->
-                    new Entry(added.value, added.stamp, old.isWritten || added.isWritten));
-            }
-            else if (entry.isWritten)
-            {
-                clear(cache);
-            }
-            if (entry.isWritten)
-            {
-                onWrite();
-            }
-        }
-
-        /**
-         * Returns true if this transaction may share the load of a key with other threads, as <code>sync = true</code>
-         * requests. The key must be unchanged since the transaction began. A rollback discards the value.
-         */
-        boolean tryShareLoad(final InvalidatedCache<Object, Object> cache, final Object key)
-        {
-            final Changes own = changes.computeIfAbsent(cache, ignore -> new Changes());
-            if (own.isCleared || own.entries.containsKey(key) || own.sharedLoads.size() >= MAX_ENTRIES ||
-                !cache.isCurrent(key, stamp))
-            {
-                return false;
-            }
-            own.sharedLoads.add(key);
-            return true;
-        }
-
-        private void discardSharedLoads()
-        {
-            changes.forEach((cache, own) -> own.sharedLoads.forEach(cache::discard));
-        }
-
-        void clear(final InvalidatedCache<Object, Object> cache)
-        {
-            final Changes own = changes.computeIfAbsent(cache, ignore -> new Changes());
-            own.entries.clear();
-            own.isCleared = true;
-            onWrite();
-        }
-
-        private void onWrite()
-        {
-            writerCount.addAndGet(isWriter ? 0 : 1);
-            isWriter = true;
+            this.transaction = transaction;
         }
 
         /** The caches are updated before the application's own callbacks can tell anyone about the commit. */
@@ -173,75 +77,32 @@ public final class CacheTransactions implements TransactionExecutionListener
         @Override
         public void resume()
         {
-            TransactionSynchronizationManager.bindResource(CacheTransactions.this, this);
+            TransactionSynchronizationManager.bindResource(CacheTransactions.this, transaction);
         }
 
         @Override
         public void savepointRollback(final Object savepoint)
         {
-            discardSharedLoads();
-            changes.values().forEach(own ->
-            {
-                own.entries.values().removeIf(entry -> !entry.isWritten);
-                own.entries.replaceAll((key, entry) -> Entry.EVICTED);
-            });
+            transaction.discardValues();
         }
 
         @Override
         public void afterCommit()
         {
-            apply(stamp);
+            if (transaction.apply())
+            {
+                await();
+            }
         }
 
         @Override
         public void afterCompletion(final int status)
         {
             suspend();
-            writerCount.addAndGet(isWriter ? -1 : 0);
-            if (status != STATUS_COMMITTED)
-            {
-                discardSharedLoads();
-            }
-            apply(status == STATUS_COMMITTED ? stamp : InvalidatedCache.NO_STAMP);
-        }
-
-        /** Other members may have loaded an old value since an eviction, so every change is sent now. */
-        private void apply(final long beginStamp)
-        {
-            boolean hasChanged = false;
-            for (final Map.Entry<InvalidatedCache<Object, Object>, Changes> each : changes.entrySet())
-            {
-                hasChanged |= apply(each.getKey(), each.getValue(), beginStamp);
-            }
-            changes.clear();
-            if (hasChanged)
+            if (transaction.complete(status == STATUS_COMMITTED))
             {
                 await();
             }
-        }
-
-        private boolean apply(final InvalidatedCache<Object, Object> cache, final Changes own, final long beginStamp)
-        {
-            // All entries are checked before the first write, which would look like a race to the others.
-            final List<Runnable> writes = new ArrayList<>();
-            own.entries.forEach((key, entry) ->
-            {
-                if (entry.isWritten)
-                {
-                    final Object value = cache.isCurrent(key, entry.stamp) ? entry.value : null;
-                    writes.add(() -> cache.write(key, value, beginStamp));
-                }
-                else
-                {
-                    cache.putLoaded(key, entry.value, beginStamp);
-                }
-            });
-            if (own.isCleared)
-            {
-                cache.invalidateAll();
-            }
-            writes.forEach(Runnable::run);
-            return own.isCleared || !writes.isEmpty();
         }
     }
 
@@ -254,6 +115,7 @@ public final class CacheTransactions implements TransactionExecutionListener
     {
         this.node = node;
         this.await = await;
+        reactive = new ReactiveTransactions(node, this::await);
     }
 
     /** Suppresses the warning about unobserved transactions until {@link #observe} is called. */
@@ -265,15 +127,18 @@ public final class CacheTransactions implements TransactionExecutionListener
     /** Starts observing the transaction managers of an application. */
     public void observe(final ListableBeanFactory beans)
     {
-        beans.getBeanProvider(PlatformTransactionManager.class).forEach(manager ->
-        {
-            if (manager instanceof ConfigurableTransactionManager configurable &&
-                !configurable.getTransactionExecutionListeners().contains(this))
-            {
-                configurable.addListener(this);
-            }
-        });
+        beans.getBeanProvider(PlatformTransactionManager.class).forEach(manager -> listen(manager, this));
+        beans.getBeanProvider(ReactiveTransactionManager.class).forEach(manager -> listen(manager, reactive));
         warnsIfUnobserved.set(true);
+    }
+
+    private static void listen(final TransactionManager manager, final TransactionExecutionListener listener)
+    {
+        if (manager instanceof ConfigurableTransactionManager configurable &&
+            !configurable.getTransactionExecutionListeners().contains(listener))
+        {
+            configurable.addListener(listener);
+        }
     }
 
     @Override
@@ -322,40 +187,60 @@ public final class CacheTransactions implements TransactionExecutionListener
         CommitWait.end(transaction);
     }
 
+    ReactiveTransactions reactive()
+    {
+        return reactive;
+    }
+
     boolean hasWriters()
     {
         return writerCount.get() > 0;
     }
 
     /** Returns the transaction of this thread, or null. */
-    Transaction current()
+    CacheTransaction current()
     {
         return current(null);
     }
 
-    private Transaction current(final Long stamp)
+    private CacheTransaction current(final Long stamp)
     {
         if (!TransactionSynchronizationManager.isActualTransactionActive() ||
             !TransactionSynchronizationManager.isSynchronizationActive())
         {
             return null;
         }
-        if (TransactionSynchronizationManager.getResource(this) instanceof Transaction existing)
+        if (TransactionSynchronizationManager.getResource(this) instanceof CacheTransaction existing)
         {
             return existing;
         }
 
-        if (stamp == null && warnsIfUnobserved.getAndSet(false))
+        if (stamp == null)
         {
-            CacheWiring.warn("Values that are loaded in the transaction " +
-                TransactionSynchronizationManager.getCurrentTransactionName() + " are not cached, because Hearsay " +
-                "did not observe its beginning. Define the PlatformTransactionManager and the HearsayCacheManager " +
-                "as beans, and begin transactions through Spring.");
+            onUnobserved(TransactionSynchronizationManager.getCurrentTransactionName());
         }
-        final Transaction transaction = new Transaction(stamp == null ? InvalidatedCache.NO_STAMP : stamp);
-        TransactionSynchronizationManager.registerSynchronization(transaction);
-        transaction.resume();
+        final CacheTransaction transaction =
+            CacheTransaction.threadBound(stamp == null ? InvalidatedCache.NO_STAMP : stamp, writerCount);
+        final Synchronization synchronization = new Synchronization(transaction);
+        TransactionSynchronizationManager.registerSynchronization(synchronization);
+        synchronization.resume();
         return transaction;
+    }
+
+    /** Warns once that a transaction, whose name may be null, shares no values. */
+    void onUnobserved(final String name)
+    {
+        if (warnsIfUnobserved.getAndSet(false))
+        {
+            CacheWiring.warn("Values that are loaded in the transaction " + name + " are not cached, because Hearsay " +
+                "did not observe its beginning. Define the transaction manager and the HearsayCacheManager as beans, " +
+                "and begin transactions through Spring.");
+        }
+    }
+
+    boolean isAwaiting()
+    {
+        return !await.isZero();
     }
 
     /** Waits for the invalidations so far, if that is configured. */

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -16,8 +17,7 @@ import io.hearsay.internal.cache.InvalidatedCache;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.node.Invalidations;
 import io.hearsay.internal.node.Node;
-import io.hearsay.internal.spring.CacheTransactions.Entry;
-import io.hearsay.internal.spring.CacheTransactions.Transaction;
+import io.hearsay.internal.spring.CacheTransaction.Entry;
 import org.springframework.cache.caffeine.CaffeineCache;
 
 import static java.util.Objects.requireNonNullElseGet;
@@ -38,6 +38,9 @@ public final class HearsayCache extends CaffeineCache
     private final CacheLoader<Object, Object> loader;
     private final CacheTransactions transactions;
     private final Use use;
+
+    /** The scope of an invocation of a reactive method, or null. */
+    private final InvocationScope scope;
 
     /** The stamp of the first direct miss of each key that no put has followed yet. Guards itself. */
     private final Map<Miss, Long> misses;
@@ -73,14 +76,16 @@ public final class HearsayCache extends CaffeineCache
         cache = new InvalidatedCache<>(node, name, entries, SpringKeys::contentsOf, keyFunctions);
         invalidations = Node.of(node).invalidations();
         use = Use.DIRECT;
+        scope = null;
         misses = new LinkedHashMap<>(16, 0.75f, true);
     }
 
     /** Creates the adapter of one invocation. */
-    HearsayCache(final HearsayCache shared, final Use use)
+    HearsayCache(final HearsayCache shared, final Use use, final InvocationScope scope)
     {
         super(shared.getName(), shared.getNativeCache(), shared.isAllowNullValues());
         this.use = use;
+        this.scope = scope;
         cache = shared.cache;
         invalidations = shared.invalidations;
         loader = shared.loader;
@@ -89,6 +94,10 @@ public final class HearsayCache extends CaffeineCache
         if (use != Use.CACHEABLE)
         {
             stamp = cache.stamp();
+        }
+        if (scope != null)
+        {
+            scope.add(transactions);
         }
     }
 
@@ -120,8 +129,42 @@ public final class HearsayCache extends CaffeineCache
     private Object find(final Object key)
     {
         final Object shared = cache.getIfPresent(key);
-        final Transaction transaction = shared == null || transactions.hasWriters() ? transactions.current() : null;
+        if (shared != null && scope != null)
+        {
+            scope.onHit();
+        }
+        else if (shared != null && !transactions.hasWriters())
+        {
+            return shared;
+        }
+
+        final CacheTransaction transaction = transaction();
         return transaction == null ? shared : transaction.get(cache, key, shared);
+    }
+
+    private CacheTransaction transaction()
+    {
+        final CacheTransaction reactive = scope == null ? null : scope.transaction(transactions);
+        return reactive == null ? transactions.current() : reactive;
+    }
+
+    /** Finishes a change that has no known transaction, but may still turn out to belong to a reactive one. */
+    private void afterChange(final Consumer<CacheTransaction> repetition)
+    {
+        if (scope == null)
+        {
+            transactions.reactive().onUnattributed(repetition);
+        }
+        else
+        {
+            scope.onChange(transactions, repetition);
+        }
+        transactions.await();
+    }
+
+    private void afterChangeOf(final Object key)
+    {
+        afterChange(transaction -> transaction.put(cache, key, Entry.EVICTED));
     }
 
     private Object callLoader(final Object key)
@@ -165,7 +208,7 @@ public final class HearsayCache extends CaffeineCache
             return cached;
         }
 
-        final Transaction transaction = transactions.current();
+        final CacheTransaction transaction = transaction();
         if (transaction == null || transaction.tryShareLoad(cache, key))
         {
             return cache.load(key, source, transaction == null ? cache::stamp : () -> transaction.stamp);
@@ -197,7 +240,7 @@ public final class HearsayCache extends CaffeineCache
             return CompletableFuture.completedFuture((T)fromStoreValue(cached));
         }
 
-        final Transaction transaction = transactions.current();
+        final CacheTransaction transaction = transaction();
         if (transaction != null && !transaction.tryShareLoad(cache, key))
         {
             return valueLoader.get();
@@ -221,7 +264,7 @@ public final class HearsayCache extends CaffeineCache
                 "evicting each other's values. Load values with get(key, loader) or @Cacheable instead.");
         }
 
-        final Transaction transaction = transactions.current();
+        final CacheTransaction transaction = transaction();
         if (transaction != null)
         {
             final boolean isWritten = use != Use.CACHEABLE;
@@ -234,12 +277,12 @@ public final class HearsayCache extends CaffeineCache
         else if (use == Use.ASYNC_CACHE_PUT)
         {
             cache.putWritten(key, stored, valueStamp);
-            transactions.await();
+            afterChangeOf(key);
         }
         else
         {
             cache.write(key, stored, valueStamp);
-            transactions.await();
+            afterChangeOf(key);
         }
     }
 
@@ -248,7 +291,7 @@ public final class HearsayCache extends CaffeineCache
     public ValueWrapper putIfAbsent(final Object key, final Object value)
     {
         final long valueStamp = requireNonNullElseGet(pollMiss(key), cache::latestStamp);
-        final Transaction transaction = transactions.current();
+        final CacheTransaction transaction = transaction();
         if (transaction == null || transaction.tryShareLoad(cache, key))
         {
             return toValueWrapper(
@@ -272,13 +315,13 @@ public final class HearsayCache extends CaffeineCache
     @Override
     public boolean evictIfPresent(final Object key)
     {
-        final Transaction transaction = transactions.current();
+        final CacheTransaction transaction = transaction();
         final Object shared = cache.peek(key);
         final boolean wasPresent = (transaction == null ? shared : transaction.get(cache, key, shared)) != null;
         cache.invalidate(key);
         if (transaction == null)
         {
-            transactions.await();
+            afterChangeOf(key);
         }
         else
         {
@@ -298,10 +341,10 @@ public final class HearsayCache extends CaffeineCache
     {
         final boolean hadEntries = !cache.entries().asMap().isEmpty();
         cache.invalidateAll();
-        final Transaction transaction = transactions.current();
+        final CacheTransaction transaction = transaction();
         if (transaction == null)
         {
-            transactions.await();
+            afterChange(reactive -> reactive.clear(cache));
         }
         else
         {

@@ -7,6 +7,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.hearsay.internal.spring.HearsayCache.Use;
+import org.aopalliance.intercept.MethodInvocation;
+import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.cache.Cache;
@@ -20,6 +22,7 @@ import org.springframework.cache.transaction.TransactionAwareCacheDecorator;
 import org.springframework.core.Ordered;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.util.ClassUtils;
 
 /**
  * Tells each {@link HearsayCache} which annotation an invocation serves, whichever resolver or manager has supplied the
@@ -28,6 +31,12 @@ import org.springframework.core.ReactiveAdapterRegistry;
 @SuppressWarnings("serial")
 public final class HearsayCacheInterceptor extends CacheInterceptor
 {
+    private static final boolean HAS_REACTOR =
+        ClassUtils.isPresent("reactor.core.publisher.Mono", HearsayCacheInterceptor.class.getClassLoader());
+
+    /** The scope of the innermost invocation on this thread, or null if its method is not reactive. */
+    private static final ThreadLocal<InvocationScope> SCOPE = new ThreadLocal<>();
+
     private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     /** Replaces Spring's interceptor. It has priority, because other post-processors can create that bean early. */
@@ -58,6 +67,32 @@ public final class HearsayCacheInterceptor extends CacheInterceptor
     }
 
     @Override
+    public Object invoke(final MethodInvocation invocation) throws Throwable
+    {
+        if (HAS_REACTOR && invocation instanceof ProxyMethodInvocation repeatable &&
+            ReactiveInvocation.isReactive(invocation.getMethod()))
+        {
+            return new ReactiveInvocation(invocation.getMethod(), scope -> invoke(repeatable.invocableClone(), scope))
+                .invoke();
+        }
+        return SCOPE.get() == null ? super.invoke(invocation) : invoke(invocation, null);
+    }
+
+    private Object invoke(final MethodInvocation invocation, final InvocationScope scope) throws Throwable
+    {
+        final InvocationScope outer = SCOPE.get();
+        SCOPE.set(scope);
+        try
+        {
+            return super.invoke(invocation);
+        }
+        finally
+        {
+            SCOPE.set(outer);
+        }
+    }
+
+    @Override
     protected Collection<? extends Cache> getCaches(
         final CacheOperationInvocationContext<CacheOperation> context, final CacheResolver resolver)
     {
@@ -67,7 +102,7 @@ public final class HearsayCacheInterceptor extends CacheInterceptor
         {
             use = Use.CACHEABLE;
         }
-        else if (isAsync(context.getMethod().getReturnType()))
+        else if (SCOPE.get() != null || isAsync(context.getMethod().getReturnType()))
         {
             use = Use.ASYNC_CACHE_PUT;
         }
@@ -80,7 +115,7 @@ public final class HearsayCacheInterceptor extends CacheInterceptor
         {
             // A HearsayCache follows transactions itself, and must receive a put before the commit.
             final Cache target = cache instanceof TransactionAwareCacheDecorator aware ? aware.getTargetCache() : cache;
-            adapted.add(target instanceof HearsayCache shared ? new HearsayCache(shared, use) : cache);
+            adapted.add(target instanceof HearsayCache shared ? new HearsayCache(shared, use, SCOPE.get()) : cache);
             // Other resolvers do not expose their manager, so they cannot be checked at startup.
             if (!(resolver instanceof AbstractCacheResolver) && !hasWarned.get() && CacheWiring.isLocalCache(target) &&
                 hasWarned.compareAndSet(false, true))
