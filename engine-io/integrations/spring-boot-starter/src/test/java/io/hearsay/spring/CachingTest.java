@@ -226,6 +226,19 @@ class CachingTest
     }
 
     @Test
+    void shouldCloseCachesWithTheirContext()
+    {
+        final ConfigurableApplicationContext application = start();
+        final CaffeineCache cache = (CaffeineCache)application.getBean(CacheManager.class).getCache("c");
+        cache.get(1, () -> "value");
+        assertEquals(1, cache.getNativeCache().estimatedSize());
+
+        application.close();
+
+        assertEquals(0, cache.getNativeCache().estimatedSize());
+    }
+
+    @Test
     void shouldServeTheCountsOfACacheWithTheNodesMetrics() throws IOException
     {
         final Cache cache = start().getBean(CacheManager.class).getCache("c");

@@ -22,7 +22,7 @@ import io.hearsay.internal.node.Node;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
-import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.cache.Cache;
@@ -52,7 +52,7 @@ import org.springframework.util.ReflectionUtils;
  * Gives the cache managers of a node the application's settings and transactions, and reports the configuration that
  * has no effect. A manager inside a proxy or a resolver is not a bean, so it finds its application through the node.
  */
-public final class CacheWiring implements BeanPostProcessor, PriorityOrdered, ApplicationContextAware,
+public final class CacheWiring implements DestructionAwareBeanPostProcessor, PriorityOrdered, ApplicationContextAware,
     SmartInitializingSingleton, ApplicationListener<ContextRefreshedEvent>, DisposableBean
 {
     private static final Map<Node, Shared> NODES = new ConcurrentHashMap<>();
@@ -165,6 +165,24 @@ public final class CacheWiring implements BeanPostProcessor, PriorityOrdered, Ap
             NODES.put(node, shared);
         }
         return bean;
+    }
+
+    @Override
+    public boolean requiresDestruction(final Object bean)
+    {
+        return bean instanceof Node;
+    }
+
+    /** Closes the caches just before their node, so that the other members need not expect a late change. */
+    @Override
+    public void postProcessBeforeDestruction(final Object bean, final String beanName)
+    {
+        final Shared shared = nodes.get(bean);
+        if (shared != null)
+        {
+            shared.managers.keySet().forEach(manager -> manager.getCacheNames().stream().map(manager::getCache)
+                .filter(HearsayCache.class::isInstance).forEach(cache -> ((HearsayCache)cache).nearCache().close()));
+        }
     }
 
     @Override
