@@ -11,6 +11,7 @@ import org.springframework.core.ReactiveAdapter;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.transaction.NoTransactionException;
 import org.springframework.transaction.reactive.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
 import reactor.core.Exceptions;
 import reactor.core.publisher.Mono;
 
@@ -21,6 +22,10 @@ import reactor.core.publisher.Mono;
 @NullMarked
 final class ReactiveInvocation
 {
+    /** Without this library, Spring does not convert a suspending function to a publisher. */
+    private static final boolean HAS_COROUTINES =
+        ClassUtils.isPresent("kotlinx.coroutines.reactor.MonoKt", ReactiveInvocation.class.getClassLoader());
+
     private final Method method;
     private final Execution execution;
     private final InvocationScope scope = new InvocationScope();
@@ -40,7 +45,11 @@ final class ReactiveInvocation
     static boolean isReactive(final Method method)
     {
         final ReactiveAdapter adapter = adapterOf(method);
-        return adapter == null ? KotlinDetector.isSuspendingFunction(method) : adapter.getDescriptor().isDeferred();
+        if (adapter != null)
+        {
+            return adapter.getDescriptor().isDeferred();
+        }
+        return HAS_COROUTINES && KotlinDetector.isSuspendingFunction(method);
     }
 
     private static @Nullable ReactiveAdapter adapterOf(final Method method)
