@@ -549,6 +549,8 @@ class CheckersTest
             case UNAUTHORIZED_DELIVERY -> () -> b.unauthorizedDeliveries.add(nowNs);
             case STALE_OWN_READ -> () -> a.ownReads.add(new NodeHistory.OwnRead(write(Operation.Type.PUT), "x", "x"));
             case WATCHER_DIVERGED -> () -> watchedByB = Map.of("key", "stale");
+            case WATCHED_KEY_STARVED -> () -> b.watchDelays.add(
+                new NodeHistory.WatchDelay("key", new Interval(nowNs, nowNs + 2 * Timeouts.SECOND_NS), 1_000));
             case VIEW_DIVERGED -> () -> viewOfB.remove(A);
             case NEEDLESS_VERDICT ->
                 () -> b.listener().add(new Subscriber.MemberChange(nowNs, Member.Event.FAILED, A));

@@ -37,7 +37,7 @@ final class Load
     Load(final History history)
     {
         this.history = history;
-        final Map<String, Long> lengthByKey = new HashMap<>();
+        final Map<Object, Long> lengthByKey = new HashMap<>();
         final Map<List<Object>, List<Operation>> flows = new LinkedHashMap<>();
         for (final Operation operation : history.operations)
         {
@@ -48,11 +48,13 @@ final class Load
                 copies * length(operation) * Timeouts.SECOND_NS / BYTES_PER_SECOND);
             flows.computeIfAbsent(List.of(operation.node(), operation.flow()), ignore -> new ArrayList<>())
                 .add(operation);
-            final long growth = operation.isWrite() ?
-                length(operation) - lengthByKey.getOrDefault(operation.key(), 0L) : 0;
+            // An owner's value needs space even while another owner's value hides it.
+            final Object key = operation.type() == Operation.Type.PUT_EPHEMERAL ?
+                List.of(operation.key(), operation.node()) : operation.key();
+            final long growth = operation.isWrite() ? length(operation) - lengthByKey.getOrDefault(key, 0L) : 0;
             if (growth > 0)
             {
-                lengthByKey.put(operation.key(), length(operation));
+                lengthByKey.put(key, length(operation));
                 tableBytes.add(operation.startNs(), growth);
             }
         }

@@ -48,6 +48,11 @@ public final class NodeHistory
         }
     }
 
+    /** A period in which a watcher has not received a write that its replica had, given the time of one pass. */
+    public record WatchDelay(String key, Interval period, long passNs)
+    {
+    }
+
     /** The values of a key immediately before and after a write that was not rejected. */
     public record OwnRead(Operation write, String before, String after)
     {
@@ -88,6 +93,7 @@ public final class NodeHistory
     public final List<ErrorReport> errors = new ArrayList<>();
     public final List<OwnRead> ownReads = new ArrayList<>();
     public final List<Sighting> sightings = new ArrayList<>();
+    public final List<WatchDelay> watchDelays = new ArrayList<>();
     /** The times at which a listener received a message that the authorization rules forbid. */
     public final List<Long> unauthorizedDeliveries = new ArrayList<>();
     public final List<String> addresses = new ArrayList<>();

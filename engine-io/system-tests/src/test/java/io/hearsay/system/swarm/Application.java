@@ -111,6 +111,7 @@ final class Application
     private final Table<String> table;
     private final NearCache<String, String> cache;
     private final StreamRecorder stream;
+    private SlowWatcher slowWatcher;
     private String ephemeralKey;
     private long sampleNs;
     /** The latest time at which the cache had the sentinel. */
@@ -397,6 +398,27 @@ final class Application
         final String key = ephemeralKey == null ? otherKey : ephemeralKey;
         ephemeralKey = null;
         write(Operation.Type.WITHDRAW, key, 0, value -> table.withdraw(key));
+    }
+
+    /** Becomes an owner of many keys. */
+    void putEphemeral(final List<String> keys, final int length)
+    {
+        keys.forEach(key -> write(Operation.Type.PUT_EPHEMERAL, key, length, value -> table.putEphemeral(key, value)));
+    }
+
+    void withdraw(final List<String> keys)
+    {
+        keys.forEach(key -> write(Operation.Type.WITHDRAW, key, 0, value -> table.withdraw(key)));
+    }
+
+    /** Adds a {@link SlowWatcher}, unless this process has one. */
+    void watchSlowly(final Cluster cluster, final boolean choosesKeys)
+    {
+        if (slowWatcher == null)
+        {
+            cluster.log(this + " watches the busy keys slowly");
+            slowWatcher = new SlowWatcher(cluster, this, choosesKeys);
+        }
     }
 
     void putConstantForClients()
@@ -742,6 +764,10 @@ final class Application
             node.health.add(new NodeHistory.HealthSample(nowNs(), findings()));
         }
 
+        if (slowWatcher != null)
+        {
+            slowWatcher.sample();
+        }
         for (final String key : List.copyOf(expiringKeys))
         {
             expiringKeys.remove(key);

@@ -35,6 +35,7 @@ final class RandomScenario
     private final Dice forgery;
     private final Dice moves;
     private final Dice oneWay;
+    private final Dice tables;
     private final List<PollingSubscriber> subscribers = new ArrayList<>();
     private final long seed;
     private Certificates certificates;
@@ -50,6 +51,7 @@ final class RandomScenario
         forgery = new Dice(seed * 41);
         moves = new Dice(seed * 43);
         oneWay = new Dice(seed * 47);
+        tables = new Dice(seed * 53);
     }
 
     void run(final int size)
@@ -93,6 +95,7 @@ final class RandomScenario
             durability.inject();
             forgeBatches();
             generateTraffic();
+            loadTables();
             cluster.run(dice.duration(1, 5_000));
         }
         clients.finish();
@@ -235,6 +238,53 @@ final class RandomScenario
                 default -> node.request(
                     otherNode(node), dice.oneOf(List.of(Responder.values())), dice.logUniform(10, 5_000));
             }
+        }
+    }
+
+    private void loadTables()
+    {
+        final List<Application> running = cluster.running();
+        if (running.size() < 2)
+        {
+            return;
+        }
+
+        final int index = tables.below(running.size());
+        final Application first = running.get(index);
+        final Application second = running.get((index + tables.between(1, running.size())) % running.size());
+        if (tables.chance(0.02))
+        {
+            second.watchSlowly(cluster, tables.chance(0.5));
+            Traffic.busyKeys(cluster, first, tables.duration(2_000, 5_000));
+        }
+        if (tables.chance(0.015))
+        {
+            shareKeys(first, second);
+        }
+    }
+
+    /** Gives many keys two owners. The second owner withdraws, leaves or remains while the faults continue. */
+    private void shareKeys(final Application first, final Application second)
+    {
+        final String prefix = "shared-" + cluster.history().operations.size() + "-";
+        final int count = tables.logUniform(100, 6_000) / cluster.size() + 1;
+        final List<String> keys = IntStream.range(0, count).mapToObj(i -> prefix + i).toList();
+        final int length = tables.logUniform(100, 2_000);
+        cluster.log(first + " and " + second + " own " + count + " values of " + length + " bytes");
+        first.putEphemeral(keys, length);
+        cluster.run(tables.duration(1, 2_000));
+        second.putEphemeral(keys, length);
+        cluster.run(tables.duration(1, 2_000));
+
+        final int ending = tables.below(3);
+        if (ending == 0)
+        {
+            cluster.log(second + " withdraws its values");
+            second.withdraw(keys);
+        }
+        else if (ending == 1)
+        {
+            IntStream.range(0, cluster.size()).filter(slot -> cluster.node(slot) == second).forEach(cluster::stop);
         }
     }
 

@@ -139,6 +139,8 @@ enum Scenario
     EPHEMERAL_ENTRIES_FOLLOW_THEIR_OWNER(TableScripts::ephemeralEntriesFollowTheirOwner),
     OWNERS_SHARE_AN_EPHEMERAL_KEY(TableScripts::ownersShareAnEphemeralKey),
     OWNERS_WITHDRAW_AN_EPHEMERAL_KEY(TableScripts::ownersWithdrawAnEphemeralKey),
+    MANY_KEYS_HAVE_TWO_OWNERS(TableScripts::manyKeysHaveTwoOwners),
+    SLOW_WATCHERS_FOLLOW_BUSY_KEYS(TableScripts::slowWatchersFollowBusyKeys),
     EXPIRING_PUTS_ARRIVE_LATE(TableScripts::expiringPutsArriveLate),
     EXPIRING_PUT_IS_DELAYED(TableScripts::expiringPutIsDelayed),
     EXPIRY_WITH_SKEWED_CLOCKS(TableScripts::expiryWithSkewedClocks),

@@ -233,6 +233,32 @@ final class TableScripts
         cluster.node(1).withdraw("key");
     }
 
+    /** The hidden values of the first owner are a fifth of the capacity. */
+    static void manyKeysHaveTwoOwners(final Cluster cluster)
+    {
+        final List<String> keys = IntStream.range(0, 600).mapToObj(i -> "shared-" + i).toList();
+        cluster.option("tableLength", 8 << 20).start(3);
+        for (final int slot : List.of(1, 2))
+        {
+            cluster.node(slot).putEphemeral(keys, 1_300);
+            cluster.run(ofSeconds(2));
+        }
+        cluster.node(2).withdraw(keys.subList(0, 100));
+        cluster.run(ofSeconds(1));
+        cluster.stop(2);
+    }
+
+    static void slowWatchersFollowBusyKeys(final Cluster cluster)
+    {
+        cluster.start(3).node(1).watchSlowly(cluster, false);
+        cluster.node(2).watchSlowly(cluster, true);
+        Traffic.busyKeys(cluster, cluster.node(0), ofSeconds(8));
+        cluster.run(ofSeconds(3));
+        cluster.pause(2, ofSeconds(2));
+        cluster.run(ofSeconds(5));
+        assertFalse(cluster.node(1).node().watchDelays.isEmpty(), "The watcher has kept up with the writes");
+    }
+
     private static void load(final Application node, final int count)
     {
         IntStream.range(0, count).forEach(i -> node.put(node + "-" + i, 1_000));

@@ -55,6 +55,17 @@ final class Traffic
         return traffic;
     }
 
+    /** Writes the keys of a {@link SlowWatcher} faster than it can follow. Every other write is to the same key. */
+    static void busyKeys(final Cluster cluster, final Application writer, final Duration duration)
+    {
+        cluster.step(writer + " writes the busy keys", duration);
+        final Traffic traffic = new Traffic(cluster);
+        final List<String> keys = SlowWatcher.KEYS;
+        traffic.repeat(SlowWatcher.CALL_TIME.dividedBy(3), () ->
+            writer.put(keys.get(traffic.count++ % 2 == 0 ? 0 : traffic.count / 2 % keys.size()), 20));
+        cluster.schedule(duration, traffic::stop);
+    }
+
     void stop()
     {
         isStopped = true;
