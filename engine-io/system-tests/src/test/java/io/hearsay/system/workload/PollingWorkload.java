@@ -82,7 +82,7 @@ final class PollingWorkload extends ClientWorkload
     @Override
     String get(final String key)
     {
-        return table.get(key);
+        return Reads.withoutWaiting(() -> table.get(key), null);
     }
 
     @Override
