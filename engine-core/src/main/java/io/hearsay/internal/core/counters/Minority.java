@@ -38,6 +38,11 @@ public final class Minority
                 " members that hearsay.minMembers requires " + (requiredCount - liveCount == 1 ? "is" : "are") +
                 " missing (restore the network, or start more members)";
         }
+        if (fields.applyAsLong(EngineField.MEMBERS) == 0)
+        {
+            return "the node was in a minority when its engine closed (repeat the operation on a node that reaches " +
+                "the other members)";
+        }
         if (missingCount <= liveCount)
         {
             return "the node was in a minority a moment ago (try again)";

@@ -13,10 +13,13 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.peer.SeedFlows;
 import io.hearsay.internal.core.probe.Prober;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.table.TableReplica;
 import io.hearsay.internal.core.wire.MemberEntry;
+import org.agrona.ErrorHandler;
 import org.jspecify.annotations.NullMarked;
 
+import static io.hearsay.internal.core.options.ProtocolParameters.SEED_TIMEOUT_NS;
 import static io.hearsay.internal.core.spi.PacketTransport.NULL_ADDRESS;
 
 /**
@@ -51,6 +54,7 @@ public final class SeedSurvey
     private final CycleClock clock;
     private final Timer timer;
     private final EngineCounters counters;
+    private final ErrorHandler errorHandler;
     private final PeerTable peers;
     private final SeedFlows flows;
     private final Prober prober;
@@ -64,6 +68,7 @@ public final class SeedSurvey
     private long responseDeadlineNs;
     private long roundNs;
     private int nextSeed;
+    private int silentFlowNumber;
 
     private record OpenFlow(int address, long endNs)
     {
@@ -80,6 +85,7 @@ public final class SeedSurvey
         clock = env.clock();
         timer = env.timer(TimerId.SEED_SURVEY).handler(this::onCycle);
         counters = env.counters();
+        errorHandler = env.errorHandler();
         this.peers = peers;
         flows = peers.flows();
         this.prober = prober;
@@ -146,21 +152,56 @@ public final class SeedSurvey
             awaitedSeed != NULL_ADDRESS && clock.nowNs() < responseDeadlineNs && !peers.isLocal(awaitedSeed);
         if (!isWaiting)
         {
+            if (awaitedSeed != NULL_ADDRESS)
+            {
+                onFlowEnded(awaitedSeed);
+            }
             awaitedSeed = nextUnsurveyed();
             if (awaitedSeed != NULL_ADDRESS)
             {
                 responseDeadlineNs = clock.nowNs() + (prober.needsHandshake() ? HANDSHAKE_WAIT_NS : PROBE_WAIT_NS);
                 flows.isShared(awaitedSeed, true);
-                flows.addCount(awaitedSeed, tryFlow(awaitedSeed) ? 1 : FLOWS_BEFORE_START);
+                flows.pollAnswered(awaitedSeed);
+                if (tryFlow(awaitedSeed))
+                {
+                    flows.addCount(awaitedSeed, 1);
+                }
+                else
+                {
+                    flows.addCount(awaitedSeed, requiredFlowCount());
+                    awaitedSeed = NULL_ADDRESS;
+                }
             }
         }
         timer.arm(clock.nowNs() + (awaitedSeed == NULL_ADDRESS ? PROBE_WAIT_NS : REFLECTION_CHECK_NS));
     }
 
+    /** A silent flow may lead to a member that is paused or cut off, which gets as much time as a silent seed. */
+    private int requiredFlowCount()
+    {
+        return clock.nowNs() - clock.firstCycleNs() < SEED_TIMEOUT_NS ?
+            silentFlowNumber + FLOWS_BEFORE_START : FLOWS_BEFORE_START;
+    }
+
+    private void onFlowEnded(final int seed)
+    {
+        if (!flows.pollAnswered(seed))
+        {
+            silentFlowNumber = flows.count(seed);
+        }
+        final int count = flows.count(seed);
+        if (count >= requiredFlowCount() && count < silentFlowNumber + FLOWS_BEFORE_START)
+        {
+            errorHandler.onError(new Warning(Warning.Code.NEW_CLUSTER,
+                "Some nodes behind " + peers.describe(seed) + " have not responded, so this node may start a new " +
+                "cluster. If they are running, check the network. Their tables will be merged once they respond."));
+        }
+    }
+
     private int nextUnsurveyed()
     {
         int seed = peers.discovery().nextConfigured(0);
-        while (seed != NULL_ADDRESS && !(isShared(seed) && flows.count(seed) < FLOWS_BEFORE_START))
+        while (seed != NULL_ADDRESS && !(isShared(seed) && flows.count(seed) < requiredFlowCount()))
         {
             seed = peers.discovery().nextConfigured(seed + 1);
         }

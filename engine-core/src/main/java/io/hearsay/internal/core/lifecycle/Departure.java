@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 import io.hearsay.internal.core.clients.ClientSessions;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.EngineField;
+import io.hearsay.internal.core.counters.Minority;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
@@ -211,6 +212,12 @@ public final class Departure
             errorHandler.onError(new Warning(Warning.Code.CLOSED_BEFORE_HANDOVER, dependent.id(),
                 "The engine closed while member " + members.describe(dependent.id()) + " was still fetching messages " +
                 "or tables from it. Stop a node only after the others are ready, or increase hearsay.closeTimeout."));
+        }
+        if (handover.hasLastCopyOfMinority() && streams.unconfirmedCount() == 0)
+        {
+            errorHandler.onError(new Warning(Warning.Code.CLOSED_UNACKNOWLEDGED,
+                "The engine closed with table writes that no other running member has, so they may be lost. " +
+                "The other members lack them because " + Minority.explain(counters::get) + "."));
         }
         hasAbandoned = clients.hasUnpublished() || counters.get(EngineField.CLOSE_ABANDONED) > 0 ||
             counters.get(EngineField.OWNER_ABANDONED) > 0;

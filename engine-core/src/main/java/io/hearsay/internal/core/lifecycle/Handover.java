@@ -82,6 +82,11 @@ public final class Handover
         tables.onClosing();
     }
 
+    boolean hasLastCopyOfMinority()
+    {
+        return tables.hasLastCopyOfMinority();
+    }
+
     boolean needsCopyForWrites()
     {
         return tables.needsCopyForWrites();

@@ -185,7 +185,7 @@ public final class MemberAddresses
         }
 
         final boolean isLiveAtOtherAddress =
-            peer != null && peers.isLive(peer) && !isAtAddress && !peers.flows().isFlow(peer.address());
+            peer != null && peers.isLive(peer) && !isAtAddress && !peers.flows().isIndirect(peer.address());
         // The records of this node's former IDs and processes have this node's address.
         final KnownMember self = registry.find(localNode.id());
         final boolean isLocal = self != null && self.address().equals(member.address());

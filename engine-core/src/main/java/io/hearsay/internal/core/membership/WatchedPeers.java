@@ -108,7 +108,7 @@ final class WatchedPeers
 
         // A flow leads through a load balancer, which may send the connection to another node.
         final int address = peer.address();
-        final boolean isActive = member.entry().is(MemberEntry.WATCHABLE) && !peers.flows().isFlow(address);
+        final boolean isActive = member.entry().is(MemberEntry.WATCHABLE) && !peers.flows().isIndirect(address);
         peers.pin(address);
         watches.add(new Watch(peer, address, member, member.version(), isActive));
         if (isActive)

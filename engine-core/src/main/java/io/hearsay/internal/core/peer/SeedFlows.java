@@ -5,6 +5,7 @@ import java.util.BitSet;
 import io.hearsay.internal.core.spi.PacketTransport;
 import org.agrona.collections.Int2IntCounterMap;
 import org.agrona.collections.Int2IntHashMap;
+import org.agrona.collections.Long2LongHashMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -17,11 +18,43 @@ public final class SeedFlows
     private final Int2IntHashMap seedByFlow = new Int2IntHashMap(PacketTransport.NULL_ADDRESS - 1);
     private final BitSet refused = new BitSet();
     private final BitSet shared = new BitSet();
+    private final BitSet balanced = new BitSet();
+    private final BitSet answered = new BitSet();
+
+    /** The node that has responded last at each seed address. */
+    private final Long2LongHashMap responders = new Long2LongHashMap(0);
     private final Int2IntCounterMap counts = new Int2IntCounterMap(0);
 
     public boolean isFlow(final int address)
     {
         return seedByFlow.containsKey(address);
+    }
+
+    /** Returns true if a peer at an address is reached through a load balancer, so that its own address is better. */
+    public boolean isIndirect(final int address)
+    {
+        return isFlow(address) || balanced.get(address);
+    }
+
+    /** Returns true if any node has responded at a seed address since the previous call. */
+    public boolean pollAnswered(final int seed)
+    {
+        final boolean isAnswered = answered.get(seed);
+        answered.clear(seed);
+        return isAnswered;
+    }
+
+    /** Records a response at a seed address, and returns the ID of the previous responder, or 0. */
+    long onAnswer(final int seed, final long nodeId)
+    {
+        answered.set(seed);
+        return responders.put(seed, nodeId);
+    }
+
+    /** Records that a seed address leads to several running nodes. */
+    void onBalanced(final int seed)
+    {
+        balanced.set(seed);
     }
 
     /** Returns the seed address of a flow, which is NULL_ADDRESS once it is unlisted, or else the address itself. */
@@ -84,6 +117,9 @@ public final class SeedFlows
     {
         refused.clear(seed);
         shared.clear(seed);
+        balanced.clear(seed);
+        answered.clear(seed);
+        responders.remove(seed);
         counts.remove(seed);
         if (seedByFlow.containsValue(seed))
         {

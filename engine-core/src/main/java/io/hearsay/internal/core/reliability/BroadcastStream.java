@@ -359,7 +359,8 @@ public final class BroadcastStream extends OutboundStream
 
     private boolean mayBePartitioned()
     {
-        return counters.get(EngineField.MISSING_MEMBERS) > 0 || peers.mayBePartitioned();
+        return counters.get(EngineField.MISSING_MEMBERS) > 0 || peers.mayBePartitioned() ||
+            counters.get(EngineField.ALONE) != 0 && peers.hasUnexplainedSeed();
     }
 
     /** Records messages that no other member has, although another member may be running. */

@@ -146,7 +146,7 @@ final class DiscoveryRefresh implements AutoCloseable
             false,
             results.stream().mapToInt(SeedList::vacantCount).sum(),
             unknownCount,
-            results.stream().allMatch(SeedList::isComplete));
+            seeds.stream().allMatch(SourcePoller::listsAllNodes));
     }
 
     void awaitDeregistration()

@@ -70,6 +70,12 @@ final class SourcePoller implements Service
         return result;
     }
 
+    /** Returns true if the result shows which nodes are gone. An expired registration shows only silence. */
+    boolean listsAllNodes()
+    {
+        return result.isComplete() && !source.registersNode();
+    }
+
     void start(final CountDownLatch engineReleased)
     {
         released = engineReleased;

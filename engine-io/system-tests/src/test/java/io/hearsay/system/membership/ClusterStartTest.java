@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -144,7 +145,7 @@ class ClusterStartTest extends HostsFixture
     {
         final String balancer = addresses.get(9);
         network.balance(balancer, addresses.subList(0, 4));
-        assertTrue(start(0, balancer).awaitInitialSync(LONG));
+        assertTrue(start(0, balancer).awaitInitialSync(SEED_TIMEOUT));
         get(write(0));
 
         for (int index = 1; index < 4; index++)
@@ -155,12 +156,41 @@ class ClusterStartTest extends HostsFixture
     }
 
     @Test
+    void shouldWaitForASilentNodeBehindALoadBalancer()
+    {
+        final String balancer = addresses.get(9);
+        network.balance(balancer, addresses.subList(0, 2));
+        assertTrue(start(0, balancer).awaitInitialSync(SEED_TIMEOUT));
+        get(write(0));
+        cutOff(0);
+
+        assertFalse(start(1, balancer).awaitInitialSync(ofSeconds(20)));
+        network.heal();
+
+        assertTrue(node(1).awaitInitialSync(ofSeconds(5)));
+        assertEquals("from 0", node(1).table("limits").get("EURUSD"));
+    }
+
+    @Test
+    void shouldReportTheWritesOfOneOfTwoSeedsThatIsCutOffAtClose()
+    {
+        cutOff(1);
+        assertTrue(start(1, seeds(2)).awaitInitialSync(LONG));
+        get(write(1));
+
+        close(1);
+
+        assertContains(warnings(1, Warning.Code.CLOSED_UNACKNOWLEDGED), "may be lost: 1.");
+    }
+
+    @Test
     void shouldMergeClustersThatHaveFormedBehindALoadBalancer()
     {
         final String balancer = addresses.get(9);
         network.balance(balancer, addresses.subList(0, 2));
         network.partition(addresses.subList(0, 1), addresses.subList(1, 2));
-        List.of(start(0, balancer), start(1, balancer)).forEach(node -> assertTrue(node.awaitInitialSync(LONG)));
+        List.of(start(0, balancer), start(1, balancer))
+            .forEach(node -> assertTrue(node.awaitInitialSync(SEED_TIMEOUT)));
         simulation.run(ofSeconds(60));
 
         network.heal();

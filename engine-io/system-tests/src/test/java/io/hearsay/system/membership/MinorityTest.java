@@ -182,6 +182,26 @@ class MinorityTest extends HostsFixture
         assertEquals(List.of("n0"), oldestNames());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReportTheWritesOfAMinorityWhenItsLastNodeCloses(final boolean hasWritten)
+    {
+        startCluster(5);
+        get(write(3));
+        cutOff(3, 4);
+        simulation.run(DETECTION);
+        if (hasWritten)
+        {
+            assertFails(NotConfirmedException.class, write(3));
+        }
+
+        close(3);
+        close(4);
+
+        assertEquals(List.of(), warnings(3, Warning.Code.CLOSED_UNACKNOWLEDGED));
+        assertEquals(hasWritten ? 1 : 0, warnings(4, Warning.Code.CLOSED_UNACKNOWLEDGED).size());
+    }
+
     @Test
     void shouldNotConfirmAloneAfterABriefContact()
     {
