@@ -42,10 +42,10 @@ public final class JournalCursor
     private boolean isSuspended;
     private long skippedCount;
 
-    /** The log positions that the journal has written, and that it will have written at a journal position. */
-    private long writtenLogPosition;
-    private long writingLogPosition;
-    private long writingPosition;
+    /** The log positions that the journal has made durable, and that will be durable at a journal position. */
+    private long durableLogPosition;
+    private long syncingLogPosition;
+    private long syncingPosition;
 
     public JournalCursor(final Env env, final MessageStore store)
     {
@@ -59,7 +59,7 @@ public final class JournalCursor
         stall = new StallDetector(log.capacity());
         skippedStreams = new SkippedStreams(journal, ORIGIN_TOMBSTONES);
         log.add(cursor, log.head());
-        store.journaledPosition(this::pollWritten);
+        store.journaledPosition(this::pollDurable);
     }
 
     /** Returns the log position up to which the records have been journaled or skipped. */
@@ -121,15 +121,17 @@ public final class JournalCursor
         }
     }
 
-    private long pollWritten()
+    /** Only a pending receipt of a sole member polls. All records that arrive during a sync share the next sync. */
+    private long pollDurable()
     {
-        if (journal.writtenPosition() >= writingPosition)
+        if (journal.durablePosition() >= syncingPosition)
         {
-            writtenLogPosition = writingLogPosition;
-            writingLogPosition = cursor.position();
-            writingPosition = journal.position();
+            durableLogPosition = syncingLogPosition;
+            syncingLogPosition = cursor.position();
+            syncingPosition = journal.position();
+            journal.requestSync(syncingPosition);
         }
-        return journal.writtenPosition() >= writingPosition ? writingLogPosition : writtenLogPosition;
+        return journal.durablePosition() >= syncingPosition ? syncingLogPosition : durableLogPosition;
     }
 
     /** Returns the number of log bytes that are waiting to be journaled. */

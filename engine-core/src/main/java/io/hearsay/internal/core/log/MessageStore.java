@@ -102,7 +102,7 @@ public final class MessageStore implements EvictionHandler
         return journal;
     }
 
-    /** Returns a log position before which the journal has written or skipped every record. */
+    /** Returns a log position before which every record is durable or skipped, and starts a sync of the others. */
     public long journaledPosition()
     {
         return journaledPosition.getAsLong();

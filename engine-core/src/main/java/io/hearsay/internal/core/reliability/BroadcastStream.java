@@ -61,7 +61,7 @@ public final class BroadcastStream extends OutboundStream
     /** The position up to which the log had released the stream when no further member was expected. */
     private long releasedWithoutNewcomer;
 
-    /** The receipt numbers that the journal has written, and that it will have written at a log position. */
+    /** The receipt numbers that are durable in the journal, and that will be durable at a log position. */
     private long storedNumber;
     private long storingNumber;
     private long storingLogPosition;
@@ -260,7 +260,7 @@ public final class BroadcastStream extends OutboundStream
         return !peers.expected().isEmpty();
     }
 
-    /** The journal has the only copy that survives a crash, so receipts wait for it while its disk works. */
+    /** The journal has the only copy that survives a crash, so receipts wait for its sync while its disk works. */
     @Override
     long stored(final long sent)
     {
@@ -277,7 +277,7 @@ public final class BroadcastStream extends OutboundStream
         return storedNumber - formerCount;
     }
 
-    /** Returns true if the only member is waiting for its journal to write a pending message. */
+    /** Returns true if the only member is waiting for its journal to store a pending message. */
     public boolean awaitsJournal()
     {
         return members().isEmpty() && hasUnsettled() && hasWorkingJournal() && vacancy() == Vacancy.ALONE;

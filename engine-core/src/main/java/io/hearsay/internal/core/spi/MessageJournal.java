@@ -86,6 +86,17 @@ public interface MessageJournal
         return position();
     }
 
+    /** Returns the position up to which the records are synced, or written if this journal never syncs. */
+    default long durablePosition()
+    {
+        return writtenPosition();
+    }
+
+    /** Makes the {@link #durablePosition()} reach a position without waiting for the next periodic sync. */
+    default void requestSync(final long position)
+    {
+    }
+
     /** Returns the storage for the checkpoints of the tables, or null if this journal stores only messages. */
     default TableArchive tables()
     {

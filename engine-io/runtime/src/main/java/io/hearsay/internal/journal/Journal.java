@@ -322,6 +322,22 @@ public final class Journal implements MessageJournal, AutoCloseable
     }
 
     @Override
+    public long durablePosition()
+    {
+        return context.isForced() ? writer.syncedPosition() : writer.writtenPosition();
+    }
+
+    @Override
+    public void requestSync(final long position)
+    {
+        if (context.isForced() && position > writer.syncedPosition())
+        {
+            maintenance.requestSync(position);
+            signal.signal();
+        }
+    }
+
+    @Override
     public TableArchive tables()
     {
         return tables;

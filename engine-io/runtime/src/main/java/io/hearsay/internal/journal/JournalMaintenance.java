@@ -49,6 +49,9 @@ final class JournalMaintenance implements Agent
     private volatile String writeError;
     private volatile boolean isCollecting;
 
+    /** The position that a receipt is waiting for. */
+    private volatile long requestedPosition;
+
     /** Is odd during a cycle. */
     private volatile long phase;
 
@@ -101,6 +104,12 @@ final class JournalMaintenance implements Agent
     void onWoken()
     {
         isCollecting = true;
+    }
+
+    /** Starts a sync as soon as the records before a position have been written. Thread-safe. */
+    void requestSync(final long position)
+    {
+        requestedPosition = position;
     }
 
     /** Returns a number that is odd during a cycle, and that changes with each cycle. Thread-safe. */
@@ -241,7 +250,10 @@ final class JournalMaintenance implements Agent
 
     private int sync(final long nowNs) throws IOException
     {
-        final boolean isTooEarly = context.timing().syncPolicy() == SyncPolicy.INTERVAL && syncNs - nowNs > 0;
+        final long requested = requestedPosition;
+        final boolean isRequested = writer.syncedPosition() < requested && requested <= writer.writtenPosition();
+        final boolean isTooEarly =
+            context.timing().syncPolicy() == SyncPolicy.INTERVAL && syncNs - nowNs > 0 && !isRequested;
         if (!context.isForced() || writer.isSynced() || isTooEarly)
         {
             return 0;

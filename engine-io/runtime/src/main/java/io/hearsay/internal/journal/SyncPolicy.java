@@ -12,7 +12,7 @@ public enum SyncPolicy
      */
     NONE,
 
-    /** Syncs the journal to disk at a fixed interval. */
+    /** Syncs the journal to disk at a fixed interval, and whenever the receipt of a sole member is waiting. */
     INTERVAL,
 
     /**

@@ -37,6 +37,7 @@ class SimulatedDiskTest
     private final SimulatedDisk disk = simulation.newDisk("a");
     private final String address = simulation.newAddress();
     private SimulatedHost host;
+    private SimulatedHost peerHost;
     private Hearsay node;
 
     @BeforeEach
@@ -72,6 +73,7 @@ class SimulatedDiskTest
     @Test
     void shouldLoseOnlyUnsyncedMessagesWithThePower()
     {
+        startPeer();
         simulation.run(SimulatedDisk.WRITEBACK_INTERVAL);
         publish("synced");
         simulation.run(ofMillis(500));
@@ -88,6 +90,7 @@ class SimulatedDiskTest
     @Test
     void shouldLoseOnlyUnsyncedTableWritesWithThePower()
     {
+        startPeer();
         node.table("t").put("removed", "0").join();
         simulation.run(ofSeconds(5));
         node.table("t").remove("removed").join();
@@ -198,6 +201,7 @@ class SimulatedDiskTest
     /** Hangs the disk before a message is synced, and returns the synced position. */
     private long blockJournalThread()
     {
+        startPeer();
         simulation.run(SimulatedDisk.WRITEBACK_INTERVAL.plusMillis(500));
         node.topic("other").publish("starts the sync interval");
         simulation.run(ofMillis(500));
@@ -208,9 +212,21 @@ class SimulatedDiskTest
         return position;
     }
 
+    /** A sole member syncs every write immediately, so only a node with a peer has unsynced writes. */
+    private void startPeer()
+    {
+        peerHost = simulation.newHost("b", simulation.newAddress(), address, Map.of());
+        peerHost.call(() -> Hearsay.builder().build().start());
+        assertTrue(node.awaitMembers(2, ofSeconds(10)));
+    }
+
     private void restartAfterPowerFailure()
     {
         host.kill();
+        if (peerHost != null)
+        {
+            peerHost.kill();
+        }
         disk.losePower();
         start();
     }
