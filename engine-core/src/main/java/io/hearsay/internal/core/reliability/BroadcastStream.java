@@ -283,6 +283,11 @@ public final class BroadcastStream extends OutboundStream
         return members().isEmpty() && hasUnsettled() && hasWorkingJournal() && vacancy() == Vacancy.ALONE;
     }
 
+    private boolean hasFailedSync()
+    {
+        return store.journal() != null && store.journal().isSyncing() && store.journal().isDiskUnavailable();
+    }
+
     private boolean hasWorkingJournal()
     {
         return store.journal() != null && !store.journal().isDiskUnavailable();
@@ -344,6 +349,12 @@ public final class BroadcastStream extends OutboundStream
             lastRefused = numberOf(last);
             counters.add(CounterDescriptor.DELIVERY_TIMEOUTS, count);
             ReceiptFailure.TABLE_REFUSED.record(counters, refusing.id());
+            return true;
+        }
+        if (isSufficient && members().isEmpty() && hasFailedSync())
+        {
+            lastUnconfirmed = numberOf(last);
+            ReceiptFailure.JOURNAL_FAILED.record(counters, 0);
             return true;
         }
         if (isSufficient)

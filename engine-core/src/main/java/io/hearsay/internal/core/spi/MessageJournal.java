@@ -92,6 +92,12 @@ public interface MessageJournal
         return writtenPosition();
     }
 
+    /** Returns false if this journal leaves it to the operating system when to write to the disk. */
+    default boolean isSyncing()
+    {
+        return false;
+    }
+
     /** Makes the {@link #durablePosition()} reach a position without waiting for the next periodic sync. */
     default void requestSync(final long position)
     {

@@ -328,6 +328,12 @@ public final class Journal implements MessageJournal, AutoCloseable
     }
 
     @Override
+    public boolean isSyncing()
+    {
+        return context.isForced();
+    }
+
+    @Override
     public void requestSync(final long position)
     {
         if (context.isForced() && position > writer.syncedPosition())

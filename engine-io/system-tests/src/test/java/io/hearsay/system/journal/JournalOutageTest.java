@@ -44,7 +44,7 @@ class JournalOutageTest extends SimulatedFixture
     {
         for (int i = 0; i < COUNT; i++)
         {
-            publisher.topic(TOPIC).publish(i + " ".repeat(15_000)).join();
+            publisher.topic(TOPIC).publish(i + " ".repeat(15_000)).exceptionally(ignore -> null).join();
         }
     }
 

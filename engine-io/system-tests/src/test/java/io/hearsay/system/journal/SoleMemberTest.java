@@ -66,6 +66,22 @@ class SoleMemberTest extends SimulatedFixture
     }
 
     @Test
+    void shouldFailReceiptsWhileTheDiskIsUnavailable()
+    {
+        final Hearsay node = start("interval", "");
+        disk.fill(ofSeconds(5));
+        assertFails("its journal's disk has failed", node.table("t").put("key", "x".repeat(50_000)));
+        simulation.run(ofSeconds(7));
+        disk.hang(ofSeconds(5));
+        assertFails("its journal's disk has failed", node.table("t").put("key", "hung"));
+        assertEquals("hung", node.table("t").get("key"));
+
+        simulation.run(ofSeconds(5));
+
+        assertEquals(1, get(node.table("t").put("key", "stored")).memberCount());
+    }
+
+    @Test
     void shouldNotSyncIfSyncsAreDisabled()
     {
         final Hearsay node = start("none", "");

@@ -145,6 +145,7 @@ class SimulatedDiskTest
     @Test
     void shouldReportAHungDiskAndKeepRunning()
     {
+        startPeer();
         simulation.run(ofSeconds(5));
         disk.hang(ofSeconds(10));
         IntStream.range(0, 300).forEach(i -> node.topic("bulk").publish("x".repeat(100_000)).join());
