@@ -109,7 +109,7 @@ public record MemberEntry(Map<String, String> attributes)
     public static final int MAX_LENGTH = MemberRecordFlyweight.MAX_DESCRIPTION_LENGTH;
 
     /** The decoder ignores further attributes, so that a short description cannot occupy much more heap. */
-    static final int MAX_ATTRIBUTES = 24;
+    static final int MAX_ATTRIBUTES = 32;
 
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
