@@ -49,7 +49,8 @@ class ModulesTest
         new Layer(CACHE, "io.hearsay.hibernate " + internal("hibernate"), "org.hibernate..", "jakarta.."),
         new Layer(
             CACHE, "io.hearsay.spring " + internal("spring"), internal("metrics"), "org.springframework..",
-            "org.aopalliance..", "org.apache.commons.logging..", "io.micrometer..", "org.junit.."));
+            "org.aopalliance..", "org.apache.commons.logging..", "io.micrometer..", "org.junit..", "reactor..",
+            "org.reactivestreams.."));
 
     /** A module's packages, separated by spaces. They may use the extras, and anything that the lower layer may use. */
     private record Layer(Layer lower, String packages, String... extras)

@@ -13,8 +13,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one transaction has done to the caches of a node. It is thread-safe, because the steps of a reactive transaction
- * can run concurrently.
+ * The loads and changes of one transaction in the caches of a node. This class is thread-safe, because the steps of a
+ * reactive transaction can run concurrently.
  */
 @NullMarked
 final class CacheTransaction
@@ -41,7 +41,7 @@ final class CacheTransaction
         static final Entry EVICTED = new Entry(null, InvalidatedCache.NO_STAMP, true);
     }
 
-    /** What a transaction has done to one cache. */
+    /** The loads and changes of a transaction in one cache. */
     private static final class Changes
     {
         private final Map<Object, Entry> entries = new HashMap<>();
@@ -148,7 +148,7 @@ final class CacheTransaction
         onWrite();
     }
 
-    /** Forgets all values so far, because some of the transaction's writes have been undone. */
+    /** Discards all values so far, because some of the transaction's writes have been undone. */
     synchronized void discardValues()
     {
         changes.forEach((cache, own) ->

@@ -17,7 +17,7 @@ import org.springframework.transaction.TransactionExecutionListener;
 
 /**
  * Tracks the open reactive transactions of an application. Spring does not reveal which Reactor context belongs to a
- * transaction that a listener observes, so every answer covers all open transactions. Thread-safe.
+ * transaction that a listener observes, so each method considers all open transactions. Thread-safe.
  */
 @NullMarked
 final class ReactiveTransactions implements TransactionExecutionListener
