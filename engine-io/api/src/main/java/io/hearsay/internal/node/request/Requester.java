@@ -307,8 +307,9 @@ public final class Requester
             return call;
         }
 
+        final FutureLimit.Lane lane = new FutureLimit.Lane(member.nodeId(), request.name);
         final long result = operations.offer(
-            () -> operations.withPermit(member.nodeId(), FutureLimit.REQUEST_WEIGHT, call::tryStart),
+            () -> operations.withPermit(lane, FutureLimit.REQUEST_WEIGHT, call::tryStart),
             remainingNs(request));
         if (result < 0)
         {

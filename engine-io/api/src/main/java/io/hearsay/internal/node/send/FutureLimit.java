@@ -7,12 +7,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
+import io.hearsay.engine.TopicName;
 import io.hearsay.internal.node.callback.CallbackPool;
 
 /**
  * Limits the heap that a node's incomplete futures occupy. The engine's buffers cannot limit it, because a receipt or a
- * request stays pending after its message has left them. One flow cannot use up the limit. Concurrent callers can
- * exceed it by one future each. Thread-safe.
+ * request stays pending after its message has left them. One flow cannot use up the limit, and one {@link Lane} cannot
+ * block the other lanes of its flow. Concurrent callers can exceed the limit by one future each. Thread-safe.
  */
 public final class FutureLimit
 {
@@ -25,6 +26,9 @@ public final class FutureLimit
     /** Futures are attributed to their flows only above this total, which keeps the usual case cheap. */
     private static final int SHARED_WEIGHT = 128 * 1024;
 
+    /** A lane may use this fraction of the unused weight, even if its flow has used up its share. */
+    private static final int LANE_DIVISOR = 16;
+
     private final CallbackPool completions;
     private final BooleanSupplier isCallbackThread;
     private final AtomicInteger totalWeight = new AtomicInteger();
@@ -32,6 +36,11 @@ public final class FutureLimit
 
     /** The permission to have a future. The flow is null if the future is not attributed to it. */
     public record Permit(Object flow, int weight)
+    {
+    }
+
+    /** The requests to one endpoint, which also count toward the flow of their member. */
+    public record Lane(long nodeId, TopicName endpoint)
     {
     }
 
@@ -57,12 +66,12 @@ public final class FutureLimit
         {
             return acquire(weight);
         }
-        if (weightByFlow.getOrDefault(flow, 0) >= 2 * unused)
+        if (isExhausted(flow, unused))
         {
             return null;
         }
 
-        weightByFlow.merge(flow, weight, Integer::sum);
+        attribute(flow, weight);
         totalWeight.addAndGet(weight);
         return new Permit(flow, weight);
     }
@@ -100,8 +109,26 @@ public final class FutureLimit
         totalWeight.addAndGet(-permit.weight);
         if (permit.flow != null)
         {
-            weightByFlow.compute(
-                permit.flow, (flow, weight) -> weight == permit.weight ? null : weight - permit.weight);
+            attribute(permit.flow, -permit.weight);
+        }
+    }
+
+    private boolean isExhausted(final Object flow, final int unused)
+    {
+        final int weight = weightByFlow.getOrDefault(flow, 0);
+        if (flow instanceof Lane lane)
+        {
+            return weight >= unused / LANE_DIVISOR && isExhausted(lane.nodeId, unused);
+        }
+        return weight >= 2 * unused;
+    }
+
+    private void attribute(final Object flow, final int change)
+    {
+        weightByFlow.merge(flow, change, (weight, added) -> weight + added == 0 ? null : weight + added);
+        if (flow instanceof Lane lane)
+        {
+            attribute(lane.nodeId, change);
         }
     }
 }
