@@ -31,7 +31,10 @@ public enum GapCause
     DISCONNECTED("the client was disconnected from the engine"),
 
     /** A durable subscription has skipped a message after {@link SubscriptionOptions#maxAttempts(int)} calls. */
-    LISTENER_FAILED("the listener failed in all its attempts");
+    LISTENER_FAILED("the listener failed in all its attempts"),
+
+    /** A subscription has skipped a message that it cannot decode. The error handler receives the reason. */
+    UNDECODABLE("the subscription could not decode the message");
 
     private final String explanation;
 

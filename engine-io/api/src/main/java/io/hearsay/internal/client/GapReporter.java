@@ -138,6 +138,7 @@ final class GapReporter implements GapHandler
             case INCOMPLETE -> "Send smaller messages, or increase -Xmx, which also limits the reassembly memory.";
             case DISCONNECTED -> "To miss no broadcasts while reattaching, read the journal with history(...).";
             case LISTENER_FAILED -> "Fix the listener, or increase maxAttempts.";
+            case UNDECODABLE -> "Check that all nodes use the same codec.";
         };
     }
 }

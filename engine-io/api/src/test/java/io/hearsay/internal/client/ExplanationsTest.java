@@ -39,7 +39,8 @@ class ExplanationsTest
         assertEquals(GapCause.LOST, DeliveryWalker.causeOf(DeliveryDescriptor.GAP_CAUSE_LOST));
         assertEquals(GapCause.LOST, DeliveryWalker.causeOf(0));
         assertEquals(
-            GapCause.values().length - List.of(GapCause.DISCONNECTED, GapCause.LISTENER_FAILED).size(),
+            GapCause.values().length -
+                List.of(GapCause.DISCONNECTED, GapCause.LISTENER_FAILED, GapCause.UNDECODABLE).size(),
             IntStream.rangeClosed(0, DeliveryDescriptor.GAP_CAUSE_INCOMPLETE)
                 .mapToObj(DeliveryWalker::causeOf).distinct().count());
     }

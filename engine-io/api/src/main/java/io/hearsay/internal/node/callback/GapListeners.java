@@ -5,7 +5,9 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +31,7 @@ import org.agrona.ErrorHandler;
  * Reports gaps (ranges of lost messages) to the application. Listeners are notified of every gap. The error handler
  * receives a summary for each cause of loss, at most once per second.
  * <p>
- * Any thread may add listeners. Only the {@code Conductor} thread may call the other methods.
+ * Any thread may add listeners and submit gaps. Only the {@code Conductor} thread may call the other methods.
  */
 public final class GapListeners implements MessageGapHandler
 {
@@ -43,6 +45,7 @@ public final class GapListeners implements MessageGapHandler
     private final ErrorHandler errors;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final Map<GapCause, MessageGap> unreported = new EnumMap<>(GapCause.class);
+    private final Queue<Runnable> submitted = new ConcurrentLinkedQueue<>();
 
     /** The members to which one-way messages were sent most recently, by node ID. */
     private final Map<Long, Member> destinations = Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true)
@@ -165,6 +168,21 @@ public final class GapListeners implements MessageGapHandler
         {
             listener.pending = listener.pending == null ? gap : listener.pending.merge(gap);
             listener.flush();
+        }
+    }
+
+    /** Works like {@link #onGap(MessageGap, boolean)} on any thread. The caller must then wake the conductor. */
+    public void submit(final MessageGap gap, final boolean isError)
+    {
+        submitted.add(() -> onGap(gap, isError));
+    }
+
+    /** Handles the submitted gaps. */
+    public void doWork()
+    {
+        for (Runnable report = submitted.poll(); report != null; report = submitted.poll())
+        {
+            report.run();
         }
     }
 

@@ -30,7 +30,6 @@ public final class JournalSource
     private final MemberListeners members;
     private final GapListeners gaps;
     private final Queue<Replay> openEnded = new ConcurrentLinkedQueue<>();
-    private final Queue<MessageGap> unreportedGaps = new ConcurrentLinkedQueue<>();
 
     /** Is null unless the node owns an engine with a journal. */
     private Journal ownJournal;
@@ -119,7 +118,7 @@ public final class JournalSource
     /** Passes a gap to the node's gap listeners and error handler. */
     void report(final MessageGap gap)
     {
-        unreportedGaps.add(gap);
+        gaps.submit(gap, true);
         client.wakePoller();
     }
 
@@ -133,10 +132,6 @@ public final class JournalSource
         if (!openEnded.isEmpty())
         {
             openEnded.removeIf(replay -> replay.findEnd(currentMark()));
-        }
-        for (MessageGap gap = unreportedGaps.poll(); gap != null; gap = unreportedGaps.poll())
-        {
-            gaps.onGap(gap, true);
         }
     }
 }

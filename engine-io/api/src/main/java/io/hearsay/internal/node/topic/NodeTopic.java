@@ -135,8 +135,11 @@ public final class NodeTopic<T> implements Topic<T>
         {
             final Message<T> message = ReceivedMessage.decode(encoded, encoding);
             final Interceptor interceptor = interceptors.get();
-            return interceptor == null ?
-                listener.apply(message) : interceptor.receive(false, message, () -> listener.apply(message));
+            if (interceptor == null)
+            {
+                return () -> listener.apply(message);
+            }
+            return () -> interceptor.receive(false, message, () -> listener.apply(message));
         });
     }
 

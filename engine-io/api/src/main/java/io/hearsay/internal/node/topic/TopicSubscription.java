@@ -7,7 +7,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
+import io.hearsay.CodecException;
 import io.hearsay.GapCause;
 import io.hearsay.SubscriptionOptions;
 import io.hearsay.engine.TopicName;
@@ -96,11 +98,14 @@ public final class TopicSubscription
     {
     }
 
-    /** Decodes a message and calls the listener. */
+    /** Prepares the calls of the listener. */
     interface Handler
     {
-        /** Returns the stage of an asynchronous listener, or null if the call is complete. */
-        CompletionStage<?> handle(ReceivedMessage<byte[]> message);
+        /**
+         * Decodes a message, or throws a {@link CodecException}. The returned call supplies the stage of an
+         * asynchronous listener, or null if it is complete.
+         */
+        Supplier<CompletionStage<?>> decode(ReceivedMessage<byte[]> message);
     }
 
     private record BroadcastCall(TopicSubscription subscription, Broadcast broadcast) implements Runnable
@@ -214,10 +219,15 @@ public final class TopicSubscription
      */
     void call(final ReceivedMessage<byte[]> message, final Consumer<Throwable> onDone)
     {
+        call(() -> handler.decode(message).get(), onDone);
+    }
+
+    private void call(final Supplier<CompletionStage<?>> listener, final Consumer<Throwable> onDone)
+    {
         final CompletionStage<?> stage;
         try
         {
-            stage = handler.handle(message);
+            stage = listener.get();
         }
         catch (final Throwable ex)
         {
@@ -245,15 +255,37 @@ public final class TopicSubscription
         });
     }
 
+    /** Calls the listener without a retry, or the gap handler if the message cannot be decoded. */
     private void call(final ReceivedMessage<byte[]> message)
     {
-        call(message, failure ->
+        final Supplier<CompletionStage<?>> listener;
+        try
+        {
+            listener = handler.decode(message);
+        }
+        catch (final CodecException ex)
+        {
+            reportFailure(message, ex);
+            final MessageGap gap =
+                new MessageGap(message.sender().nodeId(), 1, GapCause.UNDECODABLE, Set.of(name.toString()), false);
+            context.gaps.submit(gap, false);
+            registration.wakePoller();
+            callGapHandler(gap);
+            return;
+        }
+
+        call(listener, failure ->
         {
             if (failure != null)
             {
-                context.mailboxes.callbackErrors.onError(message.describeCall(mailbox), failure);
+                reportFailure(message, failure);
             }
         });
+    }
+
+    private void reportFailure(final ReceivedMessage<byte[]> message, final Throwable failure)
+    {
+        context.mailboxes.callbackErrors.onError(message.describeCall(mailbox), failure);
     }
 
     void callGapHandler(final MessageGap gap)

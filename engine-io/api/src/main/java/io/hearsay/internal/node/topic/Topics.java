@@ -40,6 +40,7 @@ public final class Topics implements Component
     public int doWork(final long nowNs)
     {
         durables.doWork();
+        context.gaps().doWork();
         context.rates().doWork(nowNs);
         return 0;
     }
