@@ -17,8 +17,8 @@ public enum GapCause
     /** The listener or client has stalled, or has chosen to skip messages when it is slow. */
     SLOW_CONSUMER("the reader was too slow, and skipped the messages"),
 
-    /** The destination did not acknowledge point-to-point messages that this client sent. */
-    MEMBER_UNREACHABLE("the destination node did not acknowledge the messages"),
+    /** The destination did not acknowledge this client's point-to-point messages, or had no subscriber for them. */
+    MEMBER_UNREACHABLE("the destination node did not acknowledge the messages, or had no subscriber"),
 
     /**
      * This client could not reassemble a fragmented message, because it reached a memory limit, the fragments were

@@ -1,6 +1,9 @@
 package io.hearsay;
 
-/** Indicates that a request was not executed, because its destination is overloaded or does not serve the endpoint. */
+/**
+ * Indicates that a request was not executed, because its destination is overloaded or does not serve the endpoint. The
+ * error handler also receives it if the destination of a one-way message has no subscriber.
+ */
 public final class NoResponderException extends HearsayException
 {
     private static final long serialVersionUID = 1L;

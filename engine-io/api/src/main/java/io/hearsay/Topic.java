@@ -84,7 +84,7 @@ public interface Topic<T>
      * Sends a one-way message to the subscribers on one member. Blocks like {@link #publish(Object)}. The messages of
      * this topic to one member arrive once and in order. They are not ordered relative to other topics, requests,
      * published messages or table writes. If the member leaves or stays unreachable, the error handler receives a
-     * {@link MemberUnreachableException}.
+     * {@link MemberUnreachableException}. If the member has no subscriber, it receives a {@link NoResponderException}.
      *
      * @param member the destination, which may be this member.
      * @param value  the value, as described for {@link #publish(Object)}.
@@ -109,7 +109,8 @@ public interface Topic<T>
     /**
      * Adds a listener, which receives each later message once and in its publisher's order, unless a {@link Gap} is
      * reported. It is called one message at a time, but concurrently with other listeners. A message that cannot be
-     * decoded is skipped, and the error handler receives a {@link CodecException}.
+     * decoded is replaced by a {@link GapCause#UNDECODABLE} gap, and the error handler receives a
+     * {@link CodecException}.
      * <p>
      * A slow listener slows down the publishers of this topic, and nothing else. If it holds them back for five seconds
      * without returning, it skips its backlog with a gap.

@@ -333,7 +333,8 @@ public interface GossipClient extends AutoCloseable
      * <p>
      * Delivery failures are reported to this client's gap handler as {@link GapCause#MEMBER_UNREACHABLE}. The report is
      * immediate if the destination has left or is unknown. If the destination has failed or is unresponsive, the report
-     * follows after <code>hearsay.deliveryTimeout</code> without progress.
+     * follows after <code>hearsay.deliveryTimeout</code> without progress. A destination that has no subscriber for the
+     * topic causes the same report.
      *
      * @param nodeId the ID of the destination node, from {@link Member#nodeId()} or {@link MessageHeader#nodeId()}.
      * @param buffer the buffer that contains the payload.

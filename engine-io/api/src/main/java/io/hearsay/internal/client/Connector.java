@@ -86,7 +86,7 @@ final class Connector
         this.host = host;
         signal = new Signal(host);
         wakeUpHandler = signal::signal;
-        requests = new Requests(context.requestHandler(), host, signal);
+        requests = new Requests(context.requestHandler(), context.topics(), host, signal);
         errorHandler = new ClientErrors(context.errorHandler());
         gapReporter = new GapReporter(errorHandler, members::get, host);
         gapHandler = Objects.requireNonNullElse(context.gapHandler(), gapReporter);

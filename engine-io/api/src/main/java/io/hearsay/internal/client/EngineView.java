@@ -75,6 +75,24 @@ final class EngineView
         return readStatus(EngineStatus::get, descriptor, 0L);
     }
 
+    /** Returns the number of clients that receive messages, even while the engine closes, or 0 if it is unknown. */
+    int receiverCount()
+    {
+        if (!uses.enter())
+        {
+            return 0;
+        }
+
+        try
+        {
+            return engine.file().receiverCount();
+        }
+        finally
+        {
+            uses.exit();
+        }
+    }
+
     /** Returns a field of the engine file, or 0 if the engine is not connected. */
     long field(final EngineField field)
     {

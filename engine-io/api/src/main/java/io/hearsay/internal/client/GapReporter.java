@@ -134,7 +134,8 @@ final class GapReporter implements GapHandler
             case LOST -> "To bridge longer outages, increase hearsay.logLength or enable the journal.";
             case NOT_IN_JOURNAL -> "Check the journal's disk and retention limits.";
             case SLOW_CONSUMER -> "Poll more often, and avoid blocking in handlers.";
-            case MEMBER_UNREACHABLE -> "Check that the destination is a member, because a restart changes its node ID.";
+            case MEMBER_UNREACHABLE ->
+                "Check that the destination subscribes and is a member, because a restart changes its node ID.";
             case INCOMPLETE -> "Send smaller messages, or increase -Xmx, which also limits the reassembly memory.";
             case DISCONNECTED -> "To miss no broadcasts while reattaching, read the journal with history(...).";
             case LISTENER_FAILED -> "Fix the listener, or increase maxAttempts.";

@@ -1,6 +1,7 @@
 package io.hearsay.internal.client;
 
 import io.hearsay.engine.GapHandler;
+import io.hearsay.engine.TopicName;
 
 /**
  * A gap handler that is not notified of undeliverable requests and responses. A requester learns of such a loss when
@@ -8,4 +9,6 @@ import io.hearsay.engine.GapHandler;
  */
 public interface MessageGapHandler extends GapHandler
 {
+    /** Reports that a node has had no subscriber for a number of one-way messages from this client's engine. */
+    void onNoSubscriber(long nodeId, TopicName topic, int count);
 }

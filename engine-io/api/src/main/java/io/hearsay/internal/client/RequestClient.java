@@ -135,6 +135,37 @@ public final class RequestClient extends ClientView
         return attachment().requests().isClosing(nodeId);
     }
 
+    /** Describes a one-way message without a subscriber. Returns null if the engine does not count its receivers. */
+    public Discard newDiscard(final long senderId, final int topic, final TopicName name, final long sequence)
+    {
+        final int receiverCount = attachment().current().view.receiverCount();
+        return receiverCount <= 0 ? null :
+            new Discard(senderId, topic, name, sequence, sequence, 1, clientKey(), receiverCount);
+    }
+
+    /** Sends a loss to its sender, and any other discard to this engine's clients. Returns false if the offer fails. */
+    public boolean announce(final Discard discard)
+    {
+        final DirectBuffer body = OneWayNotices.encode(discard);
+        if (discard.isLoss())
+        {
+            return attachment().requests().announce(discard.senderId(), Requests.STATUS_UNDELIVERED, body) > 0;
+        }
+        return attachment().requests().announce(nodeId(), Requests.STATUS_DISCARDED, body) > 0;
+    }
+
+    /** Returns the next discard of this engine's clients, or null. Only the polling thread may call this method. */
+    public Discard pollDiscard()
+    {
+        return attachment().requests().oneWayNotices.poll(nodeId());
+    }
+
+    /** Returns the {@link Discard#clientKey()} of this client. */
+    public long clientKey()
+    {
+        return attachment().requests().oneWayNotices.clientKey;
+    }
+
     public boolean hasPendingRequests()
     {
         return attachment().requests().hasPending();

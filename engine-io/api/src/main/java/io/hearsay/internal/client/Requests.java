@@ -61,6 +61,7 @@ final class Requests
     static final byte STATUS_OK_WITH_HEADERS = 4;
     static final byte STATUS_UNDELIVERED = 5;
     static final byte STATUS_ABANDONED = 6;
+    static final byte STATUS_DISCARDED = 7;
     private static final int MAX_REASON_CHARS = 300;
     private static final int MAX_CLOSING_NODES = 1_024;
     private static final int MAX_POOLED_HEADERS = 64;
@@ -74,6 +75,8 @@ final class Requests
 
     /** Keeps deadlines from overflowing. */
     private static final long MAX_TIMEOUT_NS = Long.MAX_VALUE / 4;
+
+    final OneWayNotices oneWayNotices;
 
     /** The application's request handler, or null if this client does not serve requests. */
     private final MessageHandler handler;
@@ -103,13 +106,14 @@ final class Requests
         long offerTo(long nodeId, DirectBuffer header, DirectBuffer body, int offset, int length, int topic);
     }
 
-    Requests(final MessageHandler handler, final Host host, final Signal signal)
+    Requests(final MessageHandler handler, final int[] topics, final Host host, final Signal signal)
     {
         this.signal = signal;
         this.handler = handler;
         this.host = host;
         // The engine delivers every response to all of its clients, so each client starts counting at a random ID.
         pending = new PendingRequests(host.random());
+        oneWayNotices = new OneWayNotices(pending.lastId(), topics);
         startNs = host.nanoTime();
     }
 
@@ -253,7 +257,14 @@ final class Requests
         return send(nodeId, responseHeader(value, status, RESPONSE_HEADER_LENGTH), EMPTY, 0, 0, RESPONSE_TOPIC);
     }
 
-    /** Passes a closing client's notice of lost messages to a handler. Returns false for other messages. */
+    /** Sends a notice that has a body. Returns the result of the offer. */
+    long announce(final long nodeId, final byte status, final DirectBuffer body)
+    {
+        final UnsafeBuffer header = responseHeader(DeliveredHeader.NO_REQUEST, status, RESPONSE_HEADER_LENGTH);
+        return send(nodeId, header, body, 0, body.capacity(), RESPONSE_TOPIC);
+    }
+
+    /** Passes a client's notice of lost messages to a handler. Returns false for other messages. */
     boolean onLossNotice(
         final DirectBuffer payload,
         final int offset,
@@ -263,7 +274,19 @@ final class Requests
     {
         final boolean isResponse = header.topic == RESPONSE_TOPIC && length >= RESPONSE_HEADER_LENGTH;
         final int status = isResponse ? payload.getByte(offset + ID_LENGTH) : -1;
-        if (status == STATUS_UNDELIVERED && hasSent)
+        final int bodyOffset = offset + RESPONSE_HEADER_LENGTH;
+        final int bodyLength = length - RESPONSE_HEADER_LENGTH;
+        if (status == STATUS_DISCARDED && bodyLength >= OneWayNotices.DISCARD_LENGTH)
+        {
+            onDiscard(header.origin, payload, bodyOffset, bodyLength, handler instanceof MessageGapHandler);
+            return true;
+        }
+
+        if (status == STATUS_UNDELIVERED && bodyLength >= OneWayNotices.LOSS_LENGTH)
+        {
+            oneWayNotices.onLoss(header.origin, payload, bodyOffset, bodyLength, handler);
+        }
+        else if (status == STATUS_UNDELIVERED && hasSent)
         {
             handler.onGap(header.origin, 1, 1, GapCause.MEMBER_UNREACHABLE);
         }
@@ -276,14 +299,33 @@ final class Requests
         return status == STATUS_UNDELIVERED || status == STATUS_ABANDONED;
     }
 
+    private void onDiscard(
+        final long nodeId, final DirectBuffer payload, final int offset, final int length, final boolean isNode)
+    {
+        if (isNode)
+        {
+            oneWayNotices.add(nodeId, payload, offset, length);
+            return;
+        }
+
+        final DirectBuffer confirmation = oneWayNotices.confirm(payload, offset);
+        if (confirmation != null)
+        {
+            announce(nodeId, STATUS_DISCARDED, confirmation);
+        }
+    }
+
     /** Records that the client is sending a point-to-point message. Every client declines, so that does not count. */
     void onSending(final DirectBuffer header, final int topic)
     {
-        final boolean isDecline =
-            topic == RESPONSE_TOPIC && header.capacity() > ID_LENGTH && header.getByte(ID_LENGTH) == STATUS_DECLINED;
-        if (!hasSent && !isDecline)
+        final int status = topic == RESPONSE_TOPIC && header.capacity() > ID_LENGTH ? header.getByte(ID_LENGTH) : -1;
+        if (!hasSent && status != STATUS_DECLINED && status != STATUS_DISCARDED)
         {
             hasSent = true;
+        }
+        if (header.capacity() == 0)
+        {
+            oneWayNotices.onSending(topic);
         }
     }
 

@@ -20,6 +20,7 @@ import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.CommandDescriptor;
 import io.hearsay.internal.shm.EngineDirectory;
+import io.hearsay.internal.shm.EngineFile;
 import org.agrona.CloseHelper;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.MessageHandler;
@@ -45,6 +46,7 @@ final class ClientRegistry implements MessageHandler
 
     private final ArrayList<AttachedClient> clients = new ArrayList<>();
     private final EngineDirectory directory;
+    private final EngineFile engineFile;
     private final ProtocolAgent protocol;
     private final Wakeups wakeups;
     private final EngineCounters counters;
@@ -108,10 +110,11 @@ final class ClientRegistry implements MessageHandler
         this.wakeups = wakeups;
         this.protocol = protocol;
         directory = resources.directory();
+        engineFile = resources.file();
         counters = resources.counters();
         errorHandler = resources.errors();
         clock = resources.clock();
-        livenessTimeoutNs = resources.file().info().livenessTimeoutNs();
+        livenessTimeoutNs = engineFile.info().livenessTimeoutNs();
         this.admission = admission;
     }
 
@@ -220,7 +223,7 @@ final class ClientRegistry implements MessageHandler
         }
 
         clients.add(client);
-        countRequestHandler(client, 1);
+        countRoles(client, 1);
         file.acceptedNs(nowNs);
         file.state(ClientFileDescriptor.STATE_ATTACHED, 0);
         client.wake(ClientEvents.ALL);
@@ -235,11 +238,15 @@ final class ClientRegistry implements MessageHandler
         release(file);
     }
 
-    private void countRequestHandler(final AttachedClient client, final int delta)
+    private void countRoles(final AttachedClient client, final int delta)
     {
         if (client.file.has(ClientFileDescriptor.FLAG_RESPONDS))
         {
             counters.add(EngineField.REQUEST_HANDLERS, delta);
+        }
+        if (client.topics() == null || client.topics().length > 0)
+        {
+            engineFile.addReceivers(delta);
         }
     }
 
@@ -350,7 +357,7 @@ final class ClientRegistry implements MessageHandler
             if (client.isClosed())
             {
                 clients.remove(i);
-                countRequestHandler(client, -1);
+                countRoles(client, -1);
                 count++;
                 try
                 {

@@ -309,6 +309,17 @@ public final class EngineFile implements AutoCloseable
         header.putIntRelease(EngineFileDescriptor.STARTED_OFFSET, 1);
     }
 
+    /** Returns the number of attached clients that do not only publish. */
+    public int receiverCount()
+    {
+        return header.getIntVolatile(EngineFileDescriptor.RECEIVER_COUNT_OFFSET);
+    }
+
+    public void addReceivers(final int delta)
+    {
+        header.getAndAddInt(EngineFileDescriptor.RECEIVER_COUNT_OFFSET, delta);
+    }
+
     /** Sets the flag that asks producers to wake the engine. The engine must then check for input before it sleeps. */
     public void onSleep()
     {

@@ -53,6 +53,8 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  +---------------------------------------------------------------+
  *  |       1 = the engine has started, so clients may attach       |
  *  +---------------------------------------------------------------+
+ *  |  number of clients that receive messages; 0 in version 1.0    |
+ *  +---------------------------------------------------------------+
  *  |                              ...  to offset 256               |
  *  +---------------------------------------------------------------+
  *  |                      node address length                      |
@@ -111,6 +113,7 @@ public final class EngineFileDescriptor
     public static final int MAX_ADDRESS_LENGTH = 256;
     public static final int ACTIVITY_OFFSET = 2 * BitUtil.CACHE_LINE_LENGTH;
     public static final int STARTED_OFFSET = ACTIVITY_OFFSET + Long.BYTES;
+    public static final int RECEIVER_COUNT_OFFSET = STARTED_OFFSET + Integer.BYTES;
 
     /** Value of the activity timestamp after the engine has closed. */
     public static final long ACTIVITY_CLOSED = -1;

@@ -20,7 +20,9 @@ import io.hearsay.GapCause;
 import io.hearsay.GapException;
 import io.hearsay.Member;
 import io.hearsay.MemberUnreachableException;
+import io.hearsay.NoResponderException;
 import io.hearsay.Subscription;
+import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.MessageGapHandler;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.BatchFlyweight;
@@ -38,6 +40,7 @@ public final class GapListeners implements MessageGapHandler
     private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long OVERRUN_NOTICE_NS = TimeUnit.SECONDS.toNanos(60);
     private static final int MAX_DESTINATIONS = 4_096;
+    private static final int MAX_NAMED_TOPICS = 16;
 
     private final Registrations registrations;
     private final Consumer<MessageGap> subscriptions;
@@ -45,6 +48,9 @@ public final class GapListeners implements MessageGapHandler
     private final ErrorHandler errors;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final Map<GapCause, MessageGap> unreported = new EnumMap<>(GapCause.class);
+
+    /** The unreported one-way messages that have found no subscriber, by destination and described topic. */
+    private final Map<Map.Entry<Member, String>, Long> discardedCounts = new LinkedHashMap<>();
     private final Queue<Runnable> submitted = new ConcurrentLinkedQueue<>();
 
     /** The members to which one-way messages were sent most recently, by node ID. */
@@ -152,6 +158,18 @@ public final class GapListeners implements MessageGapHandler
         }
     }
 
+    @Override
+    public void onNoSubscriber(final long nodeId, final TopicName topic, final int lostCount)
+    {
+        final Member member = destinations.get(nodeId);
+        if (member != null)
+        {
+            final Map.Entry<Member, String> named = Map.entry(member, "topic \"" + topic + "\"");
+            final boolean fits = discardedCounts.size() < MAX_NAMED_TOPICS || discardedCounts.containsKey(named);
+            discardedCounts.merge(fits ? named : Map.entry(member, "further topics"), (long)lostCount, Long::sum);
+        }
+    }
+
     /**
      * Passes a gap to the node's gap listeners.
      *
@@ -219,7 +237,8 @@ public final class GapListeners implements MessageGapHandler
             overruns.values().removeIf(overrun -> nowNs - overrun.latestNs >= OVERRUN_NOTICE_NS);
         }
         listeners.forEach(Listener::flush);
-        if (!unreported.isEmpty() && nowNs - reportDeadlineNs >= 0)
+        final boolean hasUnreported = !unreported.isEmpty() || !discardedCounts.isEmpty();
+        if (hasUnreported && nowNs - reportDeadlineNs >= 0)
         {
             reportDeadlineNs = nowNs + REPORT_INTERVAL_NS;
             report();
@@ -237,5 +256,10 @@ public final class GapListeners implements MessageGapHandler
         unreported.values().forEach(
             gap -> errors.onError(Warning.withoutStackTrace(new GapException(explainer.apply(gap)))));
         unreported.clear();
+        discardedCounts.forEach((target, lostCount) -> errors.onError(Warning.withoutStackTrace(
+            new NoResponderException("Member " + target.getKey() + " has discarded " + lostCount + " one-way message" +
+                (lostCount == 1 ? "" : "s") + " on " + target.getValue() + ", because it has no subscriber. " +
+                "Subscribe before starting that node, or check the topic's name."))));
+        discardedCounts.clear();
     }
 }

@@ -5,7 +5,10 @@ import io.hearsay.internal.node.callback.Registrations.Registration;
 import org.agrona.collections.Long2LongCounterMap;
 import org.agrona.collections.LongArrayList;
 
-/** Counts the one-way messages that wait in mailboxes, for which a closing engine waits. Thread-safe. */
+/**
+ * Counts the one-way messages that wait in mailboxes, or for the notice of their loss. A closing engine waits for them.
+ * Thread-safe.
+ */
 public final class OneWayCalls
 {
     private final NodeClient client;
@@ -18,14 +21,19 @@ public final class OneWayCalls
     }
 
     /** A call that the mailbox either runs or closes. */
-    record Call(OneWayCalls owner, long senderId, Registration registration, Runnable listener)
+    record Call(OneWayCalls owner, DiscardedMessages.Queued message, Registration registration, Runnable listener)
         implements Runnable, AutoCloseable
     {
         @Override
         public void run()
         {
+            final boolean isEnded = registration.isEnded();
+            if (isEnded)
+            {
+                message.release();
+            }
             close();
-            if (!registration.isEnded())
+            if (!isEnded)
             {
                 listener.run();
             }
@@ -34,14 +42,18 @@ public final class OneWayCalls
         @Override
         public void close()
         {
-            owner.add(senderId, -1);
+            owner.add(message.senderId, -1);
         }
     }
 
-    void submit(final Registration registration, final long senderId, final int length, final Runnable listener)
+    void submit(
+        final Registration registration,
+        final DiscardedMessages.Queued message,
+        final int length,
+        final Runnable listener)
     {
-        add(senderId, 1);
-        registration.mailbox().submit(length, new Call(this, senderId, registration, listener));
+        add(message.senderId, 1);
+        registration.mailbox().submit(length, new Call(this, message, registration, listener));
     }
 
     synchronized boolean isEmpty()
@@ -58,7 +70,7 @@ public final class OneWayCalls
         return senderIds.isEmpty();
     }
 
-    private synchronized void add(final long senderId, final int delta)
+    synchronized void add(final long senderId, final int delta)
     {
         countsBySender.addAndGet(senderId, delta);
         count += delta;

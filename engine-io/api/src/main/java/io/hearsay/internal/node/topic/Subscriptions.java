@@ -84,7 +84,9 @@ public final class Subscriptions implements MessageHandler
     public void onMessage(final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
     {
         final List<TopicSubscription> candidates = subscribers.getOrDefault(header.topic(), List.of());
+        final DeliveredHeader delivered = (DeliveredHeader)header;
         ReceivedMessage<byte[]> message = null;
+        DiscardedMessages.Queued oneWay = null;
         for (int i = 0; i < candidates.size(); i++)
         {
             final TopicSubscription subscriber = candidates.get(i);
@@ -100,11 +102,29 @@ public final class Subscriptions implements MessageHandler
                 {
                     message = message.shared();
                 }
+                if (header.isPointToPoint())
+                {
+                    oneWay = context.discards().onQueued(header.nodeId(), subscriber.name, delivered.lastSequence());
+                }
             }
-            if (subscriber.onMessage(message, (DeliveredHeader)header, length))
+            if (oneWay != null)
+            {
+                oneWay.hold();
+            }
+            if (subscriber.onMessage(message, delivered, length, oneWay))
             {
                 backlogged.add(subscriber);
             }
+        }
+
+        if (oneWay != null)
+        {
+            oneWay.release();
+        }
+        else if (header.isPointToPoint())
+        {
+            final TopicName name = TopicName.read(header.topic(), buffer, offset, length);
+            context.discards().onDiscarded(header.nodeId(), header.topic(), name, delivered.lastSequence());
         }
     }
 

@@ -89,12 +89,8 @@ public final class TopicSubscription
      * @param readsOldTables returns true from an engine restart until the node reads the new tables. Thread-safe.
      */
     public record Context(
-        Mailboxes mailboxes,
-        TopicRates rates,
-        GapListeners gaps,
-        OneWayCalls oneWayCalls,
-        ErrorHandler errors,
-        BooleanSupplier readsOldTables)
+        Mailboxes mailboxes, TopicRates rates, GapListeners gaps, OneWayCalls oneWayCalls, DiscardedMessages discards,
+        ErrorHandler errors, BooleanSupplier readsOldTables)
     {
     }
 
@@ -296,8 +292,16 @@ public final class TopicSubscription
         }
     }
 
-    /** Queues a message. Returns true if {@link #onTimer} must be called from now on. */
-    boolean onMessage(final ReceivedMessage<byte[]> message, final DeliveredHeader header, final int length)
+    /**
+     * Queues a message. Returns true if {@link #onTimer} must be called from now on.
+     *
+     * @param oneWay is null if the message is a broadcast.
+     */
+    boolean onMessage(
+        final ReceivedMessage<byte[]> message,
+        final DeliveredHeader header,
+        final int length,
+        final DiscardedMessages.Queued oneWay)
     {
         final long publisherId = header.nodeId();
         final double load = mailbox.pressure();
@@ -313,7 +317,7 @@ public final class TopicSubscription
 
         if (header.isPointToPoint())
         {
-            context.oneWayCalls.submit(registration, publisherId, length, () -> call(message));
+            context.oneWayCalls.submit(registration, oneWay, length, () -> call(message));
         }
         else if (cursor != null)
         {

@@ -41,6 +41,7 @@ public final class Topics implements Component
     {
         durables.doWork();
         context.gaps().doWork();
+        context.discards().doWork(nowNs, lifecycle.phase().isClosing());
         context.rates().doWork(nowNs);
         return 0;
     }
@@ -50,7 +51,7 @@ public final class Topics implements Component
     {
         subscriptions.onTimer(context.mailboxes().excess() >= context.mailboxes().budget() / 4);
         return !lifecycle.phase().isClosing() &&
-            durables.onTimer(nowNs, isSynced.getAsBoolean() && isCaughtUp.getAsBoolean()) || subscriptions.hasBacklog();
+            durables.onTimer(nowNs, isSynced.getAsBoolean() && isCaughtUp.getAsBoolean()) || subscriptions.hasBacklog() || context.discards().hasUnsent();
     }
 
     @Override
