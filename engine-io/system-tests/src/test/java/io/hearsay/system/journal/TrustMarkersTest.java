@@ -9,6 +9,7 @@ import java.util.Map;
 
 import io.hearsay.Hearsay;
 import io.hearsay.internal.core.testing.TestCa;
+import io.hearsay.internal.node.NodeBuilder;
 import io.hearsay.internal.sim.SimulatedDisk;
 import io.hearsay.internal.sim.SimulatedHost;
 import io.hearsay.system.fixture.SimulatedFixture;
@@ -33,6 +34,7 @@ class TrustMarkersTest extends SimulatedFixture
     private final Path certificates = simulation.directory().resolve("certificates");
     private Map<String, String> options = Map.of("hearsay.keyFile", keyFile.toString());
     private SimulatedHost process;
+    private boolean isIsolated;
 
     @Test
     void shouldRefuseTheJournalOfAClusterWithAnotherKeyUntilItIsAdopted() throws IOException
@@ -92,6 +94,21 @@ class TrustMarkersTest extends SimulatedFixture
         assertRestored();
     }
 
+    /** The standalone node of a Spring test has a new random key in each context. */
+    @Test
+    void shouldLetAnIsolatedNodeOpenTheJournalOfAnyKey()
+    {
+        TestCa.write(keyFile, OLD_KEY);
+        startAndWrite().close();
+
+        TestCa.write(keyFile, NEW_KEY);
+        isIsolated = true;
+        assertRestored();
+
+        isIsolated = false;
+        assertRefused("key");
+    }
+
     private Hearsay startAndWrite()
     {
         final Hearsay node = start();
@@ -118,8 +135,13 @@ class TrustMarkersTest extends SimulatedFixture
     {
         process = simulation.newHost("node", simulation.newAddress(), "", options);
         process.mount(disk);
+        final NodeBuilder builder = (NodeBuilder)process.call(Hearsay::builder);
+        if (isIsolated)
+        {
+            builder.isolate();
+        }
         final Hearsay node =
-            process.call(() -> Hearsay.builder().journal(disk.directory()).errorHandler(errors::add).build()).start();
+            process.call(() -> builder.journal(disk.directory()).errorHandler(errors::add).build()).start();
         await(() -> node.state() == Hearsay.State.RUNNING, "the node to be ready");
         return node;
     }
