@@ -3,6 +3,7 @@ package io.hearsay.internal.cli;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.function.Function;
@@ -35,6 +36,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
         JournalCommand.class})
 public final class HearsayCommand implements Runnable, ProcessContext.Owner
 {
+    private static final String REPLACEMENT_CHARACTER = "\ufffd";
+
     @Spec
     private CommandSpec spec;
 
@@ -49,9 +52,35 @@ public final class HearsayCommand implements Runnable, ProcessContext.Owner
     {
         final PrintStream out = ProcessContext.REAL.output().buffered();
         System.setOut(out);
-        final int code = commandLine().execute(args);
-        out.flush();
-        System.exit(ProcessContext.REAL.output().exitCode(new PrintWriter(System.err, true), code));
+        final PrintWriter text = new PrintWriter(out, true, StandardCharsets.UTF_8);
+        final PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
+        final String damaged = findDamagedArgument(args);
+        if (damaged != null)
+        {
+            System.exit(fail(err, damaged + " is not valid text in the encoding of the locale, " +
+                System.getProperty("native.encoding") + ", so Java has replaced some of its bytes. Set " +
+                "LC_ALL=C.UTF-8, and pass the text in UTF-8. To store other bytes in a table, use 'table put --stdin'.",
+                CommandLine.ExitCode.USAGE));
+        }
+
+        final int code = commandLine().setOut(text).setErr(err).execute(args);
+        text.flush();
+        System.exit(ProcessContext.REAL.output().exitCode(err, code));
+    }
+
+    /** Describes the first argument that the JVM could not decode, without its value, or returns null. */
+    private static String findDamagedArgument(final String[] args)
+    {
+        for (int i = 0; i < args.length; i++)
+        {
+            if (args[i].contains(REPLACEMENT_CHARACTER))
+            {
+                return "Argument " + (i + 1);
+            }
+        }
+        return System.getProperties().stringPropertyNames().stream()
+            .filter(name -> name.startsWith("hearsay.") && System.getProperty(name).contains(REPLACEMENT_CHARACTER))
+            .findFirst().map(name -> "The option -D" + name).orElse(null);
     }
 
     static CommandLine commandLine()
@@ -67,7 +96,8 @@ public final class HearsayCommand implements Runnable, ProcessContext.Owner
         commandLine.setExpandAtFiles(false);
         // Treat unknown options of the table command as positional arguments, because a value such as a negative number
         // starts with a hyphen.
-        commandLine.getSubcommands().get(TableCommand.NAME).setUnmatchedOptionsArePositionalParams(true);
+        commandLine.getSubcommands().get(TableCommand.NAME).setUnmatchedOptionsArePositionalParams(true)
+            .setPosixClusteredShortOptionsAllowed(false); // A value such as -hot must not be taken for -h.
         register(commandLine, Algorithm.class, Algorithm::named);
         register(commandLine, Instant.class, text -> HistoryParser.time(text, ZoneId.systemDefault()));
         register(commandLine, History.class, HistoryParser::parse);

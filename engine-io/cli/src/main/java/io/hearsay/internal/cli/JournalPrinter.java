@@ -97,7 +97,8 @@ final class JournalPrinter implements JournalHandler, MessageAssembler.GapConsum
         final TopicName name = TopicName.read(number, payload, 0, payload.capacity());
         final Object topic = name == null ? (Object)number : name.toString();
         final int valueOffset = name == null ? 0 : name.valueOffset(payload, 0, payload.capacity());
-        final String text = payload.getStringWithoutLengthUtf8(valueOffset, payload.capacity() - valueOffset);
+        final byte[] text = new byte[payload.capacity() - valueOffset];
+        payload.getBytes(valueOffset, text);
         final String node = Amounts.nodeId(origin);
         final String mark = isLocal ? " local" : "";
         out.println(isJson ?

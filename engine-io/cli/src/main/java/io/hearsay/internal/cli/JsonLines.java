@@ -2,6 +2,10 @@ package io.hearsay.internal.cli;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -23,15 +27,38 @@ final class JsonLines
     {
     }
 
-    /** Serializes alternating field names and values as a JSON object. */
+    /**
+     * Serializes alternating field names and values as a JSON object. A byte array becomes text if it is UTF-8, and
+     * otherwise Base64, followed by a marker such as <code>"valueEncoding":"base64"</code>.
+     */
     static String object(final Object... namesAndValues)
     {
         final Map<String, Object> fields = new LinkedHashMap<>();
         for (int i = 0; i < namesAndValues.length; i += 2)
         {
-            fields.put((String)namesAndValues[i], namesAndValues[i + 1]);
+            if (namesAndValues[i + 1] instanceof byte[] bytes)
+            {
+                putBytes(fields, (String)namesAndValues[i], bytes);
+            }
+            else
+            {
+                fields.put((String)namesAndValues[i], namesAndValues[i + 1]);
+            }
         }
         return object(fields);
+    }
+
+    private static void putBytes(final Map<String, Object> fields, final String name, final byte[] bytes)
+    {
+        try
+        {
+            fields.put(name, StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());
+        }
+        catch (final CharacterCodingException ignore)
+        {
+            fields.put(name, Base64.getEncoder().encodeToString(bytes));
+            fields.put(name + "Encoding", "base64");
+        }
     }
 
     static String object(final Map<String, ?> fields)

@@ -185,7 +185,7 @@ final class LinePublisher implements Runnable
                 next = in.read();
             }
 
-            final boolean endsWithCarriageReturn = !options.isSingleMessage() && length > 0 &&
+            final boolean endsWithCarriageReturn = next == '\n' && length > 0 &&
                 length <= maxLength + 1 && bytes[valueOffset + (int)length - 1] == '\r';
             return endsWithCarriageReturn ? length - 1 : length;
         }

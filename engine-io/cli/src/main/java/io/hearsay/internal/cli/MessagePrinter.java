@@ -3,6 +3,7 @@ package io.hearsay.internal.cli;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -108,7 +109,7 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
             }
             fields.addAll(List.of(
                 header.isPointToPoint() ? "pointToPointSequence" : "sequence", displaySequence(header.sequence()),
-                "topic", topic, "text", new String(bytes, 0, length, UTF_8)));
+                "topic", topic, "text", Arrays.copyOf(bytes, length)));
             fields.addAll(headers == null ? List.of() : List.of("headers", headers));
             printJson(fields.toArray());
             return;
@@ -117,7 +118,7 @@ final class MessagePrinter implements MessageHandler, GapHandler, MemberHandler
         {
             final Member member = header.sender();
             final String name = member == null ? Amounts.nodeId(header.nodeId()) : member.name();
-            out.print(SafeText.line(name) + ": " + SafeText.printable(new String(bytes, 0, length, UTF_8)));
+            out.print(SafeText.line(name) + ": " + SafeText.printable(Arrays.copyOf(bytes, length)));
         }
         else
         {

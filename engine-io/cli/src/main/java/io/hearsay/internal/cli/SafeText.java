@@ -1,5 +1,9 @@
 package io.hearsay.internal.cli;
 
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
@@ -29,6 +33,25 @@ final class SafeText
         }
 
         return escaped.toString();
+    }
+
+    /** Works like {@link #printable(String)}, and shows each byte that is not UTF-8 in the form \xff. */
+    static String printable(final byte[] bytes)
+    {
+        final CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+        final ByteBuffer input = ByteBuffer.wrap(bytes);
+        final CharBuffer text = CharBuffer.allocate(bytes.length);
+        final StringBuilder result = new StringBuilder();
+        while (input.hasRemaining())
+        {
+            final boolean isMalformed = decoder.reset().decode(input, text.clear(), true).isError();
+            result.append(printable(text.flip().toString()));
+            if (isMalformed)
+            {
+                result.append("\\x").append(HexFormat.of().toHexDigits(input.get()));
+            }
+        }
+        return result.toString();
     }
 
     /** Converts a message to one printable line, replacing line breaks with spaces. */

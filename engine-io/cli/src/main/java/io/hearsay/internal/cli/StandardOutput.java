@@ -6,7 +6,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.channels.ClosedChannelException;
-import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 import org.agrona.CloseHelper;
@@ -25,12 +25,10 @@ final class StandardOutput extends OutputStream
         this.out = out;
     }
 
-    /** Returns a buffered stream that uses the terminal's encoding. */
+    /** Returns a buffered stream that encodes text as UTF-8 in every locale. */
     PrintStream buffered()
     {
-        // JDK 17 does not define stdout.encoding, but its default charset is the terminal's encoding.
-        final String charset = System.getProperty("stdout.encoding", Charset.defaultCharset().name());
-        return new PrintStream(new BufferedOutputStream(this), false, Charset.forName(charset));
+        return new PrintStream(new BufferedOutputStream(this), false, StandardCharsets.UTF_8);
     }
 
     /**

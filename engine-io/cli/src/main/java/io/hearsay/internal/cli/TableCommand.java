@@ -2,14 +2,17 @@ package io.hearsay.internal.cli;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.util.HashSet;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.IntSupplier;
 
+import io.hearsay.NotSyncedException;
 import io.hearsay.engine.ChangeHandler;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.OfferResult;
@@ -17,6 +20,9 @@ import io.hearsay.engine.SharedTable;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.status.TableSizes;
 import org.agrona.DirectBuffer;
+import org.agrona.ExpandableArrayBuffer;
+import org.agrona.MutableDirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,6 +30,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 /**
  * Reads and writes replicated tables through a running engine.
@@ -33,7 +41,9 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
         "List, read and write replicated key-value tables.",
-        "Example: hearsay table put limits EURUSD 1000000"})
+        "With --json, a key or value that is not UTF-8 is in Base64, and keyEncoding or valueEncoding is base64.",
+        "Example: hearsay table put limits EURUSD 1000000",
+        "Example: hearsay table put models fraud --stdin < model.bin"})
 final class TableCommand implements Runnable
 {
     static final String NAME = "table";
@@ -41,6 +51,7 @@ final class TableCommand implements Runnable
     private static final int POLL_LIMIT = 256;
     private static final int MAX_LISTED_TABLES = 65_536;
     private static final long RECEIPT_TIMEOUT_NS = 30_000_000_000L;
+    private static final long SYNC_TIMEOUT_NS = 30_000_000_000L;
     private static final long STOP_CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     @Spec
@@ -61,11 +72,11 @@ final class TableCommand implements Runnable
     /** Prints each change, including the removals that only a new snapshot reveals. A null value is a removal. */
     private static final class ChangePrinter implements ChangeHandler
     {
-        private final BiConsumer<String, String> printer;
-        private final Set<String> keys = new HashSet<>();
-        private final Set<String> unconfirmed = new HashSet<>();
+        private final BiConsumer<byte[], byte[]> printer;
+        private final Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+        private final Set<byte[]> unconfirmed = new TreeSet<>(Arrays::compareUnsigned);
 
-        ChangePrinter(final BiConsumer<String, String> printer)
+        ChangePrinter(final BiConsumer<byte[], byte[]> printer)
         {
             this.printer = printer;
         }
@@ -74,12 +85,12 @@ final class TableCommand implements Runnable
         public void onChange(
             final DirectBuffer buffer, final int keyAt, final int keyLength, final int valueAt, final int valueLength)
         {
-            final String key = buffer.getStringWithoutLengthUtf8(keyAt, keyLength);
+            final byte[] key = copy(buffer, keyAt, keyLength);
             if (valueLength != REMOVED)
             {
                 keys.add(key);
                 unconfirmed.remove(key);
-                printer.accept(key, buffer.getStringWithoutLengthUtf8(valueAt, valueLength));
+                printer.accept(key, copy(buffer, valueAt, valueLength));
             }
             else if (keys.remove(key))
             {
@@ -113,9 +124,30 @@ final class TableCommand implements Runnable
     int put(
         @Parameters(paramLabel = "TABLE", description = "Table name.") final String name,
         @Parameters(paramLabel = "KEY", description = "Key of the entry.") final String key,
-        @Parameters(paramLabel = "VALUE", description = "Text to store.") final String value) throws IOException
+        @Parameters(paramLabel = "VALUE", arity = "0..1", description = "Text to store.") final String text,
+        @Option(names = "--stdin", description = "Store all of standard input unchanged, instead of VALUE.")
+        final boolean isStandardInput) throws IOException
     {
-        return withTable(name, (client, table) -> report(client, key, value, table.put(key, value)));
+        if (isStandardInput == (text != null))
+        {
+            throw new ParameterException(spec.subcommands().get("put"), "Specify either VALUE or --stdin.");
+        }
+
+        final byte[] keyBytes = key.getBytes(UTF_8);
+        final byte[] value = isStandardInput ? readValue() : text.getBytes(UTF_8);
+        return withTable(name, (client, table) -> report(client, key, value.length,
+            table.put(new UnsafeBuffer(keyBytes), 0, keyBytes.length, new UnsafeBuffer(value), 0, value.length)));
+    }
+
+    private byte[] readValue() throws IOException
+    {
+        final byte[] value = ProcessContext.of(spec).input().get().readNBytes(SharedTable.MAX_VALUE_LENGTH + 1);
+        if (value.length > SharedTable.MAX_VALUE_LENGTH)
+        {
+            throw new IllegalStateException("The input is longer than the " + SharedTable.MAX_VALUE_LENGTH +
+                " bytes that a table value can have. Shorten the value or split it across several keys.");
+        }
+        return value;
     }
 
     @Command(name = "remove", mixinStandardHelpOptions = true, description = "Remove a key on all nodes.")
@@ -123,7 +155,7 @@ final class TableCommand implements Runnable
         @Parameters(paramLabel = "TABLE", description = "Table name.") final String name,
         @Parameters(paramLabel = "KEY", description = "Key of the entry.") final String key) throws IOException
     {
-        return withTable(name, (client, table) -> report(client, key, "", table.remove(key)));
+        return withTable(name, (client, table) -> report(client, key, 0, table.remove(key)));
     }
 
     @Command(
@@ -131,20 +163,27 @@ final class TableCommand implements Runnable
         description = "Print the value of a key. Exits with code 1 if the key does not exist.")
     int get(
         @Parameters(paramLabel = "TABLE", description = "Table name.") final String name,
-        @Parameters(paramLabel = "KEY", description = "Key of the entry.") final String key) throws IOException
+        @Parameters(paramLabel = "KEY", description = "Key of the entry.") final String key,
+        @Option(names = "--raw", description = "Write the value unchanged and without a line feed, even to a terminal.")
+        final boolean isRaw) throws IOException
     {
+        final DirectBuffer keyBuffer = new UnsafeBuffer(key.getBytes(UTF_8));
+        final MutableDirectBuffer buffer = new ExpandableArrayBuffer();
         return withTable(name, (client, table) ->
         {
-            final String value = table.get(key);
-            if (value == null)
+            final int length = read(table, () -> table.get(keyBuffer, 0, keyBuffer.capacity(), buffer, 0));
+            if (length == SharedTable.NO_VALUE)
             {
-                reportIfIncomplete(table.awaitInitialSync(0, TimeUnit.NANOSECONDS));
                 return 1;
             }
 
-            final boolean isTerminal = ProcessContext.of(spec).isTerminal().getAsBoolean();
-            spec.commandLine().getOut().println(isTerminal ? SafeText.printable(value) : value);
-            spec.commandLine().getOut().flush();
+            final ProcessContext process = ProcessContext.of(spec);
+            final PrintStream out = process.output().buffered();
+            final byte[] value = copy(buffer, 0, length);
+            final boolean isEscaped = !isRaw && process.isTerminal().getAsBoolean();
+            out.writeBytes(isEscaped ? SafeText.printable(value).getBytes(UTF_8) : value);
+            out.print(isRaw ? "" : "\n");
+            out.flush();
             return 0;
         });
     }
@@ -164,11 +203,9 @@ final class TableCommand implements Runnable
 
         return withTable(name, (client, table) ->
         {
-            final Map<String, String> values = new TreeMap<>();
-            reportIfIncomplete(table.awaitInitialSync(0, TimeUnit.NANOSECONDS));
-            table.forEach((buffer, keyAt, keyLength, valueAt, valueLength) -> values.put(
-                buffer.getStringWithoutLengthUtf8(keyAt, keyLength),
-                buffer.getStringWithoutLengthUtf8(valueAt, valueLength)));
+            final Map<byte[], byte[]> values = new TreeMap<>(Arrays::compareUnsigned);
+            read(table, () -> table.forEach((buffer, keyAt, keyLength, valueAt, valueLength) ->
+                values.put(copy(buffer, keyAt, keyLength), copy(buffer, valueAt, valueLength))));
             values.forEach((key, value) -> spec.commandLine().getOut().println(line(key, value, isJson)));
             spec.commandLine().getOut().flush();
             return 0;
@@ -249,7 +286,28 @@ final class TableCommand implements Runnable
         }
     }
 
-    private static String line(final String key, final String value, final boolean isJson)
+    /** Repeats a read after the initial sync, if the node cannot answer it yet. */
+    private static int read(final SharedTable table, final IntSupplier read)
+    {
+        try
+        {
+            return read.getAsInt();
+        }
+        catch (final NotSyncedException ignore)
+        {
+            table.awaitInitialSync(SYNC_TIMEOUT_NS, TimeUnit.NANOSECONDS);
+            return read.getAsInt();
+        }
+    }
+
+    private static byte[] copy(final DirectBuffer buffer, final int offset, final int length)
+    {
+        final byte[] bytes = new byte[length];
+        buffer.getBytes(offset, bytes);
+        return bytes;
+    }
+
+    private static String line(final byte[] key, final byte[] value, final boolean isJson)
     {
         if (isJson)
         {
@@ -268,11 +326,11 @@ final class TableCommand implements Runnable
     }
 
     /** Waits for a write to be confirmed and returns the exit code. */
-    private int report(final GossipClient client, final String key, final String value, final long result)
+    private int report(final GossipClient client, final String key, final int valueLength, final long result)
     {
         if (result == GossipClient.TOO_LONG)
         {
-            Terminal.report(spec.commandLine().getErr(), TableLimits.explain(key, value));
+            Terminal.report(spec.commandLine().getErr(), TableLimits.explain(key.getBytes(UTF_8).length, valueLength));
             return 1;
         }
         if (result >= 0 && client.awaitConfirmed(result, RECEIPT_TIMEOUT_NS, TimeUnit.NANOSECONDS))

@@ -54,8 +54,9 @@ final class TailCommand implements Callable<Integer>
     @Option(
         names = "--json",
         description = "Print one JSON object per line. A message has the fields origin, sequence (or " +
-        "pointToPointSequence), topic and text. A gap has its cause in the field gap, and also origin, first and " +
-        "last (lost, incomplete) or count (slow-consumer, not-in-journal), which is 0 if it is unknown. " +
+        "pointToPointSequence), topic and text. If the payload is not UTF-8, text is in Base64, and textEncoding is " +
+        "base64. A gap has its cause in the field gap, and also origin, first and last (lost, incomplete) or " +
+        "count (slow-consumer, not-in-journal), which is 0 if it is unknown. " +
         "A point-to-point gap uses pointToPointFirst and pointToPointLast.")
     private boolean isJson;
 

@@ -272,6 +272,20 @@ class ClientConsoleTest
     }
 
     @Test
+    void shouldRemoveACarriageReturnOnlyBeforeALineFeed()
+    {
+        try (GossipEngine engine = GossipEngine.launch(context("a"));
+            GossipClient client = GossipClient.attach(engine.directory(), new ClientContext().deliverLocal(true)))
+        {
+            publisher(client, "a\r\nb\r", false).run();
+
+            final PrintStream stream = new PrintStream(out);
+            assertEquals(0, new ClientConsole(stream, err).print(client, MessagePrinter.raw(stream, err), 2));
+            assertEquals("ab\r", out.toString(UTF_8));
+        }
+    }
+
+    @Test
     void shouldPublishAllOfTheInputAsOneMessage()
     {
         final String text = "first line\r\n" + "x".repeat(100_000) + "\n";

@@ -214,6 +214,20 @@ class JournalCommandTest
     }
 
     @Test
+    void shouldPrintBinaryPayloadWithoutReplacingBytes() throws IOException
+    {
+        try (Journal journal = new JournalBuilder(directory).segmentLength(1024 * 1024).open())
+        {
+            append(journal, 0xEF, 1, true, NOON_MS + 300_000, new byte[]{(byte)0xFF, 'x'});
+        }
+
+        run(0, "journal", "print", "--json", dir());
+        assertTrue(out.toString().contains("\"text\":\"/3g=\",\"textEncoding\":\"base64\"}"));
+        run(0, "journal", "print", dir());
+        assertTrue(out.toString().contains(": \\xffx\n"));
+    }
+
+    @Test
     void shouldReportDirectoryWithoutJournal(@TempDir final Path empty)
     {
         run(1, "journal", "list", empty.toString());

@@ -62,6 +62,23 @@ class MessagePrinterTest
     }
 
     @Test
+    void shouldPrintBinaryPayloadAsBase64InJson()
+    {
+        assertEquals(
+            "{\"origin\":\"00000000000000ab\",\"sequence\":7,\"topic\":-1,\"text\":\"/wB4\"," +
+            "\"textEncoding\":\"base64\"}\n",
+            new String(print(true, new byte[]{(byte)0xFF, 0, 'x'}), UTF_8));
+    }
+
+    @Test
+    void shouldShowMalformedBytesOnATerminal()
+    {
+        final byte[] payload = {(byte)0xFF, (byte)0xC3, (byte)0xA9, (byte)0xE2, (byte)0x82};
+
+        assertEquals("00000000000000ab: \\xff\u00e9\\xe2\\x82\n", new String(print(false, true, payload), UTF_8));
+    }
+
+    @Test
     void shouldOmitSeparatorsInRawMode()
     {
         final PrintStream stream = new PrintStream(out, true, UTF_8);

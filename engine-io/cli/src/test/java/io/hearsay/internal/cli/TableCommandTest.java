@@ -1,17 +1,22 @@
 package io.hearsay.internal.cli;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.SharedTable;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -35,7 +41,8 @@ class TableCommandTest
     @RegisterExtension
     final HearsayProcesses processes = new HearsayProcesses();
 
-    private final StringWriter out = new StringWriter();
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private byte[] input = {};
     private boolean isTerminal;
 
     @Test
@@ -58,7 +65,7 @@ class TableCommandTest
             final String directory = engine.directory().toString();
             assertEquals(0, run("put", "limits", "EURUSD", "1000000", "--dir", directory));
             Await.until(() -> run("get", "limits", "EURUSD", "--dir", directory) == 0, "the value");
-            assertEquals("1000000\n", out.toString());
+            assertEquals("1000000\n", out.toString(UTF_8));
             assertEquals(1, run("get", "limits", "USDJPY", "--dir", directory));
             assertEquals(1, run("get", "others", "EURUSD", "--dir", directory));
 
@@ -66,12 +73,12 @@ class TableCommandTest
             Await.until(() -> run("get", "limits", "\"a\"\n", "--dir", directory) == 0, "the value");
             assertEquals(0, run("list", "limits", "--json", "--dir", directory));
             assertEquals("{\"key\":\"\\\"a\\\"\\n\",\"value\":\"5\"}\n{\"key\":\"EURUSD\",\"value\":\"1000000\"}\n",
-                out.toString());
+                out.toString(UTF_8));
 
             assertEquals(0, run("remove", "limits", "EURUSD", "--dir", directory));
             Await.until(() -> run("get", "limits", "EURUSD", "--dir", directory) == 1, "the removal");
             assertEquals(0, run("list", "limits", "--dir", directory));
-            assertEquals("\"a\"\\n = 5\n", out.toString());
+            assertEquals("\"a\"\\n = 5\n", out.toString(UTF_8));
             assertEquals(1, run("put", "limits", "k".repeat(300), "", "--dir", directory));
         }
     }
@@ -85,7 +92,7 @@ class TableCommandTest
             final String text = "\u001b[2J\u009b";
             assertEquals(0, run("put", text, text, text, "--dir", directory));
             assertEquals(0, run("get", text, text, "--dir", directory));
-            assertEquals(text + "\n", out.toString());
+            assertEquals(text + "\n", out.toString(UTF_8));
 
             isTerminal = true;
             for (final String command : List.of("get X X", "list X", "list X --json", "list", "list --json"))
@@ -93,7 +100,68 @@ class TableCommandTest
                 final List<String> args = new ArrayList<>(List.of(command.replace("X", text).split(" ")));
                 args.addAll(List.of("--dir", directory));
                 assertEquals(0, run(args.toArray(new String[0])));
-                assertTrue(out.toString().matches("[ -~\n]*") && out.toString().contains("\\u001b[2J"), command);
+                final String output = out.toString(UTF_8);
+                assertTrue(output.matches("[ -~\n]*") && output.contains("\\u001b[2J"), command);
+            }
+        }
+    }
+
+    @Test
+    void shouldPassBinaryValuesUnchanged()
+    {
+        try (GossipEngine engine = GossipEngine.launch(TestEngines.context(parent.resolve("a"))))
+        {
+            final String directory = engine.directory().toString();
+            input = new byte[]{8, (byte)0x96, '\r', '\n', (byte)0xFF};
+            assertEquals(0, run("put", "t", "k", "--stdin", "--dir", directory));
+            assertEquals(2, run("put", "t", "k", "--dir", directory));
+            assertEquals(2, run("put", "t", "k", "v", "--stdin", "--dir", directory));
+
+            assertEquals(0, run("get", "t", "k", "--dir", directory));
+            assertArrayEquals(new byte[]{8, (byte)0x96, '\r', '\n', (byte)0xFF, '\n'}, out.toByteArray());
+            assertEquals(0, run("list", "t", "--json", "--dir", directory));
+            assertEquals("{\"key\":\"k\",\"value\":\"CJYNCv8=\",\"valueEncoding\":\"base64\"}\n", out.toString(UTF_8));
+            isTerminal = true;
+            assertEquals(0, run("get", "t", "k", "--dir", directory));
+            assertEquals("\\u0008\\x96\\r\\n\\xff\n", out.toString(UTF_8));
+            assertEquals(0, run("get", "t", "k", "--raw", "--dir", directory));
+            assertArrayEquals(input, out.toByteArray());
+
+            input = new byte[SharedTable.MAX_VALUE_LENGTH + 1];
+            assertEquals(1, run("put", "t", "k", "--stdin", "--dir", directory));
+            assertEquals(2, run("put", "t", "k", "-hot", "--dir", directory));
+            for (final String value : List.of("", "-hot", "--stdin"))
+            {
+                assertEquals(0, run("put", "--dir", directory, "--", "t", "k", value));
+                assertEquals(0, run("get", "t", "k", "--raw", "--dir", directory));
+                assertEquals(value, out.toString(UTF_8));
+            }
+        }
+    }
+
+    @Test
+    void shouldDistinguishBinaryKeys() throws IOException
+    {
+        try (GossipEngine engine = GossipEngine.launch(TestEngines.context(parent.resolve("a")));
+            GossipClient client = GossipClient.attach(engine.directory()))
+        {
+            final String directory = engine.directory().toString();
+            final SharedTable table = client.table("t");
+            final UnsafeBuffer keys = new UnsafeBuffer(new byte[]{(byte)0xFE, (byte)0xFF});
+            table.put(keys, 0, 1, keys, 0, 0);
+            assertTrue(client.awaitConfirmed(table.put(keys, 1, 1, keys, 0, 0), 30, TimeUnit.SECONDS));
+
+            assertEquals(0, run("list", "t", "--dir", directory));
+            assertEquals("\\xfe = \n\\xff = \n", out.toString(UTF_8));
+
+            final Process watch = processes.start("table", "watch", "t", "--json", "--dir", directory);
+            watch.inputReader(UTF_8).readLine();
+            watch.inputReader(UTF_8).readLine();
+            for (final String key : List.of("/g==", "/w=="))
+            {
+                table.remove(new UnsafeBuffer(Base64.getDecoder().decode(key)), 0, 1);
+                assertEquals("{\"key\":\"" + key + "\",\"keyEncoding\":\"base64\",\"value\":null}",
+                    watch.inputReader(UTF_8).readLine());
             }
         }
     }
@@ -109,14 +177,15 @@ class TableCommandTest
             assertEquals(0, run("put", "flags", "c", "3", "--dir", directory));
 
             assertEquals(0, run("list", "--dir", directory));
-            assertEquals("TABLE KEYS BYTES\nflags 1 68\nlimits 2 136\n", out.toString().replaceAll(" +", " "));
+            assertEquals("TABLE KEYS BYTES\nflags 1 68\nlimits 2 136\n",
+                out.toString(UTF_8).replaceAll(" +", " "));
             assertEquals(0, run("list", "--json", "--dir", directory));
             assertTrue(out.toString().startsWith("{\"table\":\"flags\",\"keys\":1,\"bytes\":68}\n"), out::toString);
         }
     }
 
     @Test
-    void shouldFailIfAReplicaCannotStoreTheWrite()
+    void shouldConfirmAWriteThatOnlyASmallerReplicaCannotStore()
     {
         try (GossipEngine small =
             GossipEngine.launch(TestEngines.context(parent.resolve("a")).option("hearsay.tableLength", "64k"));
@@ -125,7 +194,7 @@ class TableCommandTest
         {
             assertTrue(engine.awaitMembers(2, 30, TimeUnit.SECONDS));
 
-            assertEquals(1, run("put", "limits", "key", "v".repeat(1_000), "--dir", engine.directory().toString()));
+            assertEquals(0, run("put", "limits", "key", "v".repeat(1_000), "--dir", engine.directory().toString()));
             assertEquals(0, run("remove", "limits", "key", "--dir", engine.directory().toString()));
         }
     }
@@ -183,7 +252,7 @@ class TableCommandTest
         for (int i = 0; i < 3; i++)
         {
             assertEquals(0, run("get", "limits", "key " + i, "--dir", directory));
-            assertEquals("value " + i + "\n", out.toString());
+            assertEquals("value " + i + "\n", out.toString(UTF_8));
         }
     }
 
@@ -191,9 +260,9 @@ class TableCommandTest
     {
         final List<String> all = new ArrayList<>(List.of("table"));
         all.addAll(List.of(args));
-        out.getBuffer().setLength(0);
-        final CommandLine commandLine = HearsayCommand.commandLine(
-            new ProcessContext(InputStream::nullInputStream, ProcessContext.REAL.output(), () -> isTerminal, h -> {}));
+        out.reset();
+        final CommandLine commandLine = HearsayCommand.commandLine(new ProcessContext(
+            () -> new ByteArrayInputStream(input), new StandardOutput(out), () -> isTerminal, hook -> {}));
         commandLine.setOut(new LineFeedWriter(out));
         commandLine.setErr(new PrintWriter(new StringWriter()));
         return commandLine.execute(all.toArray(new String[0]));
