@@ -83,8 +83,14 @@ public interface Codec<T>
      * uses the Jackson modules that are on the class path. For a list or another generic type, use
      * {@link #json(GenericType)}.
      * <p>
+     * A value is read back equal, or encoding it throws an exception that names the field. For example, the codec
+     * refuses a value whose private field Jackson would skip, a subclass without a type ID, and a record in a position
+     * of the type <code>Object</code>. Transient fields, and fields that an annotation ignores, are exempt. A value
+     * must not be modified while it is encoded.
+     * <p>
      * A rolling upgrade can add and remove fields at any depth. Unknown properties are ignored. A missing property is
-     * null, zero or false in a record, and keeps its initial value in a bean.
+     * null, zero or false in a record, and keeps its initial value in a bean. Decoding fails if an object has only
+     * unknown properties, or if a number would be truncated.
      * <p>
      * The values count as {@linkplain #hasImmutableValues() immutable} if the type is a string, a primitive or its
      * wrapper, an enum, a value of <code>java.time</code>, <code>UUID</code>, <code>URI</code>, <code>Locale</code>,
@@ -93,6 +99,8 @@ public interface Codec<T>
      * @param <T>  the type of the values.
      * @param type the class of the values, such as a record.
      * @return the JSON codec.
+     * @throws IllegalArgumentException if Jackson cannot create the type or the type of a field, such as an interface
+     *     without <code>&#64;JsonTypeInfo</code>.
      * @throws IllegalStateException if Jackson is not on the class path, or if the type is or contains a Kotlin class
      *     and <code>jackson-module-kotlin</code> is not on the class path.
      */
@@ -103,7 +111,8 @@ public interface Codec<T>
 
     /**
      * Works like {@link #json(Class)}, but uses the modules and settings of an application's mapper. The codec accepts
-     * added and removed fields even if the mapper does not. Create the codec once and reuse it.
+     * added and removed fields even if the mapper does not. It does not check that the type can be read, or that values
+     * are read back equal. Create the codec once and reuse it.
      *
      * @param <T>    the type of the values.
      * @param type   the class of the values, such as a record.
@@ -127,6 +136,7 @@ public interface Codec<T>
      * @param <T>  the type of the values.
      * @param type captures the type of the values.
      * @return the JSON codec.
+     * @throws IllegalArgumentException if Jackson cannot create the type, a type argument or the type of a field.
      * @throws IllegalStateException if Jackson, or the Kotlin module that the type needs, is not on the class path.
      */
     static <T> Codec<T> json(final GenericType<T> type)

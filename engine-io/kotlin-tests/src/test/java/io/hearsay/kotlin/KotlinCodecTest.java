@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.hearsay.Codec;
 import io.hearsay.GenericType;
+import io.hearsay.internal.codec.JsonCodecs;
 import io.hearsay.internal.codec.JsonMapping;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -57,14 +58,33 @@ class KotlinCodecTest
     @MethodSource("defaultMappers")
     void shouldUseTheSameFormatWithBothVersions(final Object mapper) throws Exception
     {
-        final Codec<Settings> codec = Codec.json(Settings.class, mapper);
+        final Codec<Settings> codec = JsonCodecs.createVerifying(Settings.class, mapper);
 
         assertEquals("{\"isEnabled\":true,\"percent\":5}", new String(codec.encode(SETTINGS), UTF_8));
         assertRoundTrip(codec, SETTINGS);
-        assertRoundTrip(Codec.json(Flag.class, mapper), new Flag("dark", true));
+        assertRoundTrip(JsonCodecs.createVerifying(Flag.class, mapper), new Flag("dark", true));
         assertEquals("{\"xCoord\":5}", new String(Codec.json(Point.class, mapper).encode(new Point(5)), UTF_8));
-        assertRoundTrip(Codec.json(Point.class, mapper), new Point(5));
+        assertRoundTrip(JsonCodecs.createVerifying(Point.class, mapper), new Point(5));
         assertEquals(new Settings(false, 5), codec.decode("{\"percent\":5,\"removed\":1}".getBytes(UTF_8)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("defaultMappers")
+    void shouldPreserveAValueOrRefuseIt(final Object mapper) throws Exception
+    {
+        final Codec<Profile> profiles = JsonCodecs.createVerifying(Profile.class, mapper);
+        for (final Profile profile : SettingsKt.profiles())
+        {
+            assertRoundTrip(profiles, profile);
+        }
+        assertRoundTrip(JsonCodecs.createVerifying(Stop.class, mapper), Stop.INSTANCE);
+
+        final Codec<Meter> meters = JsonCodecs.createVerifying(Meter.class, mapper);
+        final Meter meter = new Meter("a");
+        meter.hit();
+        final String message = assertThrows(Exception.class, () -> meters.encode(meter)).getMessage();
+        assertTrue(message.startsWith("The field count "), message);
+        assertThrows(IllegalArgumentException.class, () -> JsonCodecs.createVerifying(Command.class, mapper));
     }
 
     @ParameterizedTest

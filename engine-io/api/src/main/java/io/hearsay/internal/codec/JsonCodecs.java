@@ -18,12 +18,19 @@ public final class JsonCodecs
     /** Creates a codec with a new default mapper, which is expensive. */
     public static <T> Codec<T> create(final Type type)
     {
-        return create(type, JsonMapping.newMapper(type));
+        return createVerifying(type, JsonMapping.newMapper(type));
     }
 
+    /** Works like {@link #create(Type)} with the default mapper of a given version of Jackson. */
+    public static <T> Codec<T> createVerifying(final Type type, final Object defaultMapper)
+    {
+        return new VerifyingCodec<>(type, defaultMapper);
+    }
+
+    /** Creates a codec with an application's mapper, whose settings decide which parts of a value are preserved. */
     public static <T> Codec<T> create(final Type type, final Object mapper)
     {
-        final JsonMapping<T> mapping = JsonMapping.of(type, mapper);
+        final JsonMapping<T> mapping = JsonMapping.of(type, mapper, false);
         if (type instanceof Class<?> plain && ImmutableTypes.contains(plain))
         {
             return Codec.ofImmutable(value -> encode(mapping, value), mapping::decode);

@@ -3,6 +3,7 @@ package io.hearsay.internal.codec;
 import java.io.IOException;
 import java.lang.reflect.Type;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Objects;
 
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -13,7 +14,7 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
-import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.databind.util.LRUMap;
 import com.fasterxml.jackson.databind.util.LookupCache;
@@ -35,6 +36,8 @@ public interface JsonMapping<T>
     /** Returns false if Jackson finds neither a property nor a serializer for a value that it encodes as {}. */
     boolean hasProperties(T value) throws IOException;
 
+    Introspection introspection();
+
     /** Creates a mapper of the newest available version of Jackson. The type is needed only for the error message. */
     static Object newMapper(final Type type)
     {
@@ -52,7 +55,7 @@ public interface JsonMapping<T>
     }
 
     /** Creates a mapping that accepts added and removed fields, regardless of the mapper's settings. */
-    static <T> JsonMapping<T> of(final Type type, final Object mapper)
+    static <T> JsonMapping<T> of(final Type type, final Object mapper, final boolean isDefaultMapper)
     {
         Objects.requireNonNull(type, "type");
         Objects.requireNonNull(mapper, "mapper");
@@ -62,7 +65,7 @@ public interface JsonMapping<T>
         }
         if (isInstance(Jackson2.MAPPER_CLASS, mapper))
         {
-            return new Jackson2<>(type, mapper);
+            return new Jackson2<>(type, mapper, isDefaultMapper);
         }
         throw new IllegalArgumentException("Cannot create a JSON codec with a " + mapper.getClass().getName() +
             ". Pass an ObjectMapper of Jackson 2 or 3, or use Codec.of with another library.");
@@ -91,13 +94,14 @@ public interface JsonMapping<T>
     {
         private static final String MAPPER_CLASS = "tools.jackson.databind.ObjectMapper";
 
+        private final tools.jackson.databind.ObjectMapper mapper;
         private final tools.jackson.databind.JavaType javaType;
         private final tools.jackson.databind.ObjectReader reader;
         private final tools.jackson.databind.ObjectWriter writer;
 
         private Jackson3(final Type type, final Object untypedMapper)
         {
-            final tools.jackson.databind.ObjectMapper mapper = (tools.jackson.databind.ObjectMapper)untypedMapper;
+            mapper = (tools.jackson.databind.ObjectMapper)untypedMapper;
             KotlinClasses.requireModule(
                 type, mapper.deserializationConfig().getAnnotationIntrospector().allIntrospectors(),
                 "tools.jackson.module");
@@ -113,13 +117,21 @@ public interface JsonMapping<T>
                 tools.jackson.databind.DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES).forType(javaType);
         }
 
-        /** Replaces the default components that have static caches of the application's classes. */
+        /**
+         * Sets final fields, as Jackson 2 does. Replaces the default components that have static caches of the
+         * application's classes.
+         */
         public static Object newMapper()
         {
             return tools.jackson.databind.json.JsonMapper.builder()
                 .typeFactory(tools.jackson.databind.type.TypeFactory.createDefaultInstance())
-                .annotationIntrospector(new tools.jackson.databind.introspect.JacksonAnnotationIntrospector())
+                .annotationIntrospector(new Jackson3Rules.Aliases())
+                .addModule(new tools.jackson.databind.module.SimpleModule("hearsay")
+                    .addKeyDeserializer(Locale.class, new Jackson3Rules.LocaleKeys())
+                    .setDeserializerModifier(new Jackson3Rules()))
                 .findAndAddModules()
+                .enable(tools.jackson.databind.MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
+                .disable(tools.jackson.databind.DeserializationFeature.ACCEPT_FLOAT_AS_INT)
                 .disable(tools.jackson.databind.cfg.DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
                 .enable(tools.jackson.databind.cfg.DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
                 .build();
@@ -151,6 +163,12 @@ public interface JsonMapping<T>
         }
 
         @Override
+        public Introspection introspection()
+        {
+            return new Jackson3Introspection(mapper);
+        }
+
+        @Override
         public T decode(final byte[] bytes)
         {
             return reader.readValue(bytes);
@@ -163,20 +181,24 @@ public interface JsonMapping<T>
         private static final String MAPPER_CLASS = "com.fasterxml.jackson.databind.ObjectMapper";
         private static final int TYPE_CACHE_SIZE = 200;
 
+        private final ObjectMapper mapper;
         private final JavaType javaType;
         private final ObjectReader reader;
         private final ObjectWriter writer;
 
-        private Jackson2(final Type type, final Object untypedMapper)
+        private Jackson2(final Type type, final Object untypedMapper, final boolean isDefaultMapper)
         {
-            final ObjectMapper mapper = (ObjectMapper)untypedMapper;
+            mapper = (ObjectMapper)untypedMapper;
             KotlinClasses.requireModule(
                 type, mapper.getDeserializationConfig().getAnnotationIntrospector().allIntrospectors(),
                 "com.fasterxml.jackson.module");
             javaType = mapper.constructType(type);
             writer = mapper.writer().without(
                 SerializationFeature.FAIL_ON_EMPTY_BEANS, SerializationFeature.EAGER_SERIALIZER_FETCH);
-            reader = mapper.reader().withoutFeatures(
+            // On the mapper, this feature would break deserializers that call the mapper, as for Kotlin value classes.
+            final ObjectReader base =
+                isDefaultMapper ? mapper.reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS) : mapper.reader();
+            reader = base.withoutFeatures(
                 DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES,
                 DeserializationFeature.FAIL_ON_IGNORED_PROPERTIES,
                 DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES,
@@ -198,9 +220,10 @@ public interface JsonMapping<T>
                     .setConfig(mapper.getDeserializationConfig().with(feature)));
             return mapper
                 .setTypeFactory(TypeFactory.defaultInstance().withCache(types))
-                .setAnnotationIntrospector(new JacksonAnnotationIntrospector())
+                .setAnnotationIntrospector(new Jackson2Rules.Aliases())
+                .registerModule(new SimpleModule("hearsay").setDeserializerModifier(new Jackson2Rules()))
                 .findAndRegisterModules()
-                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
                 .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
                 .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
                 .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
@@ -230,6 +253,12 @@ public interface JsonMapping<T>
             {
                 return false;
             }
+        }
+
+        @Override
+        public Introspection introspection()
+        {
+            return new Jackson2Introspection(mapper);
         }
 
         @Override

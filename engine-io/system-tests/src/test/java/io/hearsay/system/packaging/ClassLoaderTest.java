@@ -94,8 +94,17 @@ class ClassLoaderTest extends HearsayFixture
         @Override
         public Object call() throws Exception
         {
-            final byte[] bytes = Codec.json(Object.class).encode(new AppValue("a", List.of(new AppValue("b", null))));
-            return Codec.json(AppValue.class).decode(bytes).children().get(0).id();
+            // The codec of a JDK class must not retain the application's classes that it has refused either.
+            final AppValue value = new AppValue("a", List.of(new AppValue("b", null)));
+            try
+            {
+                return Codec.json(Object.class).encode(value);
+            }
+            catch (final IOException refused)
+            {
+                final byte[] bytes = Codec.json(AppValue.class).encode(value);
+                return Codec.json(AppValue.class).decode(bytes).children().get(0).id();
+            }
         }
     }
 

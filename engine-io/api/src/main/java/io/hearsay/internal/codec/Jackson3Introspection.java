@@ -1,0 +1,185 @@
+package io.hearsay.internal.codec;
+
+import java.io.OutputStream;
+import java.lang.reflect.Type;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DatabindException;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.PropertyName;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
+import tools.jackson.databind.annotation.JsonDeserialize;
+import tools.jackson.databind.annotation.JsonSerialize;
+import tools.jackson.databind.deser.AbstractDeserializer;
+import tools.jackson.databind.deser.SettableBeanProperty;
+import tools.jackson.databind.deser.bean.BeanDeserializerBase;
+import tools.jackson.databind.deser.impl.UnsupportedTypeDeserializer;
+import tools.jackson.databind.deser.std.ContainerDeserializerBase;
+import tools.jackson.databind.deser.std.ReferenceTypeDeserializer;
+import tools.jackson.databind.introspect.AnnotatedMember;
+import tools.jackson.databind.introspect.BeanPropertyDefinition;
+import tools.jackson.databind.ser.BeanPropertyWriter;
+import tools.jackson.databind.ser.bean.BeanSerializerBase;
+import tools.jackson.databind.ser.impl.UnknownSerializer;
+import tools.jackson.databind.util.ClassUtil;
+
+/** Inspects the serializers and deserializers of Jackson 3. Keep it consistent with {@link Jackson2Introspection}. */
+@NullMarked
+final class Jackson3Introspection implements Introspection
+{
+    private final ObjectMapper mapper;
+
+    Jackson3Introspection(final ObjectMapper mapper)
+    {
+        this.mapper = mapper;
+    }
+
+    @Override
+    public @Nullable Bean describe(final Class<?> type)
+    {
+        try
+        {
+            final ValueSerializer<?> serializer = writeContext().findValueSerializer(type);
+            if (!(serializer instanceof BeanSerializerBase || serializer instanceof UnknownSerializer))
+            {
+                return null;
+            }
+
+            final Map<String, BeanPropertyWriter> writers = new HashMap<>();
+            serializer.properties().forEachRemaining(each -> writers.put(each.getName(), (BeanPropertyWriter)each));
+            final JavaType javaType = mapper.constructType(type);
+            final ValueDeserializer<?> deserializer = findDeserializer(javaType, null);
+            final BeanDescription bean = readContext().introspectBeanDescription(javaType);
+            final List<Property> properties = new ArrayList<>();
+            for (final BeanPropertyDefinition each : bean.findProperties())
+            {
+                if (each.getPrimaryMember() != null)
+                {
+                    properties.add(describe(each, writers.get(each.getName()), deserializer));
+                }
+            }
+            return new Bean(bean.getClassAnnotations()::get, bean.getIgnoredPropertyNames(), properties);
+        }
+        catch (final DatabindException | IllegalArgumentException ignore)
+        {
+            // Jackson need not support the class of a field that it does not write.
+            return null;
+        }
+    }
+
+    private static Property describe(
+        final BeanPropertyDefinition definition,
+        final @Nullable BeanPropertyWriter writer,
+        final ValueDeserializer<?> deserializer)
+    {
+        final AnnotatedMember member = definition.getPrimaryMember();
+        final SettableBeanProperty reader = deserializer instanceof BeanDeserializerBase bean ?
+            bean.findProperty(PropertyName.construct(definition.getName())) : null;
+        final boolean isCustom =
+            member.hasAnnotation(JsonSerialize.class) || member.hasAnnotation(JsonDeserialize.class);
+        Class<?> type = null;
+        if (writer != null && reader != null && !isCustom && reader.getType().equals(writer.getType()))
+        {
+            type = reader.getType().getRawClass();
+        }
+        return new Property(definition.getName(), definition.getInternalName(), member::getAnnotation,
+            writer == null ? null : writer::get, reader != null, type);
+    }
+
+    @Override
+    public void requireReadable(final Type type)
+    {
+        try
+        {
+            requireReadable(type, mapper.constructType(type), null, "", new HashSet<>());
+        }
+        catch (final DatabindException ex)
+        {
+            throw Introspection.unreadable(type, ex.getOriginalMessage(), ex);
+        }
+    }
+
+    private void requireReadable(
+        final Type root,
+        final JavaType type,
+        final @Nullable SettableBeanProperty property,
+        final String path,
+        final Set<JavaType> visited)
+    {
+        final boolean isCustom = property != null && property.getAnnotation(JsonDeserialize.class) != null;
+        final boolean hasTypeId = type.getTypeHandler() != null || readContext().findTypeDeserializer(type) != null;
+        if (isCustom || hasTypeId)
+        {
+            return; // The class that is created depends on the value, so it is checked when a value is written.
+        }
+
+        final ValueDeserializer<?> deserializer = findDeserializer(type, property);
+        if (deserializer instanceof AbstractDeserializer)
+        {
+            throw Defect.ABSTRACT.of(root, path, type.getRawClass());
+        }
+        if (deserializer instanceof UnsupportedTypeDeserializer)
+        {
+            throw Defect.NO_MODULE.of(root, path, type.getRawClass());
+        }
+        if (deserializer instanceof ContainerDeserializerBase || deserializer instanceof ReferenceTypeDeserializer)
+        {
+            requireReadable(root, type.getContentType(), property, path + "[]", visited);
+        }
+        if (deserializer instanceof BeanDeserializerBase bean && visited.add(type))
+        {
+            final boolean isCreatedByOuter = property != null && ClassUtil.isNonStaticInnerClass(type.getRawClass());
+            if (!bean.getValueInstantiator().canInstantiate() && !isCreatedByOuter)
+            {
+                throw Defect.NO_CREATOR.of(root, path, type.getRawClass());
+            }
+            final Iterator<SettableBeanProperty> properties = bean.properties();
+            while (properties.hasNext())
+            {
+                final SettableBeanProperty next = properties.next();
+                if (!next.isIgnorable())
+                {
+                    requireReadable(root, next.getType(), next, path + "." + next.getName(), visited);
+                }
+            }
+        }
+    }
+
+    private ValueDeserializer<?> findDeserializer(final JavaType type, final @Nullable SettableBeanProperty property)
+    {
+        final ValueDeserializer<?> deserializer = readContext().findContextualValueDeserializer(type, property);
+        return deserializer.getDelegatee() instanceof BeanDeserializerBase bean &&
+            deserializer instanceof Jackson3Rules.KnownProperties ? bean : deserializer;
+    }
+
+    private DeserializationContext readContext()
+    {
+        try (JsonParser parser = mapper.createParser(""))
+        {
+            return (DeserializationContext)parser.objectReadContext();
+        }
+    }
+
+    private SerializationContext writeContext()
+    {
+        try (JsonGenerator generator = mapper.createGenerator(OutputStream.nullOutputStream()))
+        {
+            return (SerializationContext)generator.objectWriteContext();
+        }
+    }
+}
