@@ -38,7 +38,6 @@ public final class Attachment implements AutoCloseable
     private final Reconnector reconnector;
     private final Connector connector;
     final TableRecovery tables;
-    final TableFeed tableFeed;
     private final boolean isPublishOnly;
     /**
      * The connection through which messages are published. Writing this field or {@link #polled} requires this object's
@@ -105,7 +104,6 @@ public final class Attachment implements AutoCloseable
         connector = new Connector(directory, preferred, context, members, host, isNode);
         reconnector = context.reattach() ? new Reconnector(connector) : null;
         tables = new TableRecovery(host, context.reattach(), connector.errorHandler);
-        tableFeed = new TableFeed(new ReplicaAccess(this, true), host);
         isPublishOnly = context.publishOnly();
         isManualKeepAlive = context.manualKeepAlive();
         this.host = host;

@@ -38,6 +38,7 @@ public final class ClientTable implements SharedTable
     private static final DirectBuffer EMPTY = new UnsafeBuffer(new byte[0]);
 
     private final Attachment attachment;
+    private final TableFeed feed;
     private final Wait wait;
     private final LongSupplier syncState = () -> state(Awaited.SYNC);
     private final LongSupplier copyState = () -> state(Awaited.COPY);
@@ -64,9 +65,10 @@ public final class ClientTable implements SharedTable
         CHANGE, COPY, SYNC
     }
 
-    ClientTable(final Attachment attachment, final String name, final Wait wait)
+    ClientTable(final Attachment attachment, final TableFeed feed, final String name, final Wait wait)
     {
         this.attachment = attachment;
+        this.feed = feed;
         this.wait = wait;
         this.name = name.getBytes(StandardCharsets.UTF_8);
         isRates = name.equals(TableLimits.RATES_TABLE);
@@ -412,7 +414,7 @@ public final class ClientTable implements SharedTable
     /** Returns the feed that all watchers of this table's client share. */
     public TableFeed feed()
     {
-        return attachment.tableFeed;
+        return feed;
     }
 
     @Override
@@ -443,8 +445,8 @@ public final class ClientTable implements SharedTable
         if (poller == null)
         {
             // The rates never come from the last replica, which the shared feed may be reading.
-            final TableFeed feed = isRates ? new TableFeed(new ReplicaAccess(attachment, false), wait.host()) : feed();
-            poller = new TablePoller(feed, name, header);
+            final TableFeed source = isRates ? new TableFeed(new ReplicaAccess(attachment, false), wait.host()) : feed;
+            poller = new TablePoller(source, name, header);
             poller.watchPrefix(EMPTY, 0, 0);
         }
         return poller;

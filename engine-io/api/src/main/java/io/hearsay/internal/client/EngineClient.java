@@ -41,6 +41,7 @@ public final class EngineClient implements GossipClient
     private final Wait receiptWait;
     private final Wait deliveryWait;
     private final Wait memberWait;
+    private final TableFeed tableFeed;
     private final LongSupplier settledPosition = this::settledPosition;
     private final LongSupplier memberCount = this::memberCount;
     /** The handler of the {@link #poll} in progress. All handlers share one adapter, so that no poll allocates. */
@@ -55,6 +56,7 @@ public final class EngineClient implements GossipClient
         receiptWait = attachment.newWait(ClientEvents.RECEIPT);
         deliveryWait = attachment.newWait(ClientEvents.DELIVERY);
         memberWait = attachment.newWait(ClientEvents.MEMBERS);
+        tableFeed = new TableFeed(new ReplicaAccess(attachment, true), memberWait.host());
     }
 
     /** Creates a client, whose heartbeats are sent in the background unless the context disables that. */
@@ -246,7 +248,7 @@ public final class EngineClient implements GossipClient
     /** Opens a table, even if its name is reserved. */
     ClientTable reservedTable(final String name)
     {
-        return new ClientTable(attachment(), name, attachment().newWait(ClientEvents.TABLE));
+        return new ClientTable(attachment(), tableFeed, name, attachment().newWait(ClientEvents.TABLE));
     }
 
     @Override
