@@ -273,6 +273,25 @@ class CachingTest
     }
 
     @Test
+    void shouldDropAnOutdatedDirectPutAfterManyOtherMisses()
+    {
+        startPrices("hearsay.cache.await=30s");
+        startPrices();
+        final Cache writer = applications.get(0).getBean(CacheManager.class).getCache("manual");
+        final Cache reader = applications.get(1).getBean(CacheManager.class).getCache("manual");
+        assertNull(reader.get("slow"));
+        for (int key = 0; key < 20_000; key++)
+        {
+            reader.get(key);
+        }
+
+        writer.evict("slow");
+        reader.put("slow", "old");
+
+        assertNull(reader.get("slow"));
+    }
+
+    @Test
     void shouldDropADirectPutThatRacedWithAnotherThreadInACluster()
     {
         final Cache cache = start().getBean(CacheManager.class).getCache("manual");

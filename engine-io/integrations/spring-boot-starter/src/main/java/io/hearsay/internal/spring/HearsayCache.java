@@ -1,8 +1,6 @@
 package io.hearsay.internal.spring;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -30,9 +28,6 @@ import static java.util.Objects.requireNonNullElseGet;
  */
 public final class HearsayCache extends CaffeineCache
 {
-    private static final int MAX_MISSES = 20_000;
-    private static final long ANY_THREAD = 0;
-
     private final InvalidatedCache<Object, Object> cache;
     private final Invalidations invalidations;
     private final CacheLoader<Object, Object> loader;
@@ -42,18 +37,14 @@ public final class HearsayCache extends CaffeineCache
     /** The scope of an invocation of a reactive method, or null. */
     private final InvocationScope scope;
 
-    /** The stamp of the first direct miss of each key that no put has followed yet. Guards itself. */
-    private final Map<Miss, Long> misses;
+    private final CacheMisses misses;
+
     /** The stamp from before the annotated method. */
     private long stamp = InvalidatedCache.NO_STAMP;
 
     enum Use
     {
         DIRECT, CACHEABLE, CACHE_PUT, ASYNC_CACHE_PUT
-    }
-
-    private record Miss(Object key, long threadId)
-    {
     }
 
     /**
@@ -77,7 +68,7 @@ public final class HearsayCache extends CaffeineCache
         invalidations = Node.of(node).invalidations();
         use = Use.DIRECT;
         scope = null;
-        misses = new LinkedHashMap<>(16, 0.75f, true);
+        misses = new CacheMisses(Node.of(node).host());
     }
 
     /** Creates the adapter of one invocation. */
@@ -117,7 +108,7 @@ public final class HearsayCache extends CaffeineCache
         final Object value = find(key);
         if (value == null && use == Use.DIRECT)
         {
-            onMiss(key);
+            misses.add(key, cache.stamp());
         }
         else if (value == null)
         {
@@ -256,7 +247,7 @@ public final class HearsayCache extends CaffeineCache
     {
         final Object stored = toStoreValue(value);
         final Long missStamp = use == Use.DIRECT ? pollMiss(key) : null;
-        final long valueStamp = use == Use.DIRECT ? requireNonNullElseGet(missStamp, cache::latestStamp) : stamp;
+        final long valueStamp = use == Use.DIRECT ? requireNonNullElseGet(missStamp, this::stampWithoutMiss) : stamp;
         if (missStamp != null)
         {
             invalidations.warnOnce(Warning.Code.CACHE_CONFLICT, getName(), () -> "A put into the cache " + getName() +
@@ -290,7 +281,7 @@ public final class HearsayCache extends CaffeineCache
     @Override
     public ValueWrapper putIfAbsent(final Object key, final Object value)
     {
-        final long valueStamp = requireNonNullElseGet(pollMiss(key), cache::latestStamp);
+        final long valueStamp = requireNonNullElseGet(pollMiss(key), this::stampWithoutMiss);
         final CacheTransaction transaction = transaction();
         if (transaction == null || transaction.tryShareLoad(cache, key))
         {
@@ -353,22 +344,9 @@ public final class HearsayCache extends CaffeineCache
         return hadEntries;
     }
 
-    private void onMiss(final Object key)
+    private long stampWithoutMiss()
     {
-        final long missStamp = cache.stamp();
-        synchronized (misses)
-        {
-            for (final long threadId : new long[]{Thread.currentThread().getId(), ANY_THREAD})
-            {
-                // A miss during a bypass must not keep a much later load from being stored.
-                misses.merge(new Miss(key, threadId), missStamp,
-                    (first, added) -> first == InvalidatedCache.NO_STAMP ? added : first);
-                if (misses.size() > MAX_MISSES)
-                {
-                    misses.remove(misses.keySet().iterator().next());
-                }
-            }
-        }
+        return invalidations.isClustered() ? Math.min(cache.latestStamp(), misses.maxStamp()) : cache.latestStamp();
     }
 
     /**
@@ -377,15 +355,7 @@ public final class HearsayCache extends CaffeineCache
      */
     private Long pollMiss(final Object key)
     {
-        synchronized (misses)
-        {
-            final Long own = misses.remove(new Miss(key, Thread.currentThread().getId()));
-            final Long any = misses.remove(new Miss(key, ANY_THREAD));
-            if (!invalidations.isClustered())
-            {
-                return null;
-            }
-            return own != null ? own : any;
-        }
+        final Long missStamp = misses.poll(key);
+        return invalidations.isClustered() ? missStamp : null;
     }
 }
