@@ -622,6 +622,7 @@ final class Application
         cancelPending();
         submit(() ->
         {
+            cache.close();
             hearsay.close();
             isClosed = true;
             host.wake();
