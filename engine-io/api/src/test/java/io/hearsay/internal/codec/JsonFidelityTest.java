@@ -289,8 +289,8 @@ class JsonFidelityTest
         @JsonTypeInfo(use = JsonTypeInfo.Id.NAME) @JsonSubTypes(@JsonSubTypes.Type(Percent.class)) Discount first,
         @JsonTypeInfo(use = JsonTypeInfo.Id.NAME) @JsonSubTypes(@JsonSubTypes.Type(Percent.class)) List<Discount> rest,
         @JsonIgnore Runnable ignored)
-        {
-        }
+    {
+    }
 
     record Counted(String name, List<Box<Long>> values, Map<String, Object> details, Shape shape)
     {

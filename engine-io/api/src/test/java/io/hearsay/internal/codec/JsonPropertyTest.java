@@ -67,8 +67,8 @@ class JsonPropertyTest
     record Times(
         Instant instant, LocalDate date, LocalTime time, LocalDateTime local, OffsetDateTime offset,
         ZonedDateTime zoned, Duration duration, Period period, Date legacy)
-        {
-        }
+    {
+    }
 
     @JsonTypeInfo(use = JsonTypeInfo.Id.NAME)
     @JsonSubTypes({@JsonSubTypes.Type(Leaf.class), @JsonSubTypes.Type(Branch.class)})
@@ -82,8 +82,8 @@ class JsonPropertyTest
 
     record Branch(List<Tree> children, Map<String, Numbers> numbers, Map<Side, Set<Long>> sets, Times times)
         implements Tree
-        {
-        }
+    {
+    }
 
     record Untyped(Object value)
     {
