@@ -137,9 +137,12 @@ final class Jackson3Introspection implements Introspection
         {
             throw Defect.NO_MODULE.of(root, path, type.getRawClass());
         }
-        if (deserializer instanceof ContainerDeserializerBase || deserializer instanceof ReferenceTypeDeserializer)
+        final JavaType content = type.hasRawClass(Map.Entry.class) ? type.containedType(1) : type.getContentType();
+        final boolean isContainer =
+            deserializer instanceof ContainerDeserializerBase || deserializer instanceof ReferenceTypeDeserializer;
+        if (isContainer && content != null)
         {
-            requireReadable(root, type.getContentType(), property, path + "[]", visited);
+            requireReadable(root, content, property, path + "[]", visited);
         }
         if (deserializer instanceof BeanDeserializerBase bean && visited.add(type))
         {

@@ -414,6 +414,15 @@ class JsonFidelityTest
         assertRefused(amounts, Map.of("\ud83d", BigDecimal.ONE), "could not be read back");
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void shouldPreserveMapEntry(final JacksonVersion version) throws Exception
+    {
+        final Map.Entry<String, Order> entry = Map.entry("a", new Order("b"));
+
+        assertEquals(entry, copy(version.codec(new GenericType<Map.Entry<String, Order>>() {}), entry));
+    }
+
     @Test
     void shouldRefuseEnumConstantWhoseTextIsAmbiguous() throws Exception
     {
