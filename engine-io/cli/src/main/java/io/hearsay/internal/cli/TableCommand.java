@@ -5,11 +5,8 @@ import java.io.PrintStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
 import java.util.function.IntSupplier;
 
 import io.hearsay.NotSyncedException;
@@ -67,50 +64,6 @@ final class TableCommand implements Runnable
     private interface TableTask
     {
         int run(GossipClient client, SharedTable table);
-    }
-
-    /** Prints each change, including the removals that only a new snapshot reveals. A null value is a removal. */
-    private static final class ChangePrinter implements ChangeHandler
-    {
-        private final BiConsumer<byte[], byte[]> printer;
-        private final Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
-        private final Set<byte[]> unconfirmed = new TreeSet<>(Arrays::compareUnsigned);
-
-        ChangePrinter(final BiConsumer<byte[], byte[]> printer)
-        {
-            this.printer = printer;
-        }
-
-        @Override
-        public void onChange(
-            final DirectBuffer buffer, final int keyAt, final int keyLength, final int valueAt, final int valueLength)
-        {
-            final byte[] key = copy(buffer, keyAt, keyLength);
-            if (valueLength != REMOVED)
-            {
-                keys.add(key);
-                unconfirmed.remove(key);
-                printer.accept(key, copy(buffer, valueAt, valueLength));
-            }
-            else if (keys.remove(key))
-            {
-                printer.accept(key, null);
-            }
-        }
-
-        @Override
-        public void onSnapshotStart()
-        {
-            unconfirmed.addAll(keys);
-            keys.clear();
-        }
-
-        @Override
-        public void onSnapshotEnd()
-        {
-            unconfirmed.forEach(key -> printer.accept(key, null));
-            unconfirmed.clear();
-        }
     }
 
     @Override
@@ -256,7 +209,11 @@ final class TableCommand implements Runnable
 
     private int watch(final GossipClient client, final SharedTable table, final boolean isJson, final PrintStream out)
     {
-        final ChangeHandler handler = new ChangePrinter((key, value) -> out.println(line(key, value, isJson)));
+        final ChangeHandler handler = (buffer, keyAt, keyLength, valueAt, valueLength) ->
+        {
+            final byte[] value = valueLength == ChangeHandler.REMOVED ? null : copy(buffer, valueAt, valueLength);
+            out.println(line(copy(buffer, keyAt, keyLength), value, isJson));
+        };
         while (!isStopped && !out.checkError())
         {
             final boolean isConnected = client.isConnected();
