@@ -19,5 +19,8 @@ public enum ClearCause
     LATE_CONTACT,
 
     /** The invalidation of one key has removed several entries, typically because a class has no key function. */
-    AMBIGUOUS_KEY
+    AMBIGUOUS_KEY,
+
+    /** Another node has closed 30 s ago while its cache was open, so it may have changed the source after closing. */
+    DEPARTURE
 }

@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  * <li>A value is not stored if its key was invalidated while the value was being loaded.</li>
  * <li>The cache is cleared when it may have missed an invalidation, for one of the {@linkplain ClearCause causes}. A
- * member that joins or leaves normally clears nothing.</li>
+ * member that joins clears nothing, nor does a member that {@linkplain #close() closes} the cache before it
+ * leaves.</li>
  * <li>A member that seems to have failed may still be writing on the other side of a partition. Until it returns or is
  * replaced, the cache is cleared again after 5 s, and then at intervals that double.</li>
  * <li>The cache is bypassed during the node's initial sync, and while the node is catching up.</li>
@@ -147,7 +148,11 @@ public interface NearCache<K, V> extends AutoCloseable
      */
     NearCacheStats stats();
 
-    /** Stops listening for invalidations and stops caching. Repeated calls have no effect. */
+    /**
+     * Stops listening for invalidations and stops caching. Call this method after the last change to the source, and
+     * before closing the node. Otherwise the other members clear this cache 30 s after the node has closed. Repeated
+     * calls have no effect.
+     */
     @Override
     void close();
 }

@@ -156,6 +156,7 @@ class NearCacheSimulationTest
 
             for (final String name : names)
             {
+                services.get(name).cache.close();
                 services.get(name).node.close();
                 start(name);
                 IntStream.range(0, 12).forEach(i -> readAll.run());

@@ -120,6 +120,18 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
         }
 
         @Override
+        public int scheme()
+        {
+            return fingerprints.scheme();
+        }
+
+        @Override
+        public boolean isClosed()
+        {
+            return fence.isClosed();
+        }
+
+        @Override
         public void onInvalidation(final DirectBuffer buffer, final int offset, final int length)
         {
             if (length < Long.BYTES || buffer.getLong(offset, BIG_ENDIAN) != id)

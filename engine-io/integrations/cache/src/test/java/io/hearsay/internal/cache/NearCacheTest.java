@@ -354,7 +354,7 @@ class NearCacheTest extends HearsayFixture
         assertEquals(
             new NearCacheStats(1, 1, 0, 1, 0, 0, Map.of(
                 ClearCause.INVALIDATION, 1L, ClearCause.GAP, 0L, ClearCause.MEMBER_FAILURE, 0L,
-                ClearCause.LATE_CONTACT, 0L, ClearCause.AMBIGUOUS_KEY, 0L)),
+                ClearCause.LATE_CONTACT, 0L, ClearCause.AMBIGUOUS_KEY, 0L, ClearCause.DEPARTURE, 0L)),
             cache.stats());
     }
 
