@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 
 import io.hearsay.Hearsay;
@@ -229,6 +230,29 @@ class MissingSubscriberTest extends SimulatedFixture
 
         assertNotified();
         assertEquals(List.of("polled"), List.copyOf(events));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotifyTheSenderIfNoClientOfAnEngineReceivesTheTopic(final boolean hasOtherClient)
+    {
+        try (GossipEngine engine = host("engine").call(() -> GossipEngine.launch(new GossipEngine.Context())))
+        {
+            assertTrue(sender.awaitMembers(3, LONG));
+            final Member member =
+                sender.members().stream().filter(each -> each.nodeId() == engine.nodeId()).findAny().orElseThrow();
+            if (hasOtherClient)
+            {
+                clients.add(engine.newClient(new ClientContext().topics(TopicName.of("reports").number())));
+                sender.topic("reports").send(member, "report");
+            }
+
+            sender.topic("commands").send(member, "halt");
+            sender.topic("commands").send(member, "halt", Map.of("reason", "test"));
+            sender.topic("files").send(member, "x".repeat(100_000), Map.of("name", "test"));
+
+            assertNotified("2s on topic commands", "1 on topic files");
+        }
     }
 
     @Test
