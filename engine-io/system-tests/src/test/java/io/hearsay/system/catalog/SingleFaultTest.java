@@ -135,23 +135,27 @@ class SingleFaultTest
         new Entry(Tier.OTHER, of(HUNG_DISK).intermittent(8_000, 10_000)));
 
     /** The outcomes that miss a criterion. Each is in the table of failure behavior in the guarantees. */
-    private static final Map<String, Set<Criterion>> KNOWN_VIOLATIONS = Map.of(
+    private static final Map<String, Set<Criterion>> KNOWN_VIOLATIONS = Map.ofEntries(
         // Nothing has shown that the link is slow before the first burst, in which two of four requests time out.
-        "bandwidth-64kbps-member-idle-5-nodes", Set.of(Criterion.REQUESTS),
+        Map.entry("bandwidth-64kbps-member-idle-5-nodes", Set.of(Criterion.REQUESTS)),
         // Each caller's first request after each of the four onsets can time out, which is about 2% of all requests.
         // The avoidance doubles each time, so the last one can outlast the recovery time.
-        "delay-3000ms-in-for-10s-of-20s-5-nodes", Set.of(Criterion.REQUESTS, Criterion.RECOVERY),
+        Map.entry("delay-3000ms-in-for-10s-of-20s-5-nodes", Set.of(Criterion.REQUESTS, Criterion.RECOVERY)),
         // A few requests time out, and the last avoidance can outlast the recovery time as above.
-        "loss-80%-out-5-nodes", Set.of(Criterion.RECOVERY),
+        Map.entry("loss-80%-out-5-nodes", Set.of(Criterion.RECOVERY)),
         // The faulty member itself sees seven events of one other member.
-        "loss-97%-in-5-nodes-certificates", Set.of(Criterion.EVENTS),
-        "loss-97%-in-24-nodes", Set.of(Criterion.EVENTS),
-        // The member has confirmed messages alone, which may be invalidations, and the others cannot fetch them.
-        "loss-97%-out-5-nodes", Set.of(Criterion.CACHES),
-        "loss-97%-in-3-nodes", Set.of(Criterion.CACHES),
-        "bandwidth-64kbps-member-5-nodes", Set.of(Criterion.CACHES), // Up to 16% of the time, for the same reason.
+        Map.entry("loss-97%-in-5-nodes-certificates", Set.of(Criterion.EVENTS, Criterion.CACHES)),
+        Map.entry("loss-97%-in-24-nodes", Set.of(Criterion.EVENTS)),
+        // The member has published messages, which may be invalidations, and the others cannot fetch them.
+        Map.entry("loss-97%-out-5-nodes", Set.of(Criterion.CACHES)),
+        Map.entry("loss-97%-in-5-nodes", Set.of(Criterion.CACHES)),
+        Map.entry("loss-97%-in-3-nodes", Set.of(Criterion.CACHES)),
+        Map.entry("bandwidth-64kbps-member-5-nodes", Set.of(Criterion.CACHES)), // Up to 16% of the time.
+        // Fetching the member's messages takes a round trip of 12 s, and the avoidance outlasts the recovery time.
+        Map.entry("delay-12000ms-in-idle-5-nodes", Set.of(Criterion.CACHES, Criterion.RECOVERY)),
         // The link cannot carry the traffic of 23 members, but works for longer than a probation between failures.
-        "bandwidth-64kbps-member-24-nodes", Set.of(Criterion.EVENTS, Criterion.CACHES));
+        // A member that it has declared failed can report a gap just before another member obtains the message.
+        Map.entry("bandwidth-64kbps-member-24-nodes", Set.of(Criterion.EVENTS, Criterion.CACHES, Criterion.DELIVERY)));
 
     private enum Tier
     {
