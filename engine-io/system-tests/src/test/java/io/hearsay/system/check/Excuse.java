@@ -97,6 +97,7 @@ public enum Excuse
     RECEIPT_BELOW_MIN_MEMBERS,
     RECEIPT_MEMBER_UNREACHABLE,
     RECEIPT_PENDING_WITH_LOSS,
+    RECEIPT_ONLY_MEMBER_WITHOUT_DISK,
 
     // A receipt succeeded without a listed member.
     UNCOVERED_MEMBER_CATCHING_UP,

@@ -51,8 +51,8 @@ public final class Topics implements Component
     {
         subscriptions.onTimer(context.mailboxes().excess() >= context.mailboxes().budget() / 4);
         return !lifecycle.phase().isClosing() &&
-            durables.onTimer(nowNs, isSynced.getAsBoolean() && isCaughtUp.getAsBoolean()) || subscriptions.hasBacklog() ||
-            context.discards().hasUnsent();
+            durables.onTimer(nowNs, isSynced.getAsBoolean() && isCaughtUp.getAsBoolean()) ||
+            subscriptions.hasBacklog() || context.discards().hasUnsent();
     }
 
     @Override
