@@ -66,6 +66,7 @@ public interface Change<V>
 
     /**
      * Identifies the node that wrote the new value. Entries outlive their writers, so the node may not be a member.
+     * A removal has no writer, even if a node has called {@link Table#remove}.
      * <p>
      * Entries are not signed, so any member that may write tables can forge this ID. Do not use it for authorization or
      * as evidence in an audit.
@@ -76,6 +77,7 @@ public interface Change<V>
 
     /**
      * Returns the time at which the new value was written, as described for {@link TableEntry#writtenAt()}.
+     * A removal has no time.
      *
      * @return the time on the writer's clock if the cause is {@link Cause#PUT}, and otherwise null.
      */

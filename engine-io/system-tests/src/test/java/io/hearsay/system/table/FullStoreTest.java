@@ -14,6 +14,7 @@ import io.hearsay.NotConfirmedException;
 import io.hearsay.NotSyncedException;
 import io.hearsay.Receipt;
 import io.hearsay.Table;
+import io.hearsay.TableFullException;
 import io.hearsay.test.TestCluster;
 import org.junit.jupiter.api.Test;
 
@@ -121,6 +122,25 @@ class FullStoreTest
                 assertEquals(List.of(), node.health().problems());
                 assertEquals(nodes.get(0).table("t").asMap(), node.table("t").asMap());
             }
+        });
+    }
+
+    @Test
+    void shouldRefuseOnlyTheWritesThatGrowAStoreAtItsCapacity()
+    {
+        TestCluster.test(1, cluster ->
+        {
+            final Table<String> table = start(cluster, SMALL).get(0).table("t");
+            assertThrows(TableFullException.class, () -> IntStream.range(1_000, 9_999).forEach(i ->
+            {
+                assertTrue(table.tryPut("key-" + i, "v"));
+                cluster.run(Duration.ofMillis(1));
+            }));
+
+            assertEquals(1, table.put("key-1000", "w").join().memberCount());
+            final Throwable error = assertThrows(CompletionException.class, () -> IntStream.range(1_000, 1_020)
+                .forEach(i -> table.put("key-" + i, "w", Duration.ofHours(1)).join())).getCause();
+            assertInstanceOf(TableFullException.class, error);
         });
     }
 
