@@ -189,8 +189,11 @@ public interface SharedTable
     /**
      * Returns the writer, time and expiry of the value that this object has most recently found with <code>get</code>,
      * or passed to {@link ChangeHandler#onPut}. A handler may call this method.
+     * <p>
+     * The header is {@linkplain EntryHeader empty} while a handler receives a removal, and after a <code>get</code>
+     * that has found no value. {@link #size()} can also leave it empty.
      *
-     * @return the header, which changes with the next value.
+     * @return the header, which changes with the next read.
      */
     EntryHeader header();
 

@@ -80,6 +80,14 @@ public final class ClientEntry implements EntryHeader
             EntryFlyweight.pendingDeadlineNs(buffer, entry) / 1_000 : TableReader.NO_DEADLINE;
     }
 
+    void clear()
+    {
+        nodeId = 0;
+        writtenAtUs = 0;
+        isEphemeral = false;
+        deadlineUs = TableReader.NO_DEADLINE;
+    }
+
     private void copyStamp(final DirectBuffer entry)
     {
         nodeId = EntryFlyweight.writer(entry, 0);

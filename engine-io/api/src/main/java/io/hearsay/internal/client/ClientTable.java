@@ -344,6 +344,7 @@ public final class ClientTable implements SharedTable
         final int valueOffset,
         final boolean provesAbsence)
     {
+        header.clear();
         if (!access.enterForRead())
         {
             throw closed();
@@ -508,7 +509,7 @@ public final class ClientTable implements SharedTable
     @Override
     public int size()
     {
-        return forEach((buffer, keyOffset, keyLength, valueOffset, valueLength) -> {});
+        return forEach((buffer, keyOffset, keyLength, valueOffset, valueLength) -> header.clear());
     }
 
     @Override

@@ -75,6 +75,7 @@ final class TablePoller
                 case REMOVAL ->
                 {
                     count++;
+                    header.clear();
                     deliverRemoval(handler, event.buffer());
                 }
                 case SNAPSHOT_START -> handler.onSnapshotStart();

@@ -235,6 +235,36 @@ class WatchTest extends SimulatedFixture
         table.remove("lease");
         await(() -> changes.size() == 2, "the removal");
         assertNull(changes.get(1).writtenAt());
+        assertEquals(0, changes.get(1).nodeId());
+    }
+
+    @Test
+    void shouldNotShowTheHeaderOfAnotherKeyWithoutAValue()
+    {
+        get(table.put("lease", "1", ofSeconds(60)));
+        get(table.putEphemeral("owned", "2"));
+        get(table.put("removed", "3"));
+        try (GossipClient client = connect())
+        {
+            final SharedTable prices = client.table(TABLE);
+            assertEquals(3, prices.poll(recorder, 10));
+            get(table.remove("removed"));
+            assertEquals("1", prices.get("lease"));
+            assertEquals(1, prices.poll((buffer, keyOffset, keyLength, valueOffset, valueLength) ->
+                assertEmpty(prices.header()), 10));
+
+            freeze();
+            assertTrue(prices.remove("lease") > 0);
+            for (final String key : List.of("absent", "removed", "lease", "k".repeat(257)))
+            {
+                assertEquals("2", prices.get("owned"));
+                assertNull(prices.get(key));
+                assertEmpty(prices.header());
+            }
+            assertEquals(1, prices.size());
+            assertEmpty(prices.header());
+            release();
+        }
     }
 
     @Test
@@ -303,6 +333,14 @@ class WatchTest extends SimulatedFixture
     private Instant now()
     {
         return Instant.ofEpochMilli(host("a").time());
+    }
+
+    private static void assertEmpty(final EntryHeader header)
+    {
+        assertEquals(0, header.nodeId());
+        assertEquals(0, header.writtenAtUs());
+        assertEquals(EntryHeader.NO_EXPIRY, header.expiresAtUs());
+        assertFalse(header.isEphemeral());
     }
 
     private static void assertNear(final Instant expected, final Instant actual)
