@@ -219,6 +219,12 @@ public final class Departure
                 "The engine closed with table writes that no other running member has, so they may be lost. " +
                 "The other members lack them because " + Minority.explain(counters::get) + "."));
         }
+        if (handover.leavesOnlyPartialTables())
+        {
+            errorHandler.onError(new Warning(Warning.Code.CLOSED_UNACKNOWLEDGED,
+                "The engine closed with table entries for which no other running member has space, so they may be " +
+                "lost. Start a node with a larger hearsay.tableLength before you stop the last one that has them."));
+        }
         hasAbandoned = clients.hasUnpublished() || counters.get(EngineField.CLOSE_ABANDONED) > 0 ||
             counters.get(EngineField.OWNER_ABANDONED) > 0;
         sender.leave();

@@ -82,6 +82,11 @@ public final class Handover
         tables.onClosing();
     }
 
+    boolean leavesOnlyPartialTables()
+    {
+        return !sender.isNew() && tables.hasOnlyPartialSources();
+    }
+
     boolean hasLastCopyOfMinority()
     {
         return tables.hasLastCopyOfMinority();

@@ -204,6 +204,10 @@ final class KnownMember
         description = newDescription;
         digest = newDigest;
         entry = newEntry;
+        if (!address.equals(newEntry.get(MemberEntry.ADDRESS)))
+        {
+            listedNs = Long.MIN_VALUE;
+        }
         address = newEntry.get(MemberEntry.ADDRESS);
         unreachableCount = newEntry.unreachable().size();
     }

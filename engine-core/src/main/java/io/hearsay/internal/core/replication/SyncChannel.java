@@ -107,9 +107,14 @@ final class SyncChannel implements DifferenceScan.Output
         itemCount++;
     }
 
-    void addEnd()
+    void addEnd(final boolean isPartial)
     {
-        TableSyncFlyweight.count(queue, add(TableSyncFlyweight.END, TableSyncFlyweight.END_LENGTH), itemCount);
+        final int offset = add(TableSyncFlyweight.END, TableSyncFlyweight.END_LENGTH + (isPartial ? 1 : 0));
+        TableSyncFlyweight.count(queue, offset, itemCount);
+        if (isPartial)
+        {
+            queue.putByte(offset + TableSyncFlyweight.END_LENGTH, (byte)1);
+        }
     }
 
     void addCompare(final int bits)

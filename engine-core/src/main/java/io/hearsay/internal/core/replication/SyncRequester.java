@@ -50,6 +50,7 @@ final class SyncRequester
     private long avoidedUntilNs;
     private int receivedCount;
     private int expectedCount;
+    private boolean isSourcePartial;
     private long overheadLength;
 
     SyncRequester(
@@ -78,6 +79,12 @@ final class SyncRequester
     long peerId()
     {
         return channel.peerId();
+    }
+
+    /** Returns true if the source of the latest finished session was missing entries for which it had no space. */
+    boolean isSourcePartial()
+    {
+        return isSourcePartial;
     }
 
     /** Returns the number of bytes in the session's response that were not new entries. */
@@ -158,6 +165,7 @@ final class SyncRequester
         if (type == TableSyncFlyweight.END)
         {
             expectedCount = TableSyncFlyweight.count(buffer, offset);
+            isSourcePartial = TableSyncFlyweight.isPartial(buffer, offset, length);
             return true;
         }
         if (type == TableSyncFlyweight.REFUSED)

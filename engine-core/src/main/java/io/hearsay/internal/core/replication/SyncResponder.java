@@ -308,7 +308,7 @@ final class SyncResponder
         }
         if (scan.isDone())
         {
-            channel.addEnd();
+            channel.addEnd(health.isMissingWrite());
             session.state = State.FLUSHING;
         }
         return flushed + 1 + outbox.flush();

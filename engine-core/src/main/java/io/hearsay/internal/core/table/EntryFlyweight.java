@@ -55,6 +55,9 @@ public final class EntryFlyweight
     /** Flag of a tombstone: the owner of an ephemeral value has withdrawn it or has ended. Other owners remain. */
     public static final int WITHDRAWN = 0x04;
 
+    /** Flag of a tombstone: the key may have a newer value, for which this node has no space. */
+    public static final int NO_SPACE = 0x08;
+
     /** Flag of a value: the entry has an expiry field. */
     public static final int HAS_EXPIRY = 0x10;
 

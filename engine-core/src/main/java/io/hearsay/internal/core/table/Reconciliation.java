@@ -236,7 +236,11 @@ public final class Reconciliation
         final boolean isExpired = EntryFlyweight.hasExpiry(memory, entry) &&
             EntryFlyweight.expiry(memory, entry) <= clock.nowUs() + EXPIRY_TOLERANCE_US;
         deletedCount += isExpired || TableRecord.isHidden(memory, record) ? 0 : 1;
-        return replica.discard(record, isExpired);
+        if (isExpired)
+        {
+            return replica.discard(record, EntryFlyweight.EXPIRED);
+        }
+        return replica.discard(record, hasRejected ? EntryFlyweight.NO_SPACE : 0);
     }
 
     /** Returns true if an entry could not be stored, so that this replica is still missing writes. */

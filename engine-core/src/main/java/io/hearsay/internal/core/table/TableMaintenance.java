@@ -203,7 +203,7 @@ public final class TableMaintenance
         }
         else if (isCertainlyExpired || isEvicted && !writer.isPresent())
         {
-            isDone = replica.discard(record, isExpired);
+            isDone = replica.discard(record, isExpired ? EntryFlyweight.EXPIRED : 0);
         }
         else if (isEvicted && isOwn || isOfFormerId)
         {

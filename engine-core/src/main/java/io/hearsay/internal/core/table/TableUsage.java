@@ -121,7 +121,7 @@ public final class TableUsage
         if (isNew)
         {
             errorHandler.onError(new Warning(Warning.Code.TABLE_NEARLY_FULL,
-                "Writes of new keys will soon fail, because " + explain(percent, largestTable) + "."));
+                "Writes of new keys fail at the capacity of the store. Now " + explain(percent, largestTable) + "."));
         }
     }
 }

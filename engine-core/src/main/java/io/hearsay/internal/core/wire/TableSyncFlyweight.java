@@ -16,7 +16,7 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
  *  REQUEST, SUMMARY  summary length (4), offset of this part (4), part
  *  ENTRY             table entry
  *  KEY               digest (8), name length (1), key length (2), table name, key
- *  END               number of ENTRY and KEY messages (4)
+ *  END               number of ENTRY and KEY messages (4), optionally followed by 1 if the responder is missing entries (1)
  *  REFUSED           empty
  *  COMPARE           bucket bits (1)
  * </pre>
@@ -64,6 +64,12 @@ public final class TableSyncFlyweight
     {
         buffer.putByte(offset + TYPE_OFFSET, type);
         buffer.putInt(offset + SESSION_OFFSET, session, BIG_ENDIAN);
+    }
+
+    /** Returns true if an END message states that its sender is missing entries for which it had no space. */
+    public static boolean isPartial(final DirectBuffer buffer, final int offset, final int length)
+    {
+        return length > END_LENGTH && buffer.getByte(offset + END_LENGTH) == 1;
     }
 
     public static byte type(final DirectBuffer buffer, final int offset)

@@ -53,7 +53,7 @@ class StoredOffersTest
         final byte[] original = Files.readAllBytes(file);
         final int length = original.length - Integer.BYTES;
         final Random random = new Random(1);
-        for (int at = 0; at < length; at++)
+        for (int at = Long.BYTES + Integer.BYTES; at < length; at++) // An unknown version is refused instead.
         {
             final byte[] bytes = Arrays.copyOf(original, original.length);
             bytes[at] ^= (byte)random.nextInt(1, 256);

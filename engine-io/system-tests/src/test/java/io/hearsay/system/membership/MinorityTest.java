@@ -5,7 +5,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.hearsay.Hearsay;
@@ -15,6 +17,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.test.TestCluster;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -23,6 +26,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 /** Tests what a node does while it reaches fewer than half of the members, and which members count. */
@@ -180,6 +184,20 @@ class MinorityTest extends HostsFixture
 
         assertContains(assertFails(NotConfirmedException.class, write(5)), "4 of 6 members are missing");
         assertEquals(List.of("n0"), oldestNames());
+    }
+
+    @Test
+    void shouldCountASeedThatHasMovedToAnUnlistedAddress()
+    {
+        TestCluster.test(1, cluster ->
+        {
+            final List<Hearsay> members = Stream.of("seed", "a", "b").map(cluster::join).toList();
+            cluster.changeAddress("seed");
+            cluster.run(ofSeconds(15));
+            cluster.partition("a");
+
+            assertThrows(CompletionException.class, members.get(1).table("limits").put("EURUSD", "1")::join);
+        });
     }
 
     @ParameterizedTest

@@ -19,6 +19,7 @@ import io.hearsay.test.TestCluster;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -99,6 +100,74 @@ class FullStoreTest
             cluster.delay("n1", "late", Duration.ofMillis(300));
 
             assertEquals(300, start(cluster, "late", LARGE).table("t").asMap().size());
+        });
+    }
+
+    @Test
+    void shouldNotFinishTheCopyFromAFullMemberWhileAnotherIsPaused()
+    {
+        TestCluster.test(1, cluster ->
+        {
+            final List<Hearsay> nodes = start(cluster, SMALL, LARGE);
+            nodes.get(1).table("t").putAll(entries("key-", 300)).join();
+            cluster.pause("n1", Duration.ofSeconds(20));
+
+            final Hearsay late = start(cluster, "late", LARGE);
+
+            assertFalse(late.awaitInitialSync(Duration.ofSeconds(19)));
+            assertEquals(Hearsay.State.DEGRADED, nodes.get(0).state());
+            assertEquals(300, late.table("t").asMap().size());
+        });
+    }
+
+    @Test
+    void shouldNotFinishTheCopyFromAFullMemberWhoseRecordIsLate()
+    {
+        TestCluster.test(1, cluster ->
+        {
+            start(cluster, SMALL, LARGE, LARGE).get(1).table("t").putAll(entries("key-", 300)).join();
+            cluster.loss(0.1);
+            for (int i = 0; i < 20; i++)
+            {
+                try (Hearsay late = start(cluster, "late-" + i, LARGE))
+                {
+                    assertEquals(300, late.table("t").asMap().size());
+                }
+            }
+        });
+    }
+
+    @Test
+    void shouldReportTheLossIfTheLastMemberWithEnoughSpaceCloses()
+    {
+        TestCluster.test(1, cluster ->
+        {
+            final List<Hearsay> nodes = start(cluster, LARGE, SMALL);
+            nodes.get(0).table("t").putAll(entries("key-", 300)).join();
+            cluster.run(Duration.ofSeconds(1));
+
+            nodes.get(0).close();
+            cluster.run(Duration.ofSeconds(3));
+
+            assertTrue(errors.toString().contains("for which no other running member has space"), errors::toString);
+            assertTrue(errors.toString().contains("Table entries have been lost"), errors::toString);
+        });
+    }
+
+    @Test
+    void shouldRecoverAllEntriesThroughALargerNodeIfAllMembersAreFull()
+    {
+        TestCluster.test(1, cluster ->
+        {
+            final List<Hearsay> nodes = start(cluster, SMALL, SMALL);
+            cluster.partition("n0");
+            cluster.run(Duration.ofSeconds(7));
+            nodes.forEach(node -> node.table("t").putAll(entries(node.self().name(), 110)).join());
+            cluster.heal();
+            cluster.run(Duration.ofSeconds(10));
+            nodes.forEach(node -> assertEquals(Hearsay.State.DEGRADED, node.state()));
+
+            assertEquals(220, start(cluster, "large", LARGE).table("t").asMap().size());
         });
     }
 
