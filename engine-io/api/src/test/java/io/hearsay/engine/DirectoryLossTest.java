@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -120,6 +121,7 @@ class DirectoryLossTest
         {
             IntStream.range(0, 400).forEach(i -> node.table("t").put("k" + i, "x".repeat(10_000)).join());
 
+            assertTrue(node.awaitInitialSync(Duration.ofSeconds(30)));
             assertEquals(400, client.table("t").size());
             Await.until(() -> HealthLine.state(status) == NodeState.RUNNING && !errors.isEmpty(), "readiness");
             assertEquals(Warning.Code.NO_ENGINE_DIRECTORY, ((Warning)errors.get(0)).code());

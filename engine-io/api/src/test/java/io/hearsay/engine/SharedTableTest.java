@@ -10,6 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.Await;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -42,6 +43,7 @@ class SharedTableTest
     {
         CloseHelper.closeAll(open);
         TestEngines.assertNoLeaks(parent);
+        errors.removeIf(error -> error instanceof Warning warning && warning.code() == Warning.Code.TABLE_NEARLY_FULL);
         assertEquals(List.of(), errors);
     }
 

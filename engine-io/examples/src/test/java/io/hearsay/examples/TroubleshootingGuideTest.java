@@ -41,7 +41,7 @@ class TroubleshootingGuideTest
         final StringBuilder literals = new StringBuilder();
         for (final String module : List.of(
             "engine-core", "engine-crypto", "engine-io/runtime", "engine-io/api", "engine-io/cli",
-            "engine-io/integrations/cache", "engine-io/integrations/monitoring"))
+            "engine-io/integrations/cache", "engine-io/integrations/monitoring", "engine-io/integrations/aeron"))
         {
             try (Stream<Path> files = Files.walk(Documents.ROOT.resolve(module).resolve("src/main/java")))
             {

@@ -242,7 +242,8 @@ public final class AddressBook
 
         silentSeeds.onListApplied();
         final int unknownCount = discoveryResult.unknownCount() + unusableCount + rejectedCount;
-        members.onDiscovery(listedMembers, discoveryResult.isComplete() && unknownCount == 0);
+        members.onDiscovery(
+            listedMembers, discoveryResult.isComplete() && unknownCount == 0 && !discoveryResult.hasLeases());
         selection.remembered().forEach(this::remember);
         formerAddresses.forEach(this::remember);
         return changes + peers.discovery().endUpdate(discoveryResult, unusableCount);

@@ -146,7 +146,8 @@ final class DiscoveryRefresh implements AutoCloseable
             false,
             results.stream().mapToInt(SeedList::vacantCount).sum(),
             unknownCount,
-            seeds.stream().allMatch(SourcePoller::listsAllNodes));
+            results.stream().allMatch(SeedList::isComplete),
+            seeds.stream().anyMatch(SourcePoller::registersNode));
     }
 
     void awaitDeregistration()

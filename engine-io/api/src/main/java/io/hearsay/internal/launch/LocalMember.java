@@ -96,7 +96,8 @@ final class LocalMember
         final List<String> others = all.addresses().stream().filter(seed -> !own.contains(parse(seed))).toList();
         final boolean listsLocalNode = others.size() < all.addresses().size();
         seedListener.accept(
-            new SeedList(others, listsLocalNode, all.vacantCount(), all.unknownCount(), all.isComplete()));
+            new SeedList(
+                others, listsLocalNode, all.vacantCount(), all.unknownCount(), all.isComplete(), all.hasLeases()));
     }
 
     /** Returns true if the address has changed. */

@@ -70,10 +70,9 @@ final class SourcePoller implements Service
         return result;
     }
 
-    /** Returns true if the result shows which nodes are gone. An expired registration shows only silence. */
-    boolean listsAllNodes()
+    boolean registersNode()
     {
-        return result.isComplete() && !source.registersNode();
+        return source.registersNode();
     }
 
     void start(final CountDownLatch engineReleased)

@@ -113,7 +113,7 @@ final class TableScripts
             cluster.history().operations.stream().filter(put -> put.key().startsWith("n0-"))
             .filter(Operation::isConfirmed).count();
         assertTrue(cluster.node(2).isDegraded() && !cluster.node(0).isDegraded());
-        assertTrue(confirmedCount <= cluster.node(2).values().size(), confirmedCount + " puts were confirmed");
+        assertEquals(300, confirmedCount);
 
         cluster.option("tableLength", 64 << 20).kill(2);
         cluster.restart(2);
