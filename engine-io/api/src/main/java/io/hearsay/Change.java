@@ -20,6 +20,7 @@ public interface Change<V>
         /**
          * The entry was removed. If the node has missed the removal itself, for example while its engine restarted, the
          * cause is {@link #OWNER_ABSENT} for an ephemeral value, and {@link #EXPIRED} if the time to live has ended.
+         * On a node whose store is full, it can also be {@link #OUT_OF_SPACE}.
          */
         REMOVED,
 
@@ -33,7 +34,14 @@ public interface Change<V>
          * The entry was replaced with a value that the listener's codec cannot decode. The key counts as absent until
          * the next {@link #PUT}, and the error handler receives a {@link CodecException}.
          */
-        UNDECODABLE
+        UNDECODABLE,
+
+        /**
+         * This node has lost the value while it is missing entries because its store is full. The key may still exist
+         * on other nodes, typically with a newer value for which this node has no space. If so, a {@link #PUT} follows
+         * once the node has space. If the key was in fact removed, no further change follows.
+         */
+        OUT_OF_SPACE
     }
 
     /**

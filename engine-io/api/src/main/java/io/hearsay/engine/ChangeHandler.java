@@ -52,8 +52,9 @@ public interface ChangeHandler
      * @param buffer the buffer that contains the key, valid only during this call.
      * @param keyOffset the offset of the key in the buffer, in bytes.
      * @param keyLength the key length in bytes.
-     * @param cause {@link Change.Cause#REMOVED}, {@link Change.Cause#EXPIRED} or {@link Change.Cause#OWNER_ABSENT}.
-     *     If the client has missed the removal itself, the cause is inferred from the previous value.
+     * @param cause {@link Change.Cause#REMOVED}, {@link Change.Cause#EXPIRED}, {@link Change.Cause#OWNER_ABSENT}, or
+     *     {@link Change.Cause#OUT_OF_SPACE} if the key may still exist on other nodes. If the client has missed the
+     *     removal itself, the cause is inferred from the previous value and the state of the store.
      */
     default void onRemove(final DirectBuffer buffer, final int keyOffset, final int keyLength, final Change.Cause cause)
     {

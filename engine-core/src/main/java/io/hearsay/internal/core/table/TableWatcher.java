@@ -115,9 +115,13 @@ public final class TableWatcher
         {
             return EntryFlyweight.REMOVED | EntryFlyweight.WITHDRAWN;
         }
+        if (isHidden || EntryFlyweight.hasFlag(entry, 0, EntryFlyweight.EXPIRED))
+        {
+            return EntryFlyweight.REMOVED | EntryFlyweight.EXPIRED;
+        }
 
-        final boolean isExpired = isHidden || EntryFlyweight.hasFlag(entry, 0, EntryFlyweight.EXPIRED);
-        return isExpired ? EntryFlyweight.REMOVED | EntryFlyweight.EXPIRED : EntryFlyweight.REMOVED;
+        final boolean hadNoSpace = EntryFlyweight.hasFlag(entry, 0, EntryFlyweight.NO_SPACE);
+        return hadNoSpace ? EntryFlyweight.REMOVED | EntryFlyweight.NO_SPACE : EntryFlyweight.REMOVED;
     }
 
     /** Discards all keys and any search. */
@@ -303,20 +307,23 @@ public final class TableWatcher
         return type;
     }
 
-    /** Without a tombstone, the most likely cause of a removal is the one that the value itself suggests. */
+    /** Without a tombstone, returns the cause of a removal that the value and the state of the store suggest. */
     private static int missedRemovalFlags(final Slot slot, final WatchedReplica replica)
     {
         if (slot.removalFlags != 0)
         {
             return slot.removalFlags;
         }
-        if (slot.isEphemeral)
+        if (slot.deadlineUs <= replica.nowUs())
         {
-            return EntryFlyweight.REMOVED | EntryFlyweight.WITHDRAWN;
+            return EntryFlyweight.REMOVED | EntryFlyweight.EXPIRED;
+        }
+        if (replica.reader.isCopied() && !replica.reader.hasAllKeys())
+        {
+            return EntryFlyweight.REMOVED | EntryFlyweight.NO_SPACE;
         }
 
-        final boolean isExpired = slot.deadlineUs <= replica.nowUs();
-        return isExpired ? EntryFlyweight.REMOVED | EntryFlyweight.EXPIRED : EntryFlyweight.REMOVED;
+        return slot.isEphemeral ? EntryFlyweight.REMOVED | EntryFlyweight.WITHDRAWN : EntryFlyweight.REMOVED;
     }
 
     /** Makes a key pending, unless it has come and gone without being delivered. */

@@ -114,6 +114,21 @@ class ChangeFeedTest
     }
 
     @Test
+    void shouldAttributeAMissedRemovalToTheLackOfSpaceWhileEntriesAreMissing()
+    {
+        put("lost", "1");
+        replica.put("lease", "1", SECOND_US);
+        final TestWatcher watcher = watch("");
+
+        replica.remove("lost");
+        replica.run(2 * SECOND_US);
+        replica.purgeTombstones();
+        replica.buffer().putInt(TableLayout.COPIED_OFFSET, 2);
+
+        assertEquals(List.of("lease expired", "lost no space"), watcher.drain().stream().sorted().toList());
+    }
+
+    @Test
     void shouldNotInvolveWatchersOfOtherKeys()
     {
         final TestWatcher prefix = watch("AA");

@@ -88,14 +88,26 @@ final class TestWatcher
         return true;
     }
 
+    private static String cause(final DirectBuffer tombstone)
+    {
+        if (EntryFlyweight.hasFlag(tombstone, 0, EntryFlyweight.NO_SPACE))
+        {
+            return "no space";
+        }
+        if (EntryFlyweight.isWithdrawn(tombstone, 0))
+        {
+            return "withdrawn";
+        }
+        return EntryFlyweight.hasFlag(tombstone, 0, EntryFlyweight.EXPIRED) ? "expired" : "removed";
+    }
+
     private void apply(final DirectBuffer entry)
     {
         final String key = TestReplica.key(entry, 0);
         if (EntryFlyweight.isRemoved(entry, 0))
         {
             assertNotNull(values.remove(key), key);
-            final String cause = EntryFlyweight.hasFlag(entry, 0, EntryFlyweight.EXPIRED) ? " expired" : " removed";
-            events.add(key + (EntryFlyweight.isWithdrawn(entry, 0) ? " withdrawn" : cause));
+            events.add(key + " " + cause(entry));
         }
         else
         {

@@ -39,6 +39,10 @@ public final class ClientEntry implements EntryHeader
         {
             return Change.Cause.OWNER_ABSENT;
         }
+        if (EntryFlyweight.hasFlag(tombstone, 0, EntryFlyweight.NO_SPACE))
+        {
+            return Change.Cause.OUT_OF_SPACE;
+        }
 
         return EntryFlyweight.hasFlag(tombstone, 0, EntryFlyweight.EXPIRED) ?
             Change.Cause.EXPIRED : Change.Cause.REMOVED;

@@ -9,14 +9,21 @@ import java.util.concurrent.CompletionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.hearsay.Change;
 import io.hearsay.Hearsay;
 import io.hearsay.NotConfirmedException;
 import io.hearsay.NotSyncedException;
 import io.hearsay.Receipt;
 import io.hearsay.Table;
 import io.hearsay.TableFullException;
+import io.hearsay.engine.ChangeHandler;
+import io.hearsay.engine.GossipEngine;
+import io.hearsay.engine.SharedTable;
 import io.hearsay.test.TestCluster;
+import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -56,6 +63,42 @@ class FullStoreTest
             assertEquals(table.asMap(), small.table("t").asMap());
             assertNull(small.table("t").get("absent"));
             assertEquals("", notices(nodes.get(0)));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldReportThatAMemberHasNoSpaceForAnUpdate(final boolean isPolled)
+    {
+        TestCluster.test(1, cluster ->
+        {
+            final List<Hearsay> nodes = start(cluster, LARGE, LARGE, SMALL);
+            final Table<String> table = nodes.get(0).table("t");
+            final Table<String> small = nodes.get(2).table("t");
+            table.putAll(Map.of("updated", "old", "removed", "old")).join();
+            final List<String> events = new ArrayList<>();
+            final Runnable poll = watch(nodes.get(2), isPolled, events);
+            cluster.run(Duration.ofSeconds(1));
+            poll.run();
+            events.clear();
+
+            nodes.get(0).table("other").putAll(entries("key-", 300)).join();
+            table.put("updated", VALUE + "!".repeat(500)).join();
+            table.remove("removed").join();
+            for (int i = 0; i < 300; i++)
+            {
+                poll.run();
+                cluster.run(Duration.ofMillis(100));
+            }
+            assertEquals(List.of("removed REMOVED", "updated OUT_OF_SPACE"), events.stream().sorted().toList());
+            assertThrows(NotSyncedException.class, () -> small.get("updated"));
+
+            events.clear();
+            nodes.get(0).table("other").asMap().clear();
+            cluster.run(Duration.ofSeconds(60));
+            poll.run();
+            assertEquals(List.of("updated PUT"), events);
+            assertEquals(table.get("updated"), small.get("updated"));
         });
     }
 
@@ -234,6 +277,35 @@ class FullStoreTest
             cluster.run(Duration.ofSeconds(3));
             assertEquals("", notices(node));
         });
+    }
+
+    /** Records the key and the cause of each change. Returns a task that delivers them to a polling client. */
+    private static Runnable watch(final Hearsay node, final boolean isPolled, final List<String> events)
+    {
+        if (!isPolled)
+        {
+            node.table("t").watch(change -> events.add(change.key() + " " + change.cause()));
+            return () -> {};
+        }
+
+        final SharedTable table = GossipEngine.of(node).newClient().table("t");
+        final ChangeHandler handler = new ChangeHandler()
+        {
+            @Override
+            public void onChange(
+                final DirectBuffer buffer, final int keyAt, final int keyLength, final int valueAt, final int length)
+            {
+                events.add(buffer.getStringWithoutLengthUtf8(keyAt, keyLength) + " PUT");
+            }
+
+            @Override
+            public void onRemove(
+                final DirectBuffer buffer, final int keyAt, final int keyLength, final Change.Cause cause)
+            {
+                events.add(buffer.getStringWithoutLengthUtf8(keyAt, keyLength) + " " + cause);
+            }
+        };
+        return () -> table.poll(handler, 10_000);
     }
 
     private static String notices(final Hearsay node)
