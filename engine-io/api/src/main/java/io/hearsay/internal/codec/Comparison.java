@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
+import io.hearsay.Codec;
 import io.hearsay.internal.codec.Introspection.Annotations;
 import io.hearsay.internal.codec.JsonClass.JsonField;
 import org.jspecify.annotations.NullMarked;
@@ -34,6 +36,9 @@ final class Comparison
         "other nodes do not need the field, make it transient.");
     private static final Difference INACCESSIBLE = new Difference("", "has no getter, and its package is not open " +
         "to the module io.hearsay. Add a getter and a setter of the same name, or make the field transient.");
+    private static final Difference REORDERED = new Difference("", "would not be read with the same comparator, " +
+        "because JSON does not contain one. Use the natural order, or keep the comparator in a constant, pass it in " +
+        "the field's initializer and annotate the field with @JsonMerge.");
 
     private final Function<Class<?>, JsonClass> classes;
     private final JsonMapping<Object> untypedMapping;
@@ -161,13 +166,53 @@ final class Comparison
 
         final Object original = field.get(value);
         final Difference difference = compare(original, field.get(copy), field.annotations());
-        final boolean isLost = difference != null && !field.isMapped() &&
-            difference.explanation().equals(CHANGED.explanation());
-        return isLost ? UNMAPPED : difference;
+        if (difference == null || field.isMapped())
+        {
+            return difference;
+        }
+        if (isCache(field, value, copy))
+        {
+            return null;
+        }
+        return difference.explanation().equals(CHANGED.explanation()) ? UNMAPPED : difference;
+    }
+
+    /**
+     * Decides whether an unmapped field may differ. The class's <code>equals</code> method might compare only an ID, so
+     * an accessor must also recompute the field. It is called only on the copy, because it can have side effects.
+     */
+    private boolean isCache(final JsonField field, final Object value, final Object copy)
+    {
+        // The equals method that a collection inherits compares only the elements.
+        final boolean isContainer = value instanceof Map || value instanceof Collection;
+        if (isContainer || !classes.apply(value.getClass()).overridesEquals() || !value.equals(copy))
+        {
+            return false;
+        }
+
+        final Codec.Conversion<Object, Object> accessor = field.findAccessor();
+        try
+        {
+            return accessor == null || compare(field.get(value), accessor.apply(copy), field.annotations()) == null;
+        }
+        catch (final Exception ignore)
+        {
+            return false; // The accessor fails without the field.
+        }
     }
 
     private @Nullable Difference compareElements(final Object value, final Object copy, final Annotations owner)
     {
+        if (!Objects.equals(SortedContainers.comparatorOf(value), SortedContainers.comparatorOf(copy)))
+        {
+            return REORDERED;
+        }
+        if (copy instanceof Queue && SortedContainers.isPriorityQueue(value.getClass()) &&
+            !SortedContainers.isPriorityQueue(copy.getClass()))
+        {
+            return new Difference("", "would be read as a queue without priorities. Declare it as a " +
+                value.getClass().getTypeName() + ".");
+        }
         if (value instanceof Map<?, ?> map && copy instanceof Map<?, ?> other)
         {
             return compareInAnyOrder(map.entrySet(), other.entrySet(), Map.Entry::getKey, owner);
@@ -259,10 +304,15 @@ final class Comparison
     {
         final String change = "is a " + value.getClass().getTypeName() + ", but would be read as a " +
             copy.getClass().getTypeName();
-        if (!copy.getClass().isInstance(value) || JsonClass.isJdk(value.getClass()))
+        if (!copy.getClass().isInstance(value))
         {
             return new Difference("", change + ". Declare its exact type, for example in a record or with " +
                 "Codec.json(new GenericType<List<Order>>() {}).");
+        }
+        if (JsonClass.isJdk(value.getClass()))
+        {
+            return new Difference("", change + ". Convert it to a " + copy.getClass().getTypeName() +
+                ", or declare it as a " + value.getClass().getTypeName() + ".");
         }
 
         final List<String> lostFields = classes.apply(value.getClass()).fields().stream().map(JsonField::field)

@@ -61,7 +61,9 @@ final class DecodingRules
     static String unrelated(final Class<?> type, final String firstName)
     {
         return "The object is not a " + type.getName() + ", because that class has none of its properties, such as \"" +
-            firstName + "\". If you have renamed a field, annotate it with @JsonAlias.";
+            firstName + "\". If you have renamed a field, annotate it with @JsonAlias. If a newer version of the " +
+            "class has added this property and omits the others, as with @JsonInclude(NON_NULL), give this version " +
+            "the same annotation, or let the newer one write all properties.";
     }
 
     static boolean isWhole(final BigDecimal number)

@@ -1,6 +1,7 @@
 package io.hearsay.internal.codec;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.net.URL;
 import java.util.ArrayList;
@@ -41,11 +42,13 @@ import org.jspecify.annotations.Nullable;
  *                         are inherited from the JDK.
  * @param isPlain          whether Jackson copies each field through a property of the same type, without a custom
  *                         format. An instance then survives if the values of its fields do.
+ * @param overridesEquals  whether the class has an <code>equals</code> method other than that of <code>Object</code>.
  * @param usesEquals       whether instances are compared with <code>equals</code>, because their fields are internal.
  * @param hasInternalState whether the class has state that only its JSON reveals, unless it uses <code>equals</code>.
  */
 @NullMarked
-record JsonClass(List<JsonField> fields, boolean isPlain, boolean usesEquals, boolean hasInternalState)
+record JsonClass(
+    List<JsonField> fields, boolean isPlain, boolean overridesEquals, boolean usesEquals, boolean hasInternalState)
 {
     static final Annotations NO_ANNOTATIONS = Object.class::getAnnotation;
 
@@ -70,9 +73,38 @@ record JsonClass(List<JsonField> fields, boolean isPlain, boolean usesEquals, bo
 
         @Nullable Object get(final Object owner)
         {
+            return read(getter, owner);
+        }
+
+        /** Returns what Jackson writes for the field, or the field's value if Jackson does not write it. */
+        @Nullable Object getWritten(final Object owner)
+        {
+            return read(property == null ? getter : property.getter(), owner);
+        }
+
+        /** Returns Jackson's getter, a method with the field's name and type, or null if there is neither. */
+        Codec.@Nullable Conversion<Object, Object> findAccessor()
+        {
+            if (property != null && property.getter() != null)
+            {
+                return property.getter();
+            }
+            for (final Method method : field.getDeclaringClass().getDeclaredMethods())
+            {
+                if (method.getName().equals(field.getName()) && method.getParameterCount() == 0 &&
+                    method.getReturnType() == field.getType() && method.trySetAccessible())
+                {
+                    return method::invoke;
+                }
+            }
+            return null;
+        }
+
+        private @Nullable Object read(final Codec.@Nullable Conversion<Object, Object> reader, final Object owner)
+        {
             try
             {
-                return getter == null ? field.get(owner) : getter.apply(owner);
+                return reader == null ? field.get(owner) : reader.apply(owner);
             }
             catch (final Exception ex)
             {
@@ -92,10 +124,11 @@ record JsonClass(List<JsonField> fields, boolean isPlain, boolean usesEquals, bo
 
     static JsonClass of(final Class<?> type, final Introspection introspection)
     {
+        final boolean hasEquals = hasEquals(type);
         if (isJdk(type) || isJsonTree(type))
         {
             // URL.equals resolves host names, and a tree's equals distinguishes the int 1 from the long 1.
-            return new JsonClass(List.of(), false, hasEquals(type) && type != URL.class && isJdk(type), true);
+            return new JsonClass(List.of(), false, hasEquals, hasEquals && type != URL.class && isJdk(type), true);
         }
 
         final Bean bean = introspection.describe(type);
@@ -122,7 +155,7 @@ record JsonClass(List<JsonField> fields, boolean isPlain, boolean usesEquals, bo
         final boolean isPlain = bean != null && isTransparent && !isCustomized(bean.annotations()) &&
             fields.stream().allMatch(JsonField::isPlain) &&
             unmatched.values().stream().noneMatch(property -> property.getter() != null && property.isRead());
-        return new JsonClass(List.copyOf(fields), isPlain, !isTransparent && hasEquals(type), hasInternalState);
+        return new JsonClass(List.copyOf(fields), isPlain, hasEquals, !isTransparent && hasEquals, hasInternalState);
     }
 
     static boolean isJdk(final Class<?> type)

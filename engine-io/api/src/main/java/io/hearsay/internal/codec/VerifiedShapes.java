@@ -16,10 +16,9 @@ import java.util.Currency;
 import java.util.Date;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -166,7 +165,8 @@ final class VerifiedShapes
         boolean visit(final @Nullable Object value, final int depth, final boolean isAdding)
         {
             final Object kind = kindOf(value);
-            if (kind == null || depth > MAX_DEPTH)
+            // The survival of a container with a comparator does not imply that of one without.
+            if (kind == null || depth > MAX_DEPTH || (isAdding && SortedContainers.comparatorOf(value) != null))
             {
                 return false;
             }
@@ -210,7 +210,13 @@ final class VerifiedShapes
             }
             if (type.isArray() || JsonClass.isJdk(type) || type.getPackageName().equals("kotlin.collections"))
             {
-                return containerShape(type, nesting + 1);
+                final Shape container = containerShape(type, nesting + 1);
+                if (container == null || !SortedContainers.isSorted(type))
+                {
+                    return container;
+                }
+                return (value, depth, isAdding) ->
+                    SortedContainers.comparatorOf(value) == null && container.visit(value, depth, isAdding);
             }
 
             final JsonClass jsonClass = classes.apply(type);
@@ -226,17 +232,21 @@ final class VerifiedShapes
         }
     }
 
+    /** A getter that returns anything but its field could change some values and preserve others. */
     private Shape beanShape(final JsonClass type, final int nesting)
     {
-        final JsonField[] fields =
-            type.fields().stream().filter(field -> !field.field().getType().isPrimitive()).toArray(JsonField[]::new);
+        final JsonField[] fields = type.fields().toArray(JsonField[]::new);
         final Position[] positions = new Position[fields.length];
         Arrays.setAll(positions, ignore -> new Position(nesting, false));
         return (value, depth, isAdding) ->
         {
             for (int i = 0; i < fields.length; i++)
             {
-                if (!positions[i].visit(fields[i].get(value), depth, isAdding))
+                final Object part = fields[i].get(value);
+                final Object written = fields[i].getWritten(value);
+                final boolean isVerified = fields[i].field().getType().isPrimitive() ?
+                    Objects.equals(part, written) : part == written && positions[i].visit(part, depth, isAdding);
+                if (!isVerified)
                 {
                     return false;
                 }
@@ -245,7 +255,6 @@ final class VerifiedShapes
         };
     }
 
-    /** A comparator is not written, so the elements of a sorted container could collide or fail to compare. */
     private @Nullable Shape containerShape(final Class<?> type, final int nesting)
     {
         final Position elements = new Position(nesting, false);
@@ -259,9 +268,7 @@ final class VerifiedShapes
         }
         if (Collection.class.isAssignableFrom(type))
         {
-            final boolean isSorted = SortedSet.class.isAssignableFrom(type);
-            return (value, depth, isAdding) -> (!isSorted || ((SortedSet<?>)value).comparator() == null) &&
-                visitAll(elements, (Collection<?>)value, depth, isAdding);
+            return (value, depth, isAdding) -> visitAll(elements, (Collection<?>)value, depth, isAdding);
         }
         if (!Map.class.isAssignableFrom(type) || type == IdentityHashMap.class)
         {
@@ -269,9 +276,7 @@ final class VerifiedShapes
         }
 
         final Position keys = new Position(nesting, true);
-        final boolean isSorted = SortedMap.class.isAssignableFrom(type);
-        return (value, depth, isAdding) -> (!isSorted || ((SortedMap<?, ?>)value).comparator() == null) &&
-            visitAll(keys, ((Map<?, ?>)value).keySet(), depth, isAdding) &&
+        return (value, depth, isAdding) -> visitAll(keys, ((Map<?, ?>)value).keySet(), depth, isAdding) &&
             visitAll(elements, ((Map<?, ?>)value).values(), depth, isAdding);
     }
 

@@ -35,6 +35,15 @@ class JsonDecodingTest
     {
     }
 
+    record Named(String name)
+    {
+    }
+
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Tagged(String name, String tag)
+    {
+    }
+
     record Numbers(int small, Long boxed, BigInteger big, long[] array, Number any, double real)
     {
     }
@@ -75,6 +84,17 @@ class JsonDecodingTest
         {
             this.urlPath = urlPath;
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldExplainObjectThatHasOnlyAnAddedField(final JacksonVersion version) throws Exception
+    {
+        final byte[] json = version.codec(Tagged.class).encode(new Tagged(null, "t"));
+
+        final Exception failure = assertThrows(Exception.class, () -> version.codec(Named.class).decode(json));
+        assertTrue(failure.getMessage().contains("@JsonInclude"), failure::getMessage);
+        assertEquals(new Patch(null), version.codec(Patch.class).decode(json));
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package io.hearsay.internal.codec;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.net.URI;
+import java.sql.Timestamp;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -12,8 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -27,6 +33,7 @@ import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonManagedReference;
+import com.fasterxml.jackson.annotation.JsonMerge;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
@@ -73,11 +80,16 @@ class JsonFidelityTest
         }
     }
 
-    /** Has only an ID in its equals method, and a field without accessors. */
+    /** Has only an ID in its equals method, and a field whose accessor Jackson does not recognize. */
     static final class Entity
     {
         public int id;
         private long version;
+
+        long version()
+        {
+            return version;
+        }
 
         @Override
         public boolean equals(final Object other)
@@ -89,6 +101,88 @@ class JsonFidelityTest
         public int hashCode()
         {
             return id;
+        }
+    }
+
+    static final class Email
+    {
+        public String address = "a@b";
+        private int hash;
+        private String domain;
+
+        String domain()
+        {
+            if (domain == null)
+            {
+                domain = address.substring(address.indexOf('@'));
+            }
+            return domain;
+        }
+
+        @Override
+        public boolean equals(final Object other)
+        {
+            return other instanceof Email email && email.address.equals(address);
+        }
+
+        @Override
+        public int hashCode()
+        {
+            if (hash == 0)
+            {
+                hash = address.hashCode();
+            }
+            return hash;
+        }
+    }
+
+    static final class Card
+    {
+        private String number = "n/a";
+
+        public String getNumber()
+        {
+            return number.length() < 8 ? number : "****" + number.substring(number.length() - 4);
+        }
+
+        public void setNumber(final String number)
+        {
+            this.number = number;
+        }
+    }
+
+    record Capped(long amount)
+    {
+        @Override
+        public long amount()
+        {
+            return Math.min(amount, 1_000);
+        }
+    }
+
+    static final class Headers
+    {
+        public SortedMap<String, String> replaced = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    }
+
+    static final class MergedHeaders
+    {
+        @JsonMerge
+        public SortedMap<String, String> merged = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    }
+
+    static final class CopiedHeaders
+    {
+        private SortedMap<String, String> copied = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+
+        public SortedMap<String, String> getCopied()
+        {
+            return copied;
+        }
+
+        public void setCopied(final SortedMap<String, String> headers)
+        {
+            copied.putAll(headers);
         }
     }
 
@@ -403,7 +497,6 @@ class JsonFidelityTest
 
         final Codec<TreeSet<Order>> sorted = version.codec(new GenericType<TreeSet<Order>>() {});
         final TreeSet<Order> orders = new TreeSet<>(Comparator.comparing(Order::symbol));
-        sorted.encode(orders);
         orders.add(new Order("a"));
         assertRefused(sorted, orders, "could not be read back");
 
@@ -412,6 +505,90 @@ class JsonFidelityTest
         assertRefused(amounts, Map.of("total", new BigDecimal("9".repeat(2_000))), "could not be read back");
         assertRefused(amounts, Map.of("k".repeat(60_000), BigDecimal.ONE), "could not be read back");
         assertRefused(amounts, Map.of("\ud83d", BigDecimal.ONE), "could not be read back");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldRefuseComparatorThatWouldBeLostEvenAfterNaturalOrderHasPassed(final JacksonVersion version)
+        throws Exception
+    {
+        assertRefused(version.codec(Headers.class), new Headers(), "replaced", "comparator", "@JsonMerge");
+
+        final Codec<Box<Map<String, String>>> maps = version.codec(new GenericType<>() {});
+        maps.encode(new Box<>(new TreeMap<>()));
+        maps.encode(new Box<>(new TreeMap<>(Comparator.<String>naturalOrder())));
+        assertRefused(maps, new Box<>(new TreeMap<>(String.CASE_INSENSITIVE_ORDER)), "content", "comparator");
+
+        final Comparator<Integer> reverse = Comparator.reverseOrder();
+        final Codec<Box<TreeSet<Integer>>> sets = version.codec(new GenericType<>() {});
+        sets.encode(new Box<>(new TreeSet<>()));
+        assertRefused(sets, new Box<>(new TreeSet<>(reverse)), "content", "comparator");
+
+        final Codec<Box<PriorityQueue<Integer>>> heaps = version.codec(new GenericType<>() {});
+        heaps.encode(new Box<>(new PriorityQueue<>(List.of(3, 1, 2))));
+        assertRefused(heaps, new Box<>(new PriorityQueue<>(reverse)), "content", "comparator");
+
+        final Codec<Box<PriorityBlockingQueue<Integer>>> blocking = version.codec(new GenericType<>() {});
+        blocking.encode(new Box<>(new PriorityBlockingQueue<>()));
+        assertRefused(blocking, new Box<>(new PriorityBlockingQueue<>(1, reverse)), "content", "comparator");
+
+        final Codec<Box<Queue<Integer>>> queues = version.codec(new GenericType<>() {});
+        assertRefused(queues, new Box<>(new PriorityQueue<>()), "content", "PriorityQueue");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldPreserveComparatorThatTheClassRestores(final JacksonVersion version) throws Exception
+    {
+        final MergedHeaders merged = new MergedHeaders();
+        merged.merged.put("Host", "a");
+        assertEquals("a", copy(version.codec(MergedHeaders.class), merged).merged.get("HOST"));
+
+        final Codec<CopiedHeaders> codec = version.codec(CopiedHeaders.class);
+        final CopiedHeaders copied = new CopiedHeaders();
+        copied.copied.put("Host", "a");
+        assertEquals("a", copy(codec, copied).copied.get("HOST"));
+        copied.copied = new TreeMap<>();
+        assertRefused(codec, copied, "copied", "comparator");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldRefuseGetterThatChangesOnlyLaterValues(final JacksonVersion version) throws Exception
+    {
+        final Codec<Card> cards = version.codec(Card.class);
+        final Card card = new Card();
+        cards.encode(card);
+        card.setNumber("4111111111111111");
+        assertRefused(cards, card, "number");
+
+        final Codec<Capped> amounts = version.codec(Capped.class);
+        amounts.encode(new Capped(1));
+        assertRefused(amounts, new Capped(1_001), "amount");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldAcceptFilledCachesOfAValueThatIsReadBackEqual(final JacksonVersion version) throws Exception
+    {
+        final Codec<Box<Email>> codec = version.codec(new GenericType<>() {});
+        final Box<Email> box = new Box<>(new Email());
+        codec.encode(box);
+        final int hash = box.content().hashCode();
+        final String domain = box.content().domain();
+
+        final Email copy = copy(codec, box).content();
+        assertEquals(hash, copy.hashCode());
+        assertEquals(domain, copy.domain());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void shouldAdviseConvertingASubclassFromTheJdk(final JacksonVersion version)
+    {
+        final Codec<Box<Date>> codec = version.codec(new GenericType<>() {});
+
+        assertRefused(codec, new Box<>(new Timestamp(5_000)), "content", "Convert it to a java.util.Date");
     }
 
     @ParameterizedTest
