@@ -6,6 +6,8 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 
 import io.hearsay.engine.History;
@@ -14,7 +16,9 @@ import io.hearsay.internal.shm.FileFailure;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
@@ -26,7 +30,6 @@ import picocli.CommandLine.UnmatchedArgumentException;
 @Command(
     name = "hearsay",
     mixinStandardHelpOptions = true,
-    versionProvider = HearsayCommand.Version.class,
     description = "Run, inspect and manage the nodes of a Hearsay cluster.",
     subcommands = {
         NodeCommand.class, KeygenCommand.class, KeysCommand.class,
@@ -37,6 +40,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class HearsayCommand implements Runnable, ProcessContext.Owner
 {
     private static final String REPLACEMENT_CHARACTER = "\ufffd";
+    private static final Set<String> WRITING_COMMANDS =
+        Set.of("hearsay table put", "hearsay table remove", "hearsay publish", "hearsay send");
 
     @Spec
     private CommandSpec spec;
@@ -57,10 +62,12 @@ public final class HearsayCommand implements Runnable, ProcessContext.Owner
         final String damaged = findDamagedArgument(args);
         if (damaged != null)
         {
-            System.exit(fail(err, damaged + " is not valid text in the encoding of the locale, " +
-                System.getProperty("native.encoding") + ", so Java has replaced some of its bytes. Set " +
-                "LC_ALL=C.UTF-8, and pass the text in UTF-8. To store other bytes in a table, use 'table put --stdin'.",
-                CommandLine.ExitCode.USAGE));
+            final String encoding = System.getProperty("native.encoding");
+            final String remedy = StandardCharsets.UTF_8.name().equalsIgnoreCase(encoding) ?
+                "Convert the text to UTF-8." : "Set LC_ALL=C.UTF-8, and pass the text in UTF-8.";
+            System.exit(fail(err, damaged + " is not valid text in the encoding of the locale, " + encoding +
+                ", so Java has replaced some of its bytes. " + remedy + " To store other bytes in a table, use " +
+                "'table put --stdin'.", CommandLine.ExitCode.USAGE));
         }
 
         final int code = commandLine().setOut(text).setErr(err).execute(args);
@@ -92,6 +99,12 @@ public final class HearsayCommand implements Runnable, ProcessContext.Owner
     {
         final CommandLine commandLine = new CommandLine(new HearsayCommand(process));
         HelpLayout.install(commandLine);
+        installVersion(commandLine);
+        commandLine.setExecutionStrategy(result ->
+        {
+            rejectHelpInWrite(result);
+            return new CommandLine.RunLast().execute(result);
+        });
         // Picocli would replace an argument such as @cluster.key with the file's contents, which could publish a key.
         commandLine.setExpandAtFiles(false);
         // Treat unknown options of the table command as positional arguments, because a value such as a negative number
@@ -116,6 +129,32 @@ public final class HearsayCommand implements Runnable, ProcessContext.Owner
                 failed.getErr(), describe(ex), isUsage ? CommandLine.ExitCode.USAGE : CommandLine.ExitCode.SOFTWARE);
         });
         return commandLine;
+    }
+
+    private static void installVersion(final CommandLine command)
+    {
+        command.getCommandSpec().versionProvider(new Version());
+        command.getSubcommands().values().forEach(HearsayCommand::installVersion);
+    }
+
+    /** A script may pass a word such as -h as data, and would take the exit code of the help for a completed write. */
+    private static void rejectHelpInWrite(final ParseResult root)
+    {
+        final List<CommandLine> commands = root.asCommandLineList();
+        final CommandLine command = commands.get(commands.size() - 1);
+        final ParseResult result = command.getParseResult();
+        final List<OptionSpec> helpOptions =
+            result.matchedOptions().stream().filter(option -> option.usageHelp() || option.versionHelp()).toList();
+        final boolean hasOtherArguments =
+            result.matchedArgs().size() > helpOptions.size() || !result.unmatched().isEmpty();
+        if (!helpOptions.isEmpty() && hasOtherArguments &&
+            WRITING_COMMANDS.contains(command.getCommandSpec().qualifiedName()))
+        {
+            final String remedy = command.getCommandSpec().positionalParameters().isEmpty() ?
+                "" : ". To pass it as a key or value, put -- before the table name";
+            throw new ParameterException(command, "Nothing was written, because " +
+                String.join(" or ", helpOptions.get(0).names()) + " cannot be combined with other arguments" + remedy);
+        }
     }
 
     private static <T> void register(

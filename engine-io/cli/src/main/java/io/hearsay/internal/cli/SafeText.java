@@ -35,7 +35,10 @@ final class SafeText
         return escaped.toString();
     }
 
-    /** Works like {@link #printable(String)}, and shows each byte that is not UTF-8 in the form \xff. */
+    /**
+     * Works like {@link #printable(String)}, and shows each byte that is not UTF-8 in the form \xff. Backslashes are
+     * doubled, so that different bytes never look the same.
+     */
     static String printable(final byte[] bytes)
     {
         final CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
@@ -45,7 +48,7 @@ final class SafeText
         while (input.hasRemaining())
         {
             final boolean isMalformed = decoder.reset().decode(input, text.clear(), true).isError();
-            result.append(printable(text.flip().toString()));
+            result.append(printable(text.flip().toString().replace("\\", "\\\\")));
             if (isMalformed)
             {
                 result.append("\\x").append(HexFormat.of().toHexDigits(input.get()));

@@ -57,8 +57,10 @@ class LocaleTest
     @Test
     void shouldRefuseAnArgumentThatTheJvmHasDamaged() throws Exception
     {
-        assertTrue(run(2, "C", "table put cities key " + MUNICH_IN_UTF_8).startsWith("hearsay: Argument 5 "));
-        assertTrue(run(2, "C.UTF-8", "table put cities \"$(printf 'M\\374nchen')\" 1").contains("Argument 4 "));
+        final String ascii = run(2, "C", "table put cities key " + MUNICH_IN_UTF_8);
+        assertTrue(ascii.startsWith("hearsay: Argument 5 ") && ascii.contains("LC_ALL"), ascii);
+        final String utf8 = run(2, "C.UTF-8", "table put cities \"$(printf 'M\\374nchen')\" 1");
+        assertTrue(utf8.contains("Argument 4 ") && !utf8.contains("LC_ALL"), utf8);
         run(0, "C.UTF-8", "table put cities " + MUNICH_IN_UTF_8 + " " + MUNICH_IN_UTF_8);
 
         assertEquals(Map.of(MUNICH, MUNICH), node.table("cities").entries(""));

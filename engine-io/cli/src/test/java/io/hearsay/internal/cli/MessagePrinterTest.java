@@ -48,7 +48,7 @@ class MessagePrinterTest
 
         assertEquals(
             "00000000000000ab: " +
-            "{\"h\u00e9\":1}\\u001b]0;owned\\u0007\\u009b2J\\r\\nhearsay: \\u202efake\\u2069\\u007f\\t\\\n",
+            "{\"h\u00e9\":1}\\u001b]0;owned\\u0007\\u009b2J\\r\\nhearsay: \\u202efake\\u2069\\u007f\\t\\\\\n",
             new String(print(false, true, hostile.getBytes(UTF_8)), UTF_8));
     }
 

@@ -130,7 +130,7 @@ class TableCommandTest
             input = new byte[SharedTable.MAX_VALUE_LENGTH + 1];
             assertEquals(1, run("put", "t", "k", "--stdin", "--dir", directory));
             assertEquals(2, run("put", "t", "k", "-hot", "--dir", directory));
-            for (final String value : List.of("", "-hot", "--stdin"))
+            for (final String value : List.of("", "-hot", "--stdin", "-h", "--version"))
             {
                 assertEquals(0, run("put", "--dir", directory, "--", "t", "k", value));
                 assertEquals(0, run("get", "t", "k", "--raw", "--dir", directory));
@@ -163,6 +163,21 @@ class TableCommandTest
                 assertEquals("{\"key\":\"" + key + "\",\"keyEncoding\":\"base64\",\"value\":null}",
                     watch.inputReader(UTF_8).readLine());
             }
+        }
+    }
+
+    @Test
+    void shouldDistinguishEscapedBytesFromTextThatLooksLikeThem()
+    {
+        try (GossipEngine engine = GossipEngine.launch(TestEngines.context(parent.resolve("a"))))
+        {
+            final String directory = engine.directory().toString();
+            input = new byte[]{(byte)0xFF, '\n'};
+            assertEquals(0, run("put", "t", "a", "--stdin", "--dir", directory));
+            assertEquals(0, run("put", "t", "b", "\\xff\\n", "--dir", directory));
+
+            assertEquals(0, run("list", "t", "--dir", directory));
+            assertEquals("a = \\xff\\n\nb = \\\\xff\\\\n\n", out.toString(UTF_8));
         }
     }
 
