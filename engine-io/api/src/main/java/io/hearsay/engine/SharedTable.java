@@ -190,8 +190,8 @@ public interface SharedTable
      * Returns the writer, time and expiry of the value that this object has most recently found with <code>get</code>,
      * or passed to {@link ChangeHandler#onPut}. A handler may call this method.
      * <p>
-     * The header is {@linkplain EntryHeader empty} while a handler receives a removal, and after a <code>get</code>
-     * that has found no value. {@link #size()} can also leave it empty.
+     * The header is {@linkplain EntryHeader empty} while a handler receives a removal, after a <code>get</code>
+     * that has found no value, and after {@link #size()}.
      *
      * @return the header, which changes with the next read.
      */

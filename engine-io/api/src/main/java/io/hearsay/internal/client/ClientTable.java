@@ -509,7 +509,9 @@ public final class ClientTable implements SharedTable
     @Override
     public int size()
     {
-        return forEach((buffer, keyOffset, keyLength, valueOffset, valueLength) -> header.clear());
+        final int size = forEach((buffer, keyOffset, keyLength, valueOffset, valueLength) -> {});
+        header.clear();
+        return size;
     }
 
     @Override
