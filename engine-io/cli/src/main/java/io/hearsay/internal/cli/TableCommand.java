@@ -9,6 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 
+import io.hearsay.Change;
 import io.hearsay.NotSyncedException;
 import io.hearsay.engine.ChangeHandler;
 import io.hearsay.engine.GossipClient;
@@ -209,10 +210,22 @@ final class TableCommand implements Runnable
 
     private int watch(final GossipClient client, final SharedTable table, final boolean isJson, final PrintStream out)
     {
-        final ChangeHandler handler = (buffer, keyAt, keyLength, valueAt, valueLength) ->
+        final ChangeHandler handler = new ChangeHandler()
         {
-            final byte[] value = valueLength == ChangeHandler.REMOVED ? null : copy(buffer, valueAt, valueLength);
-            out.println(line(copy(buffer, keyAt, keyLength), value, isJson));
+            @Override
+            public void onChange(
+                final DirectBuffer buffer, final int keyAt, final int keyLength, final int valueAt, final int length)
+            {
+                out.println(line(copy(buffer, keyAt, keyLength), copy(buffer, valueAt, length), isJson));
+            }
+
+            @Override
+            public void onRemove(
+                final DirectBuffer buffer, final int keyAt, final int keyLength, final Change.Cause cause)
+            {
+                final byte[] key = copy(buffer, keyAt, keyLength);
+                out.println(cause == Change.Cause.OUT_OF_SPACE ? outOfSpaceLine(key, isJson) : line(key, null, isJson));
+            }
         };
         while (!isStopped && !out.checkError())
         {
@@ -262,6 +275,16 @@ final class TableCommand implements Runnable
         final byte[] bytes = new byte[length];
         buffer.getBytes(offset, bytes);
         return bytes;
+    }
+
+    private static String outOfSpaceLine(final byte[] key, final boolean isJson)
+    {
+        if (isJson)
+        {
+            return JsonLines.object("key", key, "value", null, "outOfSpace", true);
+        }
+
+        return SafeText.printable(key) + " unknown (this node is out of space)";
     }
 
     private static String line(final byte[] key, final byte[] value, final boolean isJson)

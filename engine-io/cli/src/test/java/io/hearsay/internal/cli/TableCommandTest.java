@@ -215,6 +215,28 @@ class TableCommandTest
     }
 
     @Test
+    void shouldNotPrintARemovalForAValueThatDoesNotFit() throws IOException
+    {
+        try (GossipEngine small =
+            GossipEngine.launch(TestEngines.context(parent.resolve("a")).option("hearsay.tableLength", "64k"));
+            GossipEngine engine = GossipEngine.launch(
+                TestEngines.context(parent.resolve("b")).discovery(small.localAddress())))
+        {
+            assertTrue(engine.awaitMembers(2, 30, TimeUnit.SECONDS));
+            assertEquals(0, run("put", "t", "a", "1", "--dir", engine.directory().toString()));
+            final Process json = processes.start("table", "watch", "t", "--json", "--dir", "" + small.directory());
+            final Process text = processes.start("table", "watch", "t", "--dir", "" + small.directory());
+            assertEquals("{\"key\":\"a\",\"value\":\"1\"}", json.inputReader(UTF_8).readLine());
+            assertEquals("a = 1", text.inputReader(UTF_8).readLine());
+
+            assertEquals(0, run("put", "t", "a", "v".repeat(1_000), "--dir", engine.directory().toString()));
+
+            assertEquals("{\"key\":\"a\",\"value\":null,\"outOfSpace\":true}", json.inputReader(UTF_8).readLine());
+            assertEquals("a unknown (this node is out of space)", text.inputReader(UTF_8).readLine());
+        }
+    }
+
+    @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "Requires signals.")
     void shouldWatchUntilSignalOrEngineShutdown() throws IOException, InterruptedException
     {
