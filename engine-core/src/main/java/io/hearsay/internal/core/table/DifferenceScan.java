@@ -89,7 +89,7 @@ public final class DifferenceScan
             final boolean isTombstone = EntryFlyweight.isRemoved(memory, entry);
             // A value that is newer than the local summary is not in the bucket digests. It must be sent, because the
             // requester would otherwise delete the value that it has replaced.
-            if (isTombstone ? isPrivate(writer, counter) :
+            if (isTombstone ? isPrivate(entry) :
                 !local.differsAt(digest, remote) && log.positionOf(record) < startPosition)
             {
                 continue;
@@ -113,10 +113,18 @@ public final class DifferenceScan
         cursor = index.advance(cursor);
     }
 
-    /** A tombstone is not sent if its writer has been dropped, or if the requester could mistake it for a removal. */
-    private boolean isPrivate(final long writer, final long counter)
+    /**
+     * A tombstone is not sent if its writer has been dropped, or if the requester could mistake it for a removal. A
+     * withdrawal must be sent, because another owner may never have seen the value that has replaced its own.
+     */
+    private boolean isPrivate(final int entry)
     {
-        final WriterState state = replica.vector().find(writer);
-        return state == null || counter <= state.evictedCounter();
+        final WriterState state = replica.vector().find(EntryFlyweight.writer(memory, entry));
+        final long counter = EntryFlyweight.counter(memory, entry);
+        if (state == null || (memory.getByte(entry + EntryFlyweight.FLAGS_OFFSET) & EntryFlyweight.NO_SPACE) != 0)
+        {
+            return true;
+        }
+        return counter <= state.evictedCounter() && !EntryFlyweight.isWithdrawn(memory, entry);
     }
 }

@@ -203,7 +203,7 @@ public final class TableMaintenance
         }
         else if (isCertainlyExpired || isEvicted && !writer.isPresent())
         {
-            isDone = replica.discard(record, isExpired ? EntryFlyweight.EXPIRED : 0);
+            isDone = replica.discard(record, isExpired ? EntryFlyweight.EXPIRED : EntryFlyweight.WITHDRAWN);
         }
         else if (isEvicted && isOwn || isOfFormerId)
         {

@@ -16,7 +16,7 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
  *  REQUEST, SUMMARY  summary length (4), offset of this part (4), part
  *  ENTRY             table entry
  *  KEY               digest (8), name length (1), key length (2), table name, key
- *  END               number of ENTRY and KEY messages (4), optionally followed by 1 if the responder is missing entries (1)
+ *  END               number of ENTRY and KEY messages (4), and the byte 1 if the responder is missing entries
  *  REFUSED           empty
  *  COMPARE           bucket bits (1)
  * </pre>

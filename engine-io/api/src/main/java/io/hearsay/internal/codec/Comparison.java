@@ -179,7 +179,8 @@ final class Comparison
 
     /**
      * Decides whether an unmapped field may differ. The class's <code>equals</code> method might compare only an ID, so
-     * an accessor must also recompute the field. It is called only on the copy, because it can have side effects.
+     * an accessor or <code>hashCode</code> must also recompute the field. They are called only on the copy, because
+     * they can have side effects.
      */
     private boolean isCache(final JsonField field, final Object value, final Object copy)
     {
@@ -193,12 +194,19 @@ final class Comparison
         final Codec.Conversion<Object, Object> accessor = field.findAccessor();
         try
         {
-            return accessor == null || compare(field.get(value), accessor.apply(copy), field.annotations()) == null;
+            final Object recomputed = accessor == null ? afterHashing(field, copy) : accessor.apply(copy);
+            return compare(field.get(value), recomputed, field.annotations()) == null;
         }
         catch (final Exception ignore)
         {
             return false; // The accessor fails without the field.
         }
+    }
+
+    private static @Nullable Object afterHashing(final JsonField field, final Object copy)
+    {
+        Objects.hashCode(copy);
+        return field.get(copy);
     }
 
     private @Nullable Difference compareElements(final Object value, final Object copy, final Annotations owner)

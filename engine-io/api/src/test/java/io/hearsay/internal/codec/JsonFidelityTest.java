@@ -80,16 +80,11 @@ class JsonFidelityTest
         }
     }
 
-    /** Has only an ID in its equals method, and a field whose accessor Jackson does not recognize. */
+    /** Has only an ID in its equals method, and a field without accessors. */
     static final class Entity
     {
         public int id;
         private long version;
-
-        long version()
-        {
-            return version;
-        }
 
         @Override
         public boolean equals(final Object other)

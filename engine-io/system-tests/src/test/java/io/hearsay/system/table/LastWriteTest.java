@@ -74,6 +74,26 @@ class LastWriteTest
     }
 
     @Test
+    void shouldKeepAnOwnerThatHasNeverSeenTheEvictedValueOfAnother()
+    {
+        TestCluster.test(1, cluster ->
+        {
+            final List<Table<String>> tables = startThree(cluster);
+            tables.get(2).putEphemeral("alice", "c").join();
+            cluster.partition("c");
+            tables.get(1).putEphemeral("alice", "b").join();
+            churn(cluster, tables.get(0), 3_000);
+            cluster.vanish("b");
+            cluster.run(Duration.ofSeconds(3_700));
+
+            cluster.heal();
+            cluster.run(Duration.ofSeconds(30));
+
+            assertEquals("c c", tables.get(0).get("alice") + " " + tables.get(2).get("alice"));
+        });
+    }
+
+    @Test
     void shouldReportRemovalsThatDoNotFitOnlyWhileAMemberIsAbsent()
     {
         TestCluster.test(1, cluster ->
