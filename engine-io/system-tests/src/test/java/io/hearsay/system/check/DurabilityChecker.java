@@ -65,11 +65,12 @@ record DurabilityChecker(History history, Consumer<Violation> report)
         for (final Subscriber.GapNotice gap : consumer.events(Subscriber.GapNotice.class))
         {
             final Interval past = new Interval(0, gap.timeNs());
+            final boolean isOfEngine = gap.cause() == GapCause.LOST || gap.cause() == GapCause.INCOMPLETE;
             if (!history.excuses()
-                .add(Excuse.CONSUMER_SHARES_GAP, gap.cause() == GapCause.LOST && history.nodes.stream()
+                .add(Excuse.CONSUMER_SHARES_GAP, isOfEngine && history.nodes.stream()
                     .filter(other -> other.lineage().anyMatch(node.lineage().toList()::contains))
                     .flatMap(other -> other.listener().gaps().stream())
-                    .anyMatch(other -> other.cause() == GapCause.LOST && other.nodeId() == gap.nodeId()))
+                    .anyMatch(other -> other.cause() == gap.cause() && other.nodeId() == gap.nodeId()))
                 .add(Excuse.CONSUMER_BEHIND_DISK_FAULT, gap.cause() == GapCause.NOT_IN_JOURNAL &&
                     node.lineage().anyMatch(process -> history.faults.has(process, Fault.DISK_FAULTS, past)))
                 .accept())

@@ -11,6 +11,7 @@ public enum Excuse
     GAP_READER_SKIPS,
     GAP_BEHIND_IN_JOURNAL_OUTAGE,
     GAP_CRASH_AFTER_JOURNAL_OUTAGE,
+    GAP_RESTART_WITH_HUNG_DISK,
     GAP_READER_BEYOND_MAX_LAG,
     GAP_PUBLISHER_CRASHED,
     GAP_IN_STREAM_OF_FORMER_ID,
@@ -143,7 +144,6 @@ public enum Excuse
 
     // A confirmed write is missing.
     TABLE_ORDERED_BY_WRONG_CLOCK,
-    TABLE_TOMBSTONE_PURGED,
     TABLE_ALL_REPLICAS_LOST,
 
     // A member was declared failed.

@@ -54,7 +54,6 @@ public final class History
     private long maxLagNs;
     private int minMembers;
     private long endNs;
-    private boolean mayHavePurged;
     private boolean hasSevereFaults;
 
     /** Creates the history of a simulation, in which threads run without delay. */
@@ -463,17 +462,6 @@ public final class History
             faults.has(node, Fault.Kind.FULL_DISK, recent) && node.errors.stream()
             .anyMatch(report -> report.timeNs() <= period.endNs() + Timeouts.TOLERANCE_NS &&
             report.is(Warning.Code.DISK_WRITE_FAILED)));
-    }
-
-    /** Records that so many keys are removed that replicas may purge tombstones. */
-    public void onKeyChurn()
-    {
-        mayHavePurged = true;
-    }
-
-    boolean mayHavePurged()
-    {
-        return mayHavePurged;
     }
 
     /** Returns the timeout of requests, which does not expire merely because the machine is busy. */

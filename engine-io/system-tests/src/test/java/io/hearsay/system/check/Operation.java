@@ -5,9 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletionException;
-import java.util.stream.Stream;
 
 import io.hearsay.BackPressureException;
 
@@ -48,7 +46,6 @@ public final class Operation
     private int firstLaterId = Integer.MAX_VALUE;
     private Throwable failure;
     private String response;
-    private Operation replaced;
     private NodeHistory server;
     private boolean isForAnyServer;
     private int executionCount;
@@ -259,18 +256,6 @@ public final class Operation
     public long deadlineNs()
     {
         return deadlineNs;
-    }
-
-    /** Records the write whose value this operation's node read just before this write, or null. */
-    public void onReplacing(final Operation previous)
-    {
-        replaced = previous;
-    }
-
-    /** Returns true if this write is known to have replaced another write, directly or indirectly. */
-    boolean hasReplaced(final Operation other)
-    {
-        return Stream.iterate(replaced, Objects::nonNull, write -> write.replaced).anyMatch(write -> write == other);
     }
 
     /** Returns the exception with which the future failed, or null. */

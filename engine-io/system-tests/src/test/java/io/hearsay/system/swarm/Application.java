@@ -434,7 +434,6 @@ final class Application
     /** Puts and removes distinct keys, which are long so that their tombstones are soon purged. */
     void churnKeys(final int count)
     {
-        history.onKeyChurn();
         final String prefix = "churn-" + history.operations.size() + "-" + node + "-".repeat(200);
         for (int i = 0; i < count; i++)
         {
@@ -473,7 +472,6 @@ final class Application
         {
             final Operation operation = begin(type, key, length);
             final String before = peek(key);
-            operation.onReplacing(before == null ? null : history.find(before));
             stream.onWrite(operation);
             track(operation, action.apply(operation.payload()));
             if (type == Operation.Type.PUT)
