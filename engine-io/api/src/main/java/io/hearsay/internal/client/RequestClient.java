@@ -135,11 +135,15 @@ public final class RequestClient extends ClientView
         return attachment().requests().isClosing(nodeId);
     }
 
-    /** Describes a one-way message without a subscriber. Returns null if the engine does not count its receivers. */
+    /**
+     * Describes a one-way message without a subscriber. Returns null if the engine does not count its receivers, or no
+     * longer counts this client, which would then mistake another client for itself.
+     */
     public Discard newDiscard(final long senderId, final int topic, final TopicName name, final long sequence)
     {
-        final int receiverCount = attachment().current().view.receiverCount();
-        return receiverCount <= 0 ? null :
+        final ClientConnection connection = attachment().current();
+        final int receiverCount = connection.view.receiverCount();
+        return receiverCount <= 0 || !connection.isAttached() ? null :
             new Discard(senderId, topic, name, sequence, sequence, 1, clientKey(), receiverCount);
     }
 
