@@ -35,6 +35,17 @@ final class ClientScripts
         cluster.run(duration.plusSeconds(2));
     }
 
+    /** The engine has stopped counting the client when it reads the messages, to which only the owner subscribes. */
+    static void timedOutClientReadsOneWayMessages(final Cluster cluster)
+    {
+        cluster.useClients().start(2);
+        final ClientProcess client = cluster.startClient(SLOT, Mode.TYPED);
+        cluster.run(ofSeconds(1));
+        client.pause(ofSeconds(15));
+        cluster.node(1 - SLOT).send(cluster.node(SLOT), 100);
+        cluster.run(ofSeconds(20));
+    }
+
     static void clientsSkipMessages(final Cluster cluster)
     {
         withSmallLog(cluster).useClients().start(2);

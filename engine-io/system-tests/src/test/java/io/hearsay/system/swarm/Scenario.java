@@ -124,6 +124,7 @@ enum Scenario
     CLIENTS_ARE_KILLED(ClientScripts::clientsAreKilled),
     CLIENTS_PAUSE_BRIEFLY(cluster -> ClientScripts.clientsPause(cluster, ofSeconds(3))),
     CLIENTS_PAUSE_BEYOND_TIMEOUT(cluster -> ClientScripts.clientsPause(cluster, ofSeconds(13))),
+    TIMED_OUT_CLIENT_READS_ONE_WAY_MESSAGES(ClientScripts::timedOutClientReadsOneWayMessages),
     CLIENTS_SKIP_MESSAGES(ClientScripts::clientsSkipMessages),
     CLIENTS_OUTLIVE_CLOSED_ENGINE(cluster -> ClientScripts.engineRestarts(cluster, cluster::stop)),
     CLIENTS_REATTACH_BEFORE_CONFIRMATION(ClientScripts::engineRestartsBeforeConfirmation),
