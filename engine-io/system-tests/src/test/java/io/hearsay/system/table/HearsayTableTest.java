@@ -236,16 +236,18 @@ class HearsayTableTest extends SimulatedFixture
     void shouldReportARemovalThatWasPurgedWhileTheWatcherWasBlocked()
     {
         final Table<String> table = join("a").table("t");
-        get(table.putAll(Map.of("kept", "1", "removed", "1")));
+        get(table.put("removed", "1"));
         table.watch(change -> events.add(change.key() + "=" + change.newValue() + " " + block()));
         awaitBlocked();
 
+        table.put("kept", "1");
         table.remove("removed");
         IntStream.range(0, 20_000).forEach(i -> table.remove("x".repeat(200) + i));
         get(table.remove("last"));
         release();
 
         await(() -> events.contains("removed=null released"), "the removal");
+        simulation.run(Duration.ofSeconds(1));
         assertEquals(3, events.size(), events::toString);
     }
 
