@@ -77,7 +77,8 @@ public final class NodeComponents
             settings.getInt(EngineOption.TABLE_LENGTH),
             context.tableMemory() == null ? new PrivateTableMemory(nodeId) : context.tableMemory(),
             tableClock,
-            env.budget());
+            env.budget(),
+            counters.tableRows());
         tableHealth = new TableHealth(table, counters, errorHandler);
         authorization = new Authorization(env, credentials, table);
 

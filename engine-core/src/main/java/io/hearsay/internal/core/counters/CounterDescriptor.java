@@ -66,6 +66,8 @@ public enum CounterDescriptor
     MESSAGES_UNDELIVERABLE(89, "messages-undeliverable", "messages",
         "Point-to-point messages reported as undeliverable because the destination left or did not respond. Each " +
         "fragment counts as a message."),
+    TOPIC_MESSAGES(59, "topic-messages", "messages",
+        "Messages that this node has published or received on topics. Under load, this is an estimate."),
     MESSAGES_BY_PUSH(
         31, "messages-by-push", "messages",
         "New messages received in pushes. Counts each fragment and internal member or table record."),

@@ -33,6 +33,7 @@ public final class EngineCounters implements AutoCloseable
     private final LatencyHistogram[] histograms = new LatencyHistogram[LatencyDescriptor.values().length];
     private final MemberDescriptions memberDescriptions;
     private final TopicTable topics;
+    private final TableRows tableRows;
     private boolean isClosed;
 
     /** Allocates only the engine-wide counters, without counters for individual peers, origins, members or clients. */
@@ -99,6 +100,7 @@ public final class EngineCounters implements AutoCloseable
         memberDescriptions =
             new MemberDescriptions(status, StatusDescriptor.descriptionsOffset(rowCount, clientRows), rowCount);
         topics = new TopicTable(status, StatusDescriptor.topicsOffset(rowCount, clientRows), rowCount);
+        tableRows = new TableRows(status, StatusDescriptor.tableRowsOffset(rowCount, clientRows), rowCount);
         for (final CounterScope scope : StatusDescriptor.TABLES)
         {
             final int rows = scope == CounterScope.CLIENT ? clientRows : rowCount;
@@ -172,6 +174,11 @@ public final class EngineCounters implements AutoCloseable
     public TopicTable topics()
     {
         return topics;
+    }
+
+    public TableRows tableRows()
+    {
+        return tableRows;
     }
 
     public LatencyHistogram histogram(final LatencyDescriptor descriptor)

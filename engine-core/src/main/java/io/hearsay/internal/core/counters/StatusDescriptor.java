@@ -12,8 +12,8 @@ import org.agrona.BitUtil;
  * {@code clientRows} rows.
  * <p>
  * The latency histograms ({@link LatencyHistogramDescriptor}) follow the tables, in the order in which
- * {@link LatencyDescriptor} declares them. The area ends with {@code rowCount} slots of {@link MemberDescriptions} and
- * the {@link TopicTable}.
+ * {@link LatencyDescriptor} declares them. The area ends with {@code rowCount} slots of {@link MemberDescriptions},
+ * the {@link TopicTable} and the {@link TableRows}.
  */
 public final class StatusDescriptor
 {
@@ -53,6 +53,11 @@ public final class StatusDescriptor
     }
 
     public static int length(final int rowCount, final int clientRows)
+    {
+        return tableRowsOffset(rowCount, clientRows) + TableRows.length(rowCount);
+    }
+
+    static int tableRowsOffset(final int rowCount, final int clientRows)
     {
         return topicsOffset(rowCount, clientRows) + TopicTable.length(rowCount);
     }

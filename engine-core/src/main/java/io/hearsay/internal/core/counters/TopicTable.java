@@ -9,8 +9,7 @@ import io.hearsay.internal.core.wire.TopicPrefix;
 import org.agrona.concurrent.AtomicBuffer;
 
 /**
- * The shared memory in which an engine lists its recently active topics. If all slots are in use, a new topic replaces
- * the topic that has been inactive the longest. The slot headers come first, followed by
+ * The shared memory in which an engine lists its busiest topics. The slot headers come first, followed by
  * {@link TopicPrefix#MAX_NAME_LENGTH} bytes for each name. Fields use native byte order.
  * <pre>
  *   0                   1                   2                   3
@@ -77,13 +76,13 @@ public final class TopicTable
         slotCount = isComplete ? Math.min(rowCount, MAX_TOPICS) : 0;
     }
 
-    /** Returns the label of a topic, or an empty string if it is not one of the application's recent topics. */
+    /** Returns the label of a topic, or an empty string if it is not one of the application's busiest topics. */
     public static String labelOf(final long number, final List<Row> rows)
     {
         return rows.stream().filter(row -> row.number == number).map(Row::label).findFirst().orElse("");
     }
 
-    static int length(final int rowCount)
+    public static int length(final int rowCount)
     {
         return Math.min(rowCount, MAX_TOPICS) * (HEADER_LENGTH + TopicPrefix.MAX_NAME_LENGTH);
     }
@@ -93,13 +92,9 @@ public final class TopicTable
         return slotCount;
     }
 
-    /**
-     * Adds a positive, possibly fractional number of messages to a topic, and returns its slot. The table must have at
-     * least one slot.
-     */
-    public int add(final int topic, final double messageCount, final long nowMs)
+    /** Adds a positive, possibly fractional number of messages to a slot, which starts again if its topic changes. */
+    public void add(final int slot, final int topic, final double messageCount, final long nowMs)
     {
-        final int slot = slotFor(topic);
         final int header = headerOffset(slot);
         final long lock = beginWrite(header);
         if (buffer.getInt(header + NUMBER_OFFSET) != topic)
@@ -114,7 +109,6 @@ public final class TopicTable
         buffer.putLong(header + COUNT_OFFSET, buffer.getLong(header + COUNT_OFFSET) + rounded);
         buffer.putLong(header + LAST_SEEN_OFFSET, nowMs);
         buffer.putLongRelease(header + LOCK_OFFSET, lock + 1);
-        return slot;
     }
 
     public boolean hasName(final int slot)
@@ -178,28 +172,6 @@ public final class TopicTable
         return new Row(
             buffer.getInt(header + NUMBER_OFFSET), new String(name, StandardCharsets.UTF_8), count,
             buffer.getLong(header + LAST_SEEN_OFFSET));
-    }
-
-    /** Returns the topic's slot, or else the slot to take over. Slots are filled in order and are never freed. */
-    private int slotFor(final int topic)
-    {
-        int oldest = 0;
-        long oldestMs = Long.MAX_VALUE;
-        for (int slot = 0; slot < slotCount; slot++)
-        {
-            final int header = headerOffset(slot);
-            if (buffer.getInt(header + NUMBER_OFFSET) == topic || buffer.getLong(header + COUNT_OFFSET) == 0)
-            {
-                return slot;
-            }
-            final long lastSeenMs = buffer.getLong(header + LAST_SEEN_OFFSET);
-            if (lastSeenMs < oldestMs)
-            {
-                oldest = slot;
-                oldestMs = lastSeenMs;
-            }
-        }
-        return oldest;
     }
 
     private long beginWrite(final int header)

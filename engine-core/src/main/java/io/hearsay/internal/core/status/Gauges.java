@@ -67,7 +67,7 @@ public final class Gauges
         this.clients = clients;
         this.journalCursor = journalCursor;
         this.tables = tables;
-        topics = new TopicSampler(log, counters.topics(), clock.nowNs());
+        topics = new TopicSampler(log, counters, clock.nowNs());
         this.lag = lag;
     }
 

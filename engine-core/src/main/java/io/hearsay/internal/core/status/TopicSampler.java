@@ -1,88 +1,117 @@
 package io.hearsay.internal.core.status;
 
+import io.hearsay.internal.core.counters.CounterDescriptor;
+import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.TopicTable;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.log.MessageLog;
 import io.hearsay.internal.core.log.RecordDescriptor;
+import io.hearsay.internal.core.log.RecordSample;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.core.wire.TopicPrefix;
 import org.agrona.DirectBuffer;
+import org.agrona.collections.Hashing;
 
 /**
- * Fills the {@link TopicTable} from the records that were appended to the message log since the previous pass. A pass
- * reads a bounded number of records, so its cost does not grow with the message rate. If more records were appended,
- * the pass extrapolates its counts and can miss a rare topic. The sampler neither prevents eviction nor wakes the
- * agent.
+ * Fills the {@link TopicTable} from the log's {@link RecordSample}. A pass examines a bounded number of messages, and a
+ * long pass delays the next one, so the cost does not grow with the message rate. The counts are exact under a light
+ * load, and extrapolated otherwise. The sampler neither prevents eviction nor wakes the agent.
  */
 final class TopicSampler
 {
-    static final long INTERVAL_NS = 50 * CycleClock.MS_NS;
-    static final int RECORDS_PER_PASS = 128;
+    static final long MIN_INTERVAL_NS = 5 * CycleClock.MS_NS;
 
-    /** Bounds the cost of a batch. The counts of a batch with more entries are extrapolated. */
+    /** The delay of the next pass for each examined message, which limits them to 80,000 per second. */
+    private static final long INTERVAL_PER_ENTRY_NS = 12_500;
+
+    /** Bounds the cost of a batch. Of a batch with more entries, only every nth entry is examined. */
     private static final int MAX_EXAMINED_ENTRIES = 32;
 
     private final MessageLog log;
+    private final EngineCounters counters;
     private final TopicTable topics;
+    private final TopicRanking ranking;
     private final byte[] name = new byte[TopicPrefix.MAX_NAME_LENGTH];
-    private long position;
-    private long passNs;
+    private double messageCount;
+    private long nextPassNs;
 
-    TopicSampler(final MessageLog log, final TopicTable topics, final long nowNs)
+    TopicSampler(final MessageLog log, final EngineCounters counters, final long nowNs)
     {
         this.log = log;
-        this.topics = topics;
-        passNs = nowNs;
+        this.counters = counters;
+        topics = counters.topics();
+        ranking = new TopicRanking(topics.slotCount(), nowNs);
+        nextPassNs = nowNs;
     }
 
     void onCycle(final long nowNs, final long nowMs)
     {
-        if (nowNs - passNs < INTERVAL_NS || topics.slotCount() == 0)
+        final RecordSample sample = log.sample();
+        if (nowNs < nextPassNs || sample.count() == 0 || topics.slotCount() == 0)
         {
             return;
         }
 
-        final long start = Math.max(position, log.tail());
-        long end = start;
-        for (int i = 0; i < RECORDS_PER_PASS && end < log.head(); i++)
+        int evictedCount = 0;
+        while (evictedCount < sample.count() && sample.position(evictedCount) < log.tail())
         {
-            end = log.next(end);
+            evictedCount++;
         }
-        final double weight = (double)(log.head() - position) / Math.max(1, end - start);
-        for (long record = start; record < end; record = log.next(record))
+
+        ranking.age(nowNs);
+        final double weight = (double)sample.weight() * sample.count() / (sample.count() - evictedCount);
+        int examinedCount = 0;
+        for (int i = evictedCount; i < sample.count(); i++)
         {
-            sample(log.offset(record), weight, nowMs);
+            examinedCount += examine(sample.position(i), weight, nowMs);
         }
-        position = log.head();
-        passNs = nowNs;
+        sample.clear();
+        counters.set(CounterDescriptor.TOPIC_MESSAGES, Math.round(messageCount));
+        nextPassNs = nowNs + Math.max(MIN_INTERVAL_NS, examinedCount * INTERVAL_PER_ENTRY_NS);
     }
 
-    private void sample(final int record, final double weight, final long nowMs)
+    /** Returns the number of examined entries. */
+    private int examine(final long position, final double weight, final long nowMs)
     {
         final DirectBuffer buffer = log.buffer();
+        final int record = log.offset(position);
         if (!RecordDescriptor.isReleasedBatch(buffer, record))
         {
-            return;
+            return 0;
         }
 
         final int batch = record + RecordDescriptor.BODY_OFFSET;
         final int count = BatchFlyweight.count(buffer, batch);
-        final int examined = Math.min(count, MAX_EXAMINED_ENTRIES);
+        final int stride = 1 + (count - 1) / MAX_EXAMINED_ENTRIES;
+        // The first index varies, and is independent of the hash that has selected the record.
+        final int first = Math.floorMod(Hashing.hash(~position), stride);
+        final int examinedCount = (count - first + stride - 1) / stride;
         int entry = batch + BatchFlyweight.HEADER_LENGTH;
-        for (int i = 0; i < examined; i++)
+        for (int i = 0; i < examinedCount; i++)
         {
+            entry = BatchFlyweight.skipEntries(buffer, entry, i == 0 ? first : stride);
             // The lowest topic numbers carry requests, responses and the engine's internal records.
             final int topic = BatchFlyweight.entryTopic(buffer, batch, entry);
             if (topic > BatchFlyweight.TABLE_SYNC_TOPIC)
             {
-                final int slot = topics.add(topic, share(entry) * count / examined * weight, nowMs);
-                if (!topics.hasName(slot))
-                {
-                    readName(slot, topic, entry);
-                }
+                add(topic, entry, share(entry) * weight * count / examinedCount, nowMs);
             }
-            entry = BatchFlyweight.skipEntries(buffer, entry, 1);
+        }
+        return examinedCount;
+    }
+
+    private void add(final int topic, final int entry, final double count, final long nowMs)
+    {
+        messageCount += count;
+        final int slot = ranking.add(topic, count);
+        if (slot != TopicRanking.NO_SLOT)
+        {
+            topics.add(slot, topic, count, nowMs);
+            if (!topics.hasName(slot))
+            {
+                readName(slot, topic, entry);
+            }
         }
     }
 

@@ -308,18 +308,24 @@ public final class EntryFlyweight
     /** Hashes the table name and the key. An attacker cannot predict the result if the seed is secret. */
     public static int keyHash(final DirectBuffer buffer, final int offset, final long seed)
     {
-        return hash(buffer, offset + NAME_LENGTH_OFFSET, offset + keyEnd(buffer, offset), seed);
+        return (int)hash(buffer, offset + NAME_LENGTH_OFFSET, offset + keyEnd(buffer, offset), seed);
     }
 
     /** Works like {@link #keyHash}, but hashes only the table name. */
     static int nameHash(final DirectBuffer buffer, final int offset, final long seed)
+    {
+        return (int)longNameHash(buffer, offset, seed);
+    }
+
+    /** Works like {@link #nameHash}, but returns enough bits to identify a table. */
+    static long longNameHash(final DirectBuffer buffer, final int offset, final long seed)
     {
         final int length = nameLength(buffer, offset);
         final int start = offset + HEADER_LENGTH;
         return length == 0 ? 0 : hash(buffer, start, start + length, seed + length);
     }
 
-    private static int hash(final DirectBuffer buffer, final int start, final int end, final long seed)
+    private static long hash(final DirectBuffer buffer, final int start, final int end, final long seed)
     {
         // The entry's header precedes the fields, so the last 8 bytes can be read even if the fields are short.
         final int last = end - Long.BYTES;
@@ -330,7 +336,7 @@ public final class EntryFlyweight
             hash = mix(hash ^ buffer.getLong(i, LITTLE_ENDIAN));
         }
 
-        return (int)mix(hash ^ buffer.getLong(last, LITTLE_ENDIAN) >>> (i - last) * Byte.SIZE);
+        return mix(hash ^ buffer.getLong(last, LITTLE_ENDIAN) >>> (i - last) * Byte.SIZE);
     }
 
     /** Applies the finalizer of SplitMix64 (Steele, Lea and Flood, 2014). */

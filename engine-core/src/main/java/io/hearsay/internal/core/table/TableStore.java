@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.table;
 
+import io.hearsay.internal.core.counters.TableRows;
 import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.spi.TableMemory;
 import org.agrona.DirectBuffer;
@@ -35,6 +36,7 @@ final class TableStore
     private final SegmentLog log;
     private final TableIndex index;
     private final TableLists lists;
+    private final TableCounts counts;
     private final WorkBudget budget;
 
     /** The number of bytes in a segment that are available to the log. */
@@ -73,6 +75,7 @@ final class TableStore
         final TableLayout layout,
         final TableClock clock,
         final WorkBudget budget,
+        final TableRows rows,
         final Listener listener)
     {
         this.budget = budget;
@@ -84,6 +87,7 @@ final class TableStore
         log = new SegmentLog(memory, layout);
         index = new TableIndex(memory, layout, log.segmentCount(), tableMemory.hashSeed(), budget);
         lists = new TableLists(memory, layout, tableMemory.hashSeed(), budget);
+        counts = new TableCounts(memory, tableMemory.hashSeed(), rows);
         segmentCapacity = layout.segmentLength - layout.indexLength;
         compacted = log.head();
     }
@@ -231,8 +235,10 @@ final class TableStore
         TableRecord.putHeader(memory, record, entry.length(), flags);
         memory.putShort(record + TableRecord.MARK_OFFSET, mark);
         memory.putBytes(record + TableRecord.DIGEST_OFFSET, entry.buffer(), 0, StagedEntry.ENTRY + entry.length());
+        final int link = index.find(entry.buffer(), StagedEntry.ENTRY);
+        counts.onPut(record, memory.getInt(link));
         // Update the index before the head, so that a watcher that sees the change can also look it up.
-        link(index.find(entry.buffer(), StagedEntry.ENTRY), record, TableRecord.REPLACED);
+        link(link, record, TableRecord.REPLACED);
         log.commit(footprint);
         return true;
     }

@@ -14,14 +14,15 @@ class TopicTableTest
     private final TopicTable table = new TopicTable(buffer, 0, 2);
 
     @Test
-    void shouldReplaceLeastRecentlyActiveTopicWhenFull()
+    void shouldClearCountAndNameOfReplacedTopic()
     {
-        table.add(0, 1, 10);
-        table.putName(table.add(5, 1, 20), new byte[]{'a'}, 1);
-        table.add(0, 2, 30);
+        table.add(0, 0, 1, 10);
+        table.add(1, 5, 1, 20);
+        table.putName(1, new byte[]{'a'}, 1);
+        table.add(0, 0, 2, 30);
         assertEquals(List.of(new TopicTable.Row(0, "", 3, 30), new TopicTable.Row(5, "a", 1, 20)), table.read());
 
-        table.add(6, 4, 40);
+        table.add(1, 6, 4, 40);
         assertEquals(List.of(new TopicTable.Row(0, "", 3, 30), new TopicTable.Row(6, "", 4, 40)), table.read());
     }
 

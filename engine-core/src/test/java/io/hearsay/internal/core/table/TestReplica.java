@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 import io.hearsay.internal.core.counters.EngineCounters;
+import io.hearsay.internal.core.counters.TableRows;
 import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.spi.TableMemory;
 import io.hearsay.internal.core.testing.TestCounters;
@@ -31,6 +32,7 @@ final class TestReplica implements TableMemory
     static final long START_US = 1_700_000_000_000_000L;
     static final long SECOND_US = 1_000_000;
     static final long DAY_US = 86_400 * SECOND_US;
+    static final int LISTED_TABLES = 4;
     private static final EngineCounters COUNTERS = TestCounters.create(1);
 
     final List<Throwable> errors = new ArrayList<>();
@@ -46,6 +48,7 @@ final class TestReplica implements TableMemory
     long skewUs;
     int memoryLimit = Integer.MAX_VALUE;
     TableReplica table;
+    TableRows rows;
     TableHealth health;
     private TableClock clock;
     TableWriter writer;
@@ -86,7 +89,8 @@ final class TestReplica implements TableMemory
         id = newId;
         memory = new UnsafeBuffer(new byte[new TableLayout(tableLength).memoryLength()]);
         clock = new TableClock(elapsedUs * 1_000, wallUs());
-        table = new TableReplica(tableLength, this, clock, budget);
+        rows = new TableRows(new UnsafeBuffer(new byte[4_096]), 0, LISTED_TABLES);
+        table = new TableReplica(tableLength, this, clock, budget, rows);
         archive.restore(new CheckpointReader(table));
         health = new TableHealth(table, COUNTERS, errors::add);
         writer = new TableWriter(table, health);

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 
 import io.hearsay.engine.GossipClient;
 import io.hearsay.internal.client.EngineClient;
@@ -13,6 +14,7 @@ import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.status.Amounts;
 import io.hearsay.internal.status.MemberStatus;
+import io.hearsay.internal.status.Readiness;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,8 +26,9 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     description = {
         "List the cluster members known to an engine.",
-        "state: alive, suspect (not responding), left (shut down gracefully) or failed (exited or timed out). " +
-            "Departed members remain listed for one hour.",
+        "state: ready, syncing, degraded, out of sync, in minority or closing for a member that responds. Otherwise " +
+            "suspect, unreachable (only from this node), failed (exited or timed out) or left (shut down " +
+            "gracefully). Departed members remain listed for one hour.",
         "seen: time since the member's last packet.",
         "cannot reach: nodes that the member reports as unreachable, which helps to locate a partition.",
         "serial, expires, crl: with certificates, the serial number and the remaining time of the member's " +
@@ -46,7 +49,8 @@ final class MembersCommand implements Callable<Integer>
     @Override
     public Integer call() throws IOException
     {
-        return view.show((status, isJson) -> lines(status.members(), System.currentTimeMillis(), isJson));
+        return view.show(
+            (status, isJson) -> lines(status.members(), Readiness.in(status), System.currentTimeMillis(), isJson));
     }
 
     @Command(
@@ -86,18 +90,22 @@ final class MembersCommand implements Callable<Integer>
         }
     }
 
-    static List<String> lines(final List<MemberStatus> members, final long nowMs, final boolean isJson)
+    static List<String> lines(
+        final List<MemberStatus> members,
+        final Function<MemberStatus, Readiness> readiness,
+        final long nowMs,
+        final boolean isJson)
     {
         final List<MemberStatus> sorted = members.stream()
             .sorted(Comparator.comparing(MembersCommand::name).thenComparing(MemberStatus::nodeId)).toList();
         if (isJson)
         {
-            return sorted.stream().map(MembersCommand::json).toList();
+            return sorted.stream().map(member -> json(member, readiness.apply(member))).toList();
         }
 
         final ReportTable<MemberStatus> table = new ReportTable<MemberStatus>()
             .text("name", member -> SafeText.line(name(member)))
-            .text("state", MembersCommand::state)
+            .text("state", member -> readiness.apply(member).label())
             .text("zone", member -> attribute(member, MemberEntry.ZONE))
             .text("address", member -> attribute(member, MemberEntry.ADDRESS))
             .number("seen", member -> member.lastSeenMs() == 0 ?
@@ -149,7 +157,7 @@ final class MembersCommand implements Callable<Integer>
         };
     }
 
-    private static String json(final MemberStatus member)
+    private static String json(final MemberStatus member, final Readiness readiness)
     {
         return JsonLines.object(
             "id", Amounts.nodeId(member.nodeId()),
@@ -167,6 +175,7 @@ final class MembersCommand implements Callable<Integer>
             "serial", member.entry().get(MemberEntry.SERIAL),
             "expiresMs", member.entry().expiresMs(),
             "crl", member.entry().get(MemberEntry.CRL),
-            "nodeState", member.entry().get(MemberEntry.STATE));
+            "nodeState", member.entry().get(MemberEntry.STATE),
+            "readiness", readiness.label());
     }
 }

@@ -15,10 +15,10 @@ import picocli.CommandLine.Mixin;
     name = "topics",
     mixinStandardHelpOptions = true,
     description = {
-        "List the topics with recent messages.",
-        "The engine samples its message log and keeps the " + TopicTable.MAX_TOPICS + " most recently active " +
-            "topics. Under load, the counts are estimates and a rare topic can be missing.",
-        "messages: messages that this node published or received. Each fragment counts as a message.",
+        "List the busiest topics.",
+        "The engine samples its message log and keeps the " + TopicTable.MAX_TOPICS + " topics that have recently " +
+            "had the most messages. Under load, the counts are estimates and a rare topic can be missing.",
+        "messages: messages that this node has published or received since the topic entered the list.",
         "seen: time since the last sampled message.",
         "Example: hearsay topics --watch"})
 final class TopicsCommand implements Callable<Integer>

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
@@ -17,6 +18,7 @@ import io.hearsay.internal.status.EngineState;
 import io.hearsay.internal.status.ErrorEntry;
 import io.hearsay.internal.status.LatencySnapshot;
 import io.hearsay.internal.status.MemberStatus;
+import io.hearsay.internal.status.Readiness;
 import io.hearsay.internal.status.StatusRow;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -32,6 +34,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class StatusReportsTest
 {
     private static final long NOW_MS = 1_700_000_000_000L;
+    private static final Function<MemberStatus, Readiness> SYNCING = member -> Readiness.SYNCING;
     private static final StatReport.Selection ALL = new StatReport.Selection(List.of(), false, false);
 
     private final Map<CounterDescriptor, Long> values = new EnumMap<>(CounterDescriptor.class);
@@ -426,9 +429,9 @@ class StatusReportsTest
         final List<MemberStatus> members = List.of(new MemberStatus(
             row(1, ""), MemberEntry.UNKNOWN.with(MemberEntry.VERSION, "1.2.3").with(MemberEntry.CLUSTER, "shop")));
 
-        final List<String> text = MembersCommand.lines(members, NOW_MS, false);
+        final List<String> text = MembersCommand.lines(members, SYNCING, NOW_MS, false);
         assertTrue(text.get(1).contains("version  cluster") && text.get(2).contains("1.2.3    shop"), text::toString);
-        final String json = MembersCommand.lines(members, NOW_MS, true).get(0);
+        final String json = MembersCommand.lines(members, SYNCING, NOW_MS, true).get(0);
         assertTrue(json.contains("\"version\":\"1.2.3\",\"cluster\":\"shop\""), json);
     }
 
@@ -442,9 +445,10 @@ class StatusReportsTest
             .with(MemberEntry.UNREACHABLE, "london-1,london-2").with(MemberEntry.TAGS, "m".repeat(100))));
 
         assertEquals(
-            List.of(name, "suspect", "eu\\u001b[2J", address, "never", "london-1 london-2", "mmmmmmm..mmmmmmm"),
-            List.of(MembersCommand.lines(members, NOW_MS, false).get(2).split("  +")));
-        final String json = MembersCommand.lines(members, NOW_MS, true).get(0);
+            List.of(name, "syncing", "eu\\u001b[2J", address, "never", "london-1 london-2", "mmmmmmm..mmmmmmm"),
+            List.of(MembersCommand.lines(members, SYNCING, NOW_MS, false).get(2).split("  +")));
+        final String json = MembersCommand.lines(members, SYNCING, NOW_MS, true).get(0);
         assertTrue(json.contains("\"unreachable\":[\"london-1\",\"london-2\"]"), json);
+        assertTrue(json.contains("\"state\":\"suspect\"") && json.contains("\"readiness\":\"syncing\""), json);
     }
 }

@@ -18,6 +18,7 @@ import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.core.counters.LatencyHistogramDescriptor;
 import io.hearsay.internal.core.counters.MemberDescriptions;
 import io.hearsay.internal.core.counters.StatusDescriptor;
+import io.hearsay.internal.core.counters.TableRows;
 import io.hearsay.internal.core.counters.TopicTable;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.shm.EngineFile;
@@ -46,6 +47,7 @@ public final class EngineStatus implements AutoCloseable
     private final int histogramsOffset;
     private final MemberDescriptions descriptions;
     private final TopicTable topics;
+    private final TableRows tableRows;
 
     /** The entries from the last call that listed all members, in case the engine is paused while it updates one. */
     private Map<Long, MemberEntry> lastEntries = Map.of();
@@ -68,10 +70,10 @@ public final class EngineStatus implements AutoCloseable
         histogramsOffset = offset;
         final int descriptionsOffset = offset + StatusDescriptor.histogramOffset(LatencyDescriptor.values().length);
         descriptions = new MemberDescriptions(file.status(), descriptionsOffset, info.statusRows());
-        topics = new TopicTable(
-            file.status(),
-            (long)descriptionsOffset + MemberDescriptions.length(descriptions.slotCount()),
-            descriptions.slotCount());
+        final long topicsOffset = (long)descriptionsOffset + MemberDescriptions.length(descriptions.slotCount());
+        topics = new TopicTable(file.status(), topicsOffset, descriptions.slotCount());
+        final long tableRowsOffset = topicsOffset + TopicTable.length(topics.slotCount());
+        tableRows = new TableRows(file.status(), tableRowsOffset, topics.slotCount() == 0 ? 0 : info.statusRows());
     }
 
     /** Maps the status file in an engine directory. The engine does not have to be running. */
@@ -226,10 +228,16 @@ public final class EngineStatus implements AutoCloseable
             .findFirst().orElseGet(() -> Amounts.nodeId(nodeId));
     }
 
-    /** Returns the recently active topics, sorted by name. */
+    /** Returns the busiest topics, sorted by name. */
     public List<TopicTable.Row> topics()
     {
         return topics.read().stream().sorted(Comparator.comparing(TopicTable.Row::label)).toList();
+    }
+
+    /** Returns the counts of the replicated tables, of which an engine of version 1.0 has none. */
+    public List<TableRows.Row> tables()
+    {
+        return tableRows.read();
     }
 
     public LatencySnapshot latency(final LatencyDescriptor descriptor)

@@ -10,6 +10,7 @@ import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.TableClock;
 import io.hearsay.internal.core.table.TableReplica;
+import io.hearsay.internal.core.testing.TestCounters;
 import io.hearsay.internal.formats.GoldenFiles;
 import io.hearsay.internal.host.Disk;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -77,6 +78,7 @@ class TableFileGoldenTest
 
     private static TableReplica replicaOf(final TableFile file)
     {
-        return new TableReplica(file.tableLength(), file, new TableClock(0, NOW_US), new WorkBudget());
+        return new TableReplica(
+            file.tableLength(), file, new TableClock(0, NOW_US), new WorkBudget(), TestCounters.create().tableRows());
     }
 }

@@ -32,7 +32,6 @@ public final class StatusPage
     private final Path directory;
     private final EpochClock clock;
     private final OwnerView owner;
-    private final Inventory inventory;
 
     public StatusPage(final Path directory, final EpochClock clock)
     {
@@ -44,7 +43,6 @@ public final class StatusPage
         this.directory = directory;
         this.clock = clock;
         this.owner = owner;
-        inventory = new Inventory(directory);
     }
 
     HttpResponse respond(final String path) throws IOException
@@ -101,10 +99,17 @@ public final class StatusPage
         }
     }
 
-    /** Returns the members, topics and tables in the format of {@link Inventory}. */
+    /** Returns the members, topics and tables in the format of {@link Inventory}, or nothing without an engine. */
     public String inventory()
     {
-        return inventory.text(clock.time());
+        try (EngineStatus status = EngineStatus.open(directory))
+        {
+            return Inventory.of(status);
+        }
+        catch (final IOException ignore)
+        {
+            return "";
+        }
     }
 
     public Status status()

@@ -1,6 +1,7 @@
 package io.hearsay.internal.metrics;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 
@@ -12,6 +13,7 @@ import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineInfo;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersManager;
 
 /**
@@ -58,6 +60,21 @@ final class EngineFileFixture implements AutoCloseable
     {
         counters.memberDescriptions().put(row, id, entry.value());
         row(CounterScope.MEMBER, row, id, entry.name(), Map.of(CounterDescriptor.MEMBER_STATE, (long)state));
+    }
+
+    void topic(final int slot, final int number, final String name, final long messageCount, final long nowMs)
+    {
+        final byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
+        counters.topics().add(slot, number, messageCount, nowMs);
+        counters.topics().putName(slot, bytes, bytes.length);
+        counters.add(CounterDescriptor.TOPIC_MESSAGES, messageCount);
+    }
+
+    void table(final int slot, final String name, final int keyCount, final int length, final int writeCount)
+    {
+        final byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
+        counters.tableRows().assign(slot, new UnsafeBuffer(bytes), 0, bytes.length);
+        counters.tableRows().add(slot, keyCount, length, writeCount);
     }
 
     @Override

@@ -66,7 +66,7 @@ class StatusPageTest
             final String page = render(browser, "http://127.0.0.1:" + server.port() + "/");
 
             assertTrue(page.contains("class=\"good\">2 of 2 members alive; no messages lost</h1>"), page);
-            assertEquals(2, Pattern.compile("class=\"state good\"[^>]*>alive</td>").matcher(page).results().count());
+            assertEquals(2, Pattern.compile("class=\"state good\"[^>]*>ready</td>").matcher(page).results().count());
         }
     }
 
@@ -97,8 +97,8 @@ class StatusPageTest
             engine.row(CounterScope.CLIENT, 0, 1, "p".repeat(60), Map.of());
             engine.counters.set(CounterDescriptor.TABLE_CAPACITY, 32 << 20);
             engine.counters.set(CounterDescriptor.TABLE_USED, 3 << 20);
-            final byte[] topic = HOSTILE.getBytes(StandardCharsets.UTF_8);
-            engine.counters.topics().putName(engine.counters.topics().add(7, 1, 1), topic, topic.length);
+            engine.topic(0, 7, HOSTILE, 1, 1);
+            engine.table(1, HOSTILE, 2_000, 3 << 20, 1);
             new DistinctErrorLog(engine.file.errorLog(), () -> 1).record(new IllegalStateException(HOSTILE));
 
             final String report = measure(browser, engine);
@@ -106,13 +106,14 @@ class StatusPageTest
             for (final String line : List.of(
                 "clipped: none",
                 "injected: 0",
-                "zones: Zone " + HOSTILE + ": 0 of 1 alive|Zone east: 1 of 1 alive|Zone west: 2 of 2 alive",
-                "members: " + HOSTILE + "|slow|a (this node)|fast",
-                "lag: |1.2K||5",
-                "limit: slow limits throughput: publishing waited for this member 100% of the time.",
+                "readiness: 1 failed|1 syncing|2 ready",
+                "zones: " + HOSTILE + ": 0 of 1 ready|east: 1 of 1 ready|west: 1 of 2 ready",
+                "members: " + HOSTILE + "|a (this node)|slow|fast",
+                "lag: ||1.2K|5",
+                "waited: ||100%|",
                 "topics: " + HOSTILE,
                 "caches: " + HOSTILE + "|0|never|75%|14|6",
-                "tables: " + HOSTILE + "|2K|3 MiB|9%",
+                "tables: " + HOSTILE + "|2K|3 MiB|0",
                 "capacity: Tables: 3 MiB of 32 MiB",
                 "time axis: \u221260 s|\u221230 s|now",
                 "latency axes: 0%|1%|2%|100 \u00b5s|10 ms|1 s"))
@@ -139,6 +140,7 @@ class StatusPageTest
     private static MemberEntry entry(final String name, final String zone)
     {
         return MemberEntry.UNKNOWN.with(MemberEntry.NAME, name).with(MemberEntry.ZONE, zone)
+            .with(MemberEntry.STATE, "running")
             .with(MemberEntry.ADDRESS, "[2001:db8:1111:2222:3333:4444:5555:6666]:23403");
     }
 
@@ -154,7 +156,7 @@ class StatusPageTest
         final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         serve(server, "/", StatusPage::html);
         serve(server, "/status", () -> page.status().text());
-        serve(server, "/inventory", () -> page.inventory() + "table\t" + HOSTILE + "\t2000\t" + (3 << 20) + "\n");
+        serve(server, "/inventory", page::inventory);
         serve(server, "/metrics", () ->
         {
             final long limitingNs = TimeUnit.MINUTES.toNanos(scrapeCount.incrementAndGet());
