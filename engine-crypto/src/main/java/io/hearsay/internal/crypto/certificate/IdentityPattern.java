@@ -1,6 +1,7 @@
 package io.hearsay.internal.crypto.certificate;
 
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -59,12 +60,13 @@ public final class IdentityPattern
         }
         final String authority = uri.group(2);
         final String path = uri.group(3);
-        final String scheme = Pattern.quote(uri.group(1));
+        final String scheme = asWrittenOrLowerCase(uri.group(1), Pattern::quote);
         if ("**".equals(authority) && path.isEmpty())
         {
             return new IdentityPattern(glob, scheme + "//.*");
         }
-        final String host = authority == null ? "(?!//)" : "//" + hostRegex(authority);
+        final String host =
+            authority == null ? "(?!//)" : "//" + asWrittenOrLowerCase(authority, IdentityPattern::hostRegex);
         return new IdentityPattern(glob, scheme + host + toRegex(path, "[^/]*", ".*"));
     }
 
@@ -99,6 +101,18 @@ public final class IdentityPattern
     private static AlternativeName asName(final String text)
     {
         return new AlternativeName(text, text.contains(":"));
+    }
+
+    /** The normal form of a scheme and a host is lower case (RFC 3986, section 6.2.2.1). */
+    private static String asWrittenOrLowerCase(final String text, final UnaryOperator<String> toRegex)
+    {
+        final String lowerCase = text.toLowerCase(Locale.ROOT);
+        if (lowerCase.equals(text))
+        {
+            return toRegex.apply(text);
+        }
+
+        return "(?:" + toRegex.apply(text) + "|" + toRegex.apply(lowerCase) + ")";
     }
 
     private static String hostRegex(final String glob)

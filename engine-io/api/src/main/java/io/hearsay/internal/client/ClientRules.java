@@ -93,7 +93,7 @@ final class ClientRules
         try
         {
             final String[] parts = engine.rules(Rules.MAX_LENGTH).split("\n", 2);
-            final Rules rules = Rules.parse(parts[parts.length - 1]);
+            final Rules rules = Rules.parseStored(parts[parts.length - 1]);
             current = new Version(number, parts[0], rules, rules.permissionsOf(parts[0]));
         }
         catch (final IOException | IllegalArgumentException ignore)

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 
 import io.hearsay.internal.core.spi.AuthorizationRules;
 import io.hearsay.internal.core.spi.Permissions;
@@ -59,8 +60,19 @@ public final class Rules implements AuthorizationRules
      */
     public static Rules parse(final String text)
     {
+        return parse(text, RuleSyntax::requireUnambiguous);
+    }
+
+    /** Parses the text that an engine has stored for its clients, which must apply whatever that engine enforces. */
+    public static Rules parseStored(final String text)
+    {
+        return parse(text, (identity, names) -> {});
+    }
+
+    private static Rules parse(final String text, final BiConsumer<String, List<String>> check)
+    {
         final List<Rule> rules = new ArrayList<>();
-        final List<String> lines = text.replaceFirst("^\\uFEFF", "").lines().toList();
+        final List<String> lines = text.lines().map(line -> line.replaceFirst("^\\uFEFF", "")).toList();
         for (int i = 0; i < lines.size(); i++)
         {
             final List<String> words = Arrays.stream(lines.get(i).split("\\s+"))
@@ -69,7 +81,9 @@ public final class Rules implements AuthorizationRules
             {
                 if (!words.isEmpty())
                 {
-                    rules.add(parseRule(words));
+                    final Rule rule = parseRule(words);
+                    check.accept(words.get(0), rule.names);
+                    rules.add(rule);
                 }
             }
             catch (final IllegalArgumentException ex)
@@ -88,9 +102,10 @@ public final class Rules implements AuthorizationRules
     private static Rule parseRule(final List<String> words)
     {
         final Action action = Arrays.stream(Action.values())
-            .filter(known -> words.size() > 1 && known.word.equals(words.get(1))).findAny()
+            .filter(known -> words.size() > 1 && known.word.equalsIgnoreCase(words.get(1))).findAny()
             .orElseThrow(() -> new IllegalArgumentException(
-                "Expected an identity pattern followed by publish, serve, invalidate or write-tables."));
+                "Expected an identity pattern followed by publish, serve, invalidate or write-tables, " +
+                "or a comment that starts with #."));
         final List<String> names = words.subList(2, words.size());
         if (names.isEmpty() != (action == Action.WRITE_TABLES))
         {
