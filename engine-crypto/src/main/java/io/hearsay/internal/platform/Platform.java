@@ -65,6 +65,7 @@ public final class Platform
         {
             // Fall back to UnixSystem for the user ID if /proc is unavailable. /proc is preferred, because UnixSystem
             // reports root for any user who has no passwd entry.
+            JdkModules.require("Checking file permissions on this system", "jdk.security.auth");
             return (int)new UnixSystem().getUid();
         }
     }

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.regex.Pattern;
 
 import io.hearsay.internal.crypto.cipher.Sha256;
+import io.hearsay.internal.platform.JdkModules;
 import org.bouncycastle.crypto.generators.Argon2BytesGenerator;
 import org.bouncycastle.crypto.params.Argon2Parameters;
 
@@ -56,6 +57,7 @@ public final class Passphrase
     public static ClusterKey deriveKey(final char[] passphrase, final String clusterName)
     {
         validate(passphrase);
+        JdkModules.require("Bouncy Castle, which derives the key from a passphrase,", "java.logging");
 
         final byte[] salt = Arrays.copyOf(Sha256.digest(SALT_PURPOSE, clusterName.getBytes(UTF_8)), SALT_LENGTH);
         final byte[] secret = encode(passphrase);

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.spi.SeedList;
+import io.hearsay.internal.platform.JdkModules;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.SystemNanoClock;
@@ -47,7 +48,7 @@ final class DnsDiscovery implements AddressSource
         this.intervalNs = intervalNs;
         this.clock = clock;
         this.query = query;
-        hosts = new HostNames(lookup);
+        hosts = new HostNames(lookup, true);
         targets = port == SERVICE ? List.of() : List.of(new DnsQuery.Target(name, port));
     }
 
@@ -73,6 +74,7 @@ final class DnsDiscovery implements AddressSource
      */
     static DnsDiscovery ofService(final String name)
     {
+        JdkModules.require("Discovery through the SRV name " + name, DnsQuery.MODULE);
         return ofSystem(name, SERVICE);
     }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
+import java.util.Optional;
 import javax.naming.CommunicationException;
 import javax.naming.Context;
 import javax.naming.NameNotFoundException;
@@ -14,6 +15,7 @@ import javax.naming.directory.DirContext;
 import javax.naming.directory.InitialDirContext;
 
 import io.hearsay.internal.net.AddressLiteral;
+import io.hearsay.internal.platform.JdkModules;
 
 /**
  * Queries DNS servers through JNDI, which uses UDP and falls back to TCP for truncated responses. Names must be fully
@@ -22,6 +24,13 @@ import io.hearsay.internal.net.AddressLiteral;
  */
 final class DnsQuery
 {
+    /** The JDK module with the DNS provider of JNDI. */
+    static final String MODULE = "jdk.naming.dns";
+
+    /** The advice for a name without records that may belong to a Kubernetes service or to one of its pods. */
+    static final String READINESS_ADVICE = " On Kubernetes, a headless service lists only ready pods by default, so " +
+        "starting pods cannot find each other. Set publishNotReadyAddresses: true on the service.";
+
     private static final String TIMEOUT_MS = "1000";
     private static final int SRV_TRIES = 3;
 
@@ -58,7 +67,8 @@ final class DnsQuery
         }
         if (found.isEmpty())
         {
-            throw new IOException(name + " has no usable SRV records in DNS. Check hearsay.discovery.");
+            throw new IOException(
+                name + " has no usable SRV records in DNS. Check hearsay.discovery." + READINESS_ADVICE);
         }
 
         return found;
@@ -67,78 +77,68 @@ final class DnsQuery
     /** Returns false if the response is NXDOMAIN, and throws an exception for any other error or for a timeout. */
     boolean exists(final String name) throws IOException
     {
-        try
-        {
-            records(name, "A", 1); // Discovery retries, and the names after this one should not have to wait.
-            return true;
-        }
-        catch (final NameNotFoundException ignore)
-        {
-            return false;
-        }
+        // Discovery retries, and the names after this one should not have to wait.
+        return records(name, "A", 1).isPresent();
     }
 
     private List<String> services(final String name) throws IOException
     {
-        try
-        {
-            return records(name, "SRV", SRV_TRIES);
-        }
-        catch (final NameNotFoundException ex)
-        {
-            throw new IOException(name + HostNames.NOT_FOUND, ex);
-        }
+        return records(name, "SRV", SRV_TRIES)
+            .orElseThrow(() -> new IOException(name + HostNames.NOT_FOUND + READINESS_ADVICE));
     }
 
-    private List<String> records(final String name, final String type, final int tries)
-        throws IOException, NameNotFoundException
+    /** Returns nothing if the name does not exist. */
+    private Optional<List<String>> records(final String name, final String type, final int tries) throws IOException
     {
+        final Optional<String> missing = JdkModules.describeMissing("a query of the DNS server", MODULE);
+        if (missing.isPresent())
+        {
+            throw new IOException(missing.get());
+        }
         final Hashtable<String, String> settings = new Hashtable<>(environment);
         settings.put("com.sun.jndi.dns.timeout.retries", Integer.toString(tries));
-        final List<String> found = new ArrayList<>();
-        DirContext context = null;
-        try
-        {
-            context = new InitialDirContext(settings);
-            final Attribute attribute = context.getAttributes(name, new String[]{type}).get(type);
-            final NamingEnumeration<?> values = attribute == null ? null : attribute.getAll();
-            while (values != null && values.hasMore())
-            {
-                found.add(String.valueOf(values.next()));
-            }
-            return found;
-        }
-        catch (final NameNotFoundException ex)
-        {
-            throw ex;
-        }
-        catch (final CommunicationException ex)
-        {
-            throw new IOException(
-                name + " cannot be resolved: no DNS server responded. Check /etc/resolv.conf and the network.", ex);
-        }
-        catch (final NamingException ex)
-        {
-            throw new IOException(name + " cannot be resolved: " + ex, ex);
-        }
-        finally
-        {
-            close(context);
-        }
+
+        return Jndi.records(settings, name, type);
     }
 
-    private static void close(final DirContext context) throws IOException
+    /** A separate class, so that a node that sends no queries runs without the module java.naming. */
+    private static final class Jndi
     {
-        try
+        static Optional<List<String>> records(
+            final Hashtable<String, String> settings, final String name, final String type) throws IOException
         {
-            if (context != null)
+            try
             {
-                context.close();
+                final DirContext context = new InitialDirContext(settings);
+                try
+                {
+                    final List<String> found = new ArrayList<>();
+                    final Attribute attribute = context.getAttributes(name, new String[]{type}).get(type);
+                    final NamingEnumeration<?> values = attribute == null ? null : attribute.getAll();
+                    while (values != null && values.hasMore())
+                    {
+                        found.add(String.valueOf(values.next()));
+                    }
+                    return Optional.of(found);
+                }
+                finally
+                {
+                    context.close();
+                }
             }
-        }
-        catch (final NamingException ex)
-        {
-            throw new IOException(ex);
+            catch (final NameNotFoundException ignore)
+            {
+                return Optional.empty();
+            }
+            catch (final CommunicationException ex)
+            {
+                throw new IOException(
+                    name + " cannot be resolved: no DNS server responded. Check /etc/resolv.conf and the network.", ex);
+            }
+            catch (final NamingException ex)
+            {
+                throw new IOException(name + " cannot be resolved: " + ex, ex);
+            }
         }
     }
 }

@@ -26,13 +26,21 @@ final class HostNames
     static final String NOT_FOUND = " was not found in DNS. Check the name. The lookup will be retried.";
 
     private final NameLookup lookup;
+    private final boolean isService;
     private final Map<String, InetAddress[]> lastFound = new ConcurrentHashMap<>();
     /** The names that have never had an address, and that did not exist at their latest lookup. */
     private final Set<String> vacantNames = ConcurrentHashMap.newKeySet();
 
     HostNames(final NameLookup lookup)
     {
+        this(lookup, false);
+    }
+
+    /** @param isService true if the names may belong to a Kubernetes service, however they are written. */
+    HostNames(final NameLookup lookup, final boolean isService)
+    {
         this.lookup = lookup;
+        this.isService = isService;
     }
 
     /** Returns true if the address consists of a host name, as opposed to an IP address, and a valid port. */
@@ -131,6 +139,11 @@ final class HostNames
                 if (!lastFound.containsKey(name) && lookup.isNonexistent(name))
                 {
                     vacantNames.add(name);
+                }
+                if (isService || name.matches("(?i).*\\.svc(\\..*)?") ||
+                    System.getenv("KUBERNETES_SERVICE_HOST") != null)
+                {
+                    message += DnsQuery.READINESS_ADVICE;
                 }
             }
             catch (final IOException queryFailure)

@@ -1,7 +1,9 @@
 package io.hearsay.internal.journal;
 
 import java.io.IOException;
+import java.util.Optional;
 
+import io.hearsay.internal.platform.JdkModules;
 import net.openhft.chronicle.bytes.BytesStore;
 import net.openhft.chronicle.core.shutdown.PriorityHook;
 
@@ -15,6 +17,9 @@ final class ByteWindow
     private static final String PROPERTIES_FILE_KEY = "system.properties";
     private static final String NO_FILE = "/dev/null";
     private static final String SLF4J_VERBOSITY_KEY = "slf4j.internal.verbosity";
+    private static final String MODULE_PATH_REMEDY = !ByteWindow.class.getModule().isNamed() ? "" :
+        " On the module path, the complete flag is " +
+        "--add-modules chronicle.bytes,org.slf4j,java.management,jdk.unsupported.";
 
     static
     {
@@ -37,6 +42,12 @@ final class ByteWindow
     /** Throws a descriptive exception if Chronicle Bytes is missing or cannot run. */
     static void requireLibrary() throws IOException
     {
+        final Optional<String> missing =
+            JdkModules.describeMissing("The journal", "java.management", "jdk.unsupported");
+        if (missing.isPresent())
+        {
+            throw new IOException(missing.get() + MODULE_PATH_REMEDY);
+        }
         try
         {
             // A jar that bundles Chronicle, such as hearsay.jar, brings SLF4J without a provider. This suppresses only
@@ -63,8 +74,7 @@ final class ByteWindow
         {
             throw new IOException(
                 "The journal requires net.openhft:chronicle-bytes on the class path. Use the version from " +
-                "hearsay-bom." + (ByteWindow.class.getModule().isNamed() ? " On the module path, also set the JVM " +
-                "flag --add-modules chronicle.bytes,org.slf4j,jdk.unsupported." : ""),
+                "hearsay-bom." + MODULE_PATH_REMEDY,
                 ex);
         }
     }

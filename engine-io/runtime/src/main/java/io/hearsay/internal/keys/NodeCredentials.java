@@ -24,6 +24,7 @@ import io.hearsay.internal.crypto.identity.CertificateCredentials;
 import io.hearsay.internal.crypto.identity.TrustManager;
 import io.hearsay.internal.crypto.protection.Sessions;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.platform.JdkModules;
 import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.shm.FileFailure;
 import org.agrona.ErrorHandler;
@@ -79,6 +80,7 @@ public final class NodeCredentials implements CertificateCredentials.Workers
         final Path archive,
         final Host host)
     {
+        JdkModules.require("Bouncy Castle, which certificates use,", "java.logging");
         this.host = host;
         files = new CertificateFiles(directory);
         // A CA bundle that is still being written could disconnect nodes, but a CRL is safe to read at any time.
@@ -208,7 +210,7 @@ public final class NodeCredentials implements CertificateCredentials.Workers
         final long nowNs = host.nanoTime();
         if (certificateFiles.poll(nowNs, credentials::reloadCertificates, this::onReloadFailure))
         {
-            crlFile.invalidate(); // The new bundle may have the issuer of a CRL that was rejected.
+            crlFile.invalidate(); // The new files may have a CRL, or the issuer of a CRL that was rejected.
             caListener.accept(trust.caIds());
         }
         crlFile.poll(nowNs, credentials::reloadCrls, this::onReloadFailure);

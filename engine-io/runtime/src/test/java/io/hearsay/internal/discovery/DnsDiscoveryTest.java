@@ -106,11 +106,21 @@ class DnsDiscoveryTest
         hosts.clear();
         nowNs += INTERVAL_NS;
         assertEquals(Set.of("10.0.0.6:7400"), resolve(discovery));
-        assertEquals("nodes.example" + HostNames.NOT_FOUND, errors.get(0).getMessage());
+        assertEquals("nodes.example" + HostNames.NOT_FOUND + DnsQuery.READINESS_ADVICE, errors.get(0).getMessage());
 
         hosts("nodes.example", "10.0.0.8");
         nowNs += RETRY_NS;
         assertEquals(Set.of("10.0.0.8:7400"), resolve(discovery), "A failed lookup must be retried early.");
+    }
+
+    @Test
+    void shouldSuggestThatServiceListsOnlyReadyPods()
+    {
+        assertEquals(Set.of(), resolve(discovery("limits", 7_400)));
+        assertEquals(Set.of(), resolve(discovery("_gossip._udp.limits.example", 0)));
+
+        assertEquals(2, errors.size());
+        errors.forEach(error -> assertTrue(error.getMessage().contains("publishNotReadyAddresses: true")));
     }
 
     @Test
@@ -124,7 +134,8 @@ class DnsDiscoveryTest
         nowNs += INTERVAL_NS;
         assertEquals(Set.of("10.0.0.6:7400"), resolve(discovery));
         assertEquals(
-            "_hearsay._udp.example has no usable SRV records in DNS. Check hearsay.discovery.",
+            "_hearsay._udp.example has no usable SRV records in DNS. Check hearsay.discovery." +
+            DnsQuery.READINESS_ADVICE,
             errors.get(0).getMessage());
         for (final int code : new int[]{NameServer.SERVER_FAILURE, NameServer.NO_SUCH_NAME})
         {

@@ -55,7 +55,7 @@ class VacantNamesTest implements NameLookup
     void shouldCountNamesThatDoNotExistAsVacant()
     {
         assertEquals(new SeedList(FIRST_POD, false, 2, 0, true), pods.lookUp(errors::add));
-        assertEquals("pod-1.svc" + HostNames.NOT_FOUND, errors.get(0).getMessage());
+        assertEquals("pod-1.svc" + HostNames.NOT_FOUND + DnsQuery.READINESS_ADVICE, errors.get(0).getMessage());
     }
 
     @ParameterizedTest
