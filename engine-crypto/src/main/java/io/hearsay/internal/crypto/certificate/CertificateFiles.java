@@ -18,12 +18,15 @@ import java.security.GeneralSecurityException;
 import java.security.InvalidKeyException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
+import java.security.cert.CRLException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** Reads the PEM files (RFC 7468) in a directory that is laid out like a Kubernetes TLS secret. */
@@ -32,10 +35,18 @@ public record CertificateFiles(Path directory)
     private static final int MAX_FILE_LENGTH = 16 * 1024 * 1024;
     private static final int MAX_KEY_FILE_LENGTH = 64 * 1024;
     private static final String CERTIFICATE = "CERTIFICATE";
+    private static final String CRL = "X509 CRL";
     private static final byte DER_SEQUENCE = 0x30;
 
-    /** A node's certificate chain, the private key of its first certificate, and the CAs that the node trusts. */
-    public record Contents(List<X509Certificate> chain, PrivateKey key, CaBundle bundle)
+    /** The blocks that are read, and those that contain neither a certificate nor a CRL. */
+    private static final Pattern KNOWN_TYPE =
+        Pattern.compile(CERTIFICATE + "|" + CRL + "|.*(PRIVATE KEY|PUBLIC KEY|PARAMETERS|CERTIFICATE REQUEST)");
+
+    /**
+     * A node's certificate chain, the private key of its first certificate, the CAs that the node trusts, and the public
+     * parts of the three files, each of which may include CRLs.
+     */
+    public record Contents(List<X509Certificate> chain, PrivateKey key, CaBundle bundle, List<PublicParts> parts)
     {
         @Override
         public String toString()
@@ -44,8 +55,8 @@ public record CertificateFiles(Path directory)
         }
     }
 
-    /** The unverified CRLs of a file, and the certificates of intermediate CAs that the file includes. */
-    public record Crls(List<X509CRL> crls, List<X509Certificate> issuers)
+    /** The unverified CRLs and the certificates of one file. */
+    public record PublicParts(Path file, List<X509CRL> crls, List<X509Certificate> certificates)
     {
     }
 
@@ -72,39 +83,46 @@ public record CertificateFiles(Path directory)
     /** Reads the certificates and the key. The message of an exception names the file and the remedy. */
     public Contents read() throws IOException
     {
-        final List<X509Certificate> chain = readCertificates(chainFile());
-        final CaBundle bundle = new CaBundle(readCertificates(bundleFile()));
-
-        return new Contents(chain, readKey(chain.get(0)), bundle);
+        final PublicParts own = readCertificates(chainFile());
+        final PublicParts trusted = readCertificates(bundleFile());
+        final List<X509Certificate> chain = ChainOrder.leafFirst(own.certificates());
+        final List<PemBlock> secret =
+            blocks(keyFile(), SecretFile.read(keyFile(), MAX_KEY_FILE_LENGTH, "private key file"));
+        try
+        {
+            return new Contents(
+                chain, findKey(secret, chain.get(0)), new CaBundle(trusted.certificates()),
+                List.of(own, trusted, decode(keyFile(), secret)));
+        }
+        finally
+        {
+            secret.forEach(PemBlock::erase);
+        }
     }
 
     /** Reads the CRL file, which is optional. It has any number of PEM blocks, or one CRL in DER. */
-    public Crls readCrls() throws IOException
+    public PublicParts readCrls() throws IOException
     {
-        final byte[] bytes = Files.exists(crlFile()) ? readPublic(crlFile()) : new byte[0];
-        if (bytes.length == 0 && Files.exists(crlFile()))
+        if (!Files.exists(crlFile()))
+        {
+            return new PublicParts(crlFile(), List.of(), List.of());
+        }
+        final byte[] bytes = readPublic(crlFile());
+        if (bytes.length == 0)
         {
             throw invalid(crlFile(), "it is empty. Install a CRL, or delete the file.", null);
         }
-        final List<PemBlock> blocks = isDer(bytes) ? List.of() : blocks(crlFile(), bytes.clone());
-        try
+        if (isBinary(bytes) && bytes[0] == DER_SEQUENCE)
         {
-            final List<X509CRL> crls = new ArrayList<>();
-            for (final byte[] der : contents(blocks, "X509 CRL"))
-            {
-                crls.add(X509.crl(der));
-            }
-            if (crls.isEmpty() && !blocks.isEmpty())
-            {
-                throw new CertificateException("it contains no CRL. Install a CRL, or delete the file.");
-            }
+            return new PublicParts(crlFile(), List.of(derCrl(bytes)), List.of());
+        }
+        final PublicParts read = decode(crlFile(), blocks(crlFile(), bytes));
+        if (read.crls().isEmpty())
+        {
+            throw invalid(crlFile(), "it contains no CRL. Install a CRL, or delete the file.", null);
+        }
 
-            return new Crls(crls.isEmpty() && bytes.length > 0 ? List.of(X509.crl(bytes)) : crls, certificates(blocks));
-        }
-        catch (final CertificateException ex)
-        {
-            throw invalid(crlFile(), ex.getMessage(), ex);
-        }
+        return read;
     }
 
     /** Creates the exception for a file whose content is unusable. The reason is a clause in lower case. */
@@ -113,64 +131,85 @@ public record CertificateFiles(Path directory)
         return new IOException("Cannot use " + file + ": " + reason, cause);
     }
 
-    private static List<X509Certificate> readCertificates(final Path file) throws IOException
+    private PublicParts readCertificates(final Path file) throws IOException
     {
-        try
+        final PublicParts read = decode(file, blocks(file, readPublic(file)));
+        if (read.certificates().isEmpty())
         {
-            final List<X509Certificate> certificates = certificates(blocks(file, readPublic(file)));
-            if (certificates.isEmpty())
-            {
-                throw new CertificateException("it contains no certificate in PEM format.");
-            }
+            throw invalid(file, "it has no block that starts with -----BEGIN CERTIFICATE-----.", null);
+        }
 
-            return certificates;
-        }
-        catch (final CertificateException ex)
-        {
-            throw invalid(file, ex.getMessage(), ex);
-        }
+        return read;
     }
 
-    private static List<X509Certificate> certificates(final List<PemBlock> blocks) throws CertificateException
+    /** Refuses blocks of unknown types, because a container such as PKCS #7 can hide a CRL. */
+    private static PublicParts decode(final Path file, final List<PemBlock> blocks) throws IOException
     {
+        final List<X509CRL> crls = new ArrayList<>();
         final List<X509Certificate> certificates = new ArrayList<>();
-        for (final byte[] der : contents(blocks, CERTIFICATE))
+        for (final PemBlock block : blocks)
         {
-            certificates.add(X509.certificate(der));
+            try
+            {
+                if (block.type().equals(CERTIFICATE))
+                {
+                    certificates.add(X509.certificate(block.content()));
+                }
+                else if (block.type().equals(CRL))
+                {
+                    crls.add(X509.crl(block.content()));
+                }
+                else if (!KNOWN_TYPE.matcher(block.type()).matches())
+                {
+                    throw new CertificateException("the type " + block.type() + " is not supported. Use the types " +
+                        CERTIFICATE + " and " + CRL + ", which 'openssl x509 -in FILE' writes for a certificate, and " +
+                        "'openssl pkcs7 -print_certs -in FILE' for PKCS #7.");
+                }
+            }
+            catch (final CertificateException ex)
+            {
+                throw invalid(file, "in the block at line " + block.lineNumber() + ", " + ex.getMessage(), ex);
+            }
         }
 
-        return certificates;
+        return new PublicParts(file, crls, certificates);
     }
 
-    private static List<byte[]> contents(final List<PemBlock> blocks, final String type)
+    /** The JDK ignores the data after the first CRL, which could be another CRL. */
+    private X509CRL derCrl(final byte[] bytes) throws IOException
     {
-        return blocks.stream().filter(block -> block.type().equals(type)).map(PemBlock::content).toList();
-    }
-
-    private PrivateKey readKey(final X509Certificate certificate) throws IOException
-    {
-        final List<PemBlock> blocks =
-            blocks(keyFile(), SecretFile.read(keyFile(), MAX_KEY_FILE_LENGTH, "private key file"));
         try
         {
-            final List<PemBlock> keys = blocks.stream().filter(block -> block.type().endsWith("PRIVATE KEY")).toList();
-            if (keys.size() > 1)
+            final X509CRL crl = X509.crl(bytes);
+            if (IntStream.range(crl.getEncoded().length, bytes.length).anyMatch(i -> (bytes[i] & 0xFF) > ' '))
             {
-                throw invalid(keyFile(), "line " + keys.get(1).lineNumber() +
-                    " starts a second private key. Keep only the key of " + chainFile() + ".", null);
-            }
-            if (keys.isEmpty() || !keys.get(0).type().matches("(RSA |EC )?PRIVATE KEY"))
-            {
-                throw invalid(keyFile(),
-                    "it contains no unencrypted private key in PEM format. Convert the key with 'openssl pkey'.", null);
+                throw new CertificateException("it has further data after a CRL in DER. Convert each CRL with " +
+                    "'openssl crl -inform DER -in FILE', and concatenate the results.");
             }
 
-            return toKey(keys.get(0), certificate);
+            return crl;
         }
-        finally
+        catch (final CertificateException | CRLException ex)
         {
-            blocks.forEach(PemBlock::erase);
+            throw invalid(crlFile(), ex.getMessage(), ex);
         }
+    }
+
+    private PrivateKey findKey(final List<PemBlock> blocks, final X509Certificate certificate) throws IOException
+    {
+        final List<PemBlock> keys = blocks.stream().filter(block -> block.type().endsWith("PRIVATE KEY")).toList();
+        if (keys.size() > 1)
+        {
+            throw invalid(keyFile(), "line " + keys.get(1).lineNumber() +
+                " starts a second private key. Keep only the key of " + chainFile() + ".", null);
+        }
+        if (keys.isEmpty() || !keys.get(0).type().matches("(RSA |EC )?PRIVATE KEY"))
+        {
+            throw invalid(keyFile(),
+                "it contains no unencrypted private key in PEM format. Convert the key with 'openssl pkey'.", null);
+        }
+
+        return toKey(keys.get(0), certificate);
     }
 
     private PrivateKey toKey(final PemBlock block, final X509Certificate certificate) throws IOException
@@ -194,7 +233,8 @@ public record CertificateFiles(Path directory)
         }
         catch (final GeneralSecurityException | IOException | RuntimeException ex)
         {
-            throw invalid(keyFile(), "it is not the private key of the first certificate in " + chainFile() + ".", ex);
+            throw invalid(keyFile(), "it is not the private key of the first certificate in " + chainFile() +
+                " that is not a CA. Install a key and a certificate that belong together.", ex);
         }
     }
 
@@ -229,21 +269,50 @@ public record CertificateFiles(Path directory)
         return Files.readAllBytes(file);
     }
 
-    /** Detects a CRL in DER. Unlike text, it always has a zero byte, which starts the bit string of its signature. */
-    private static boolean isDer(final byte[] bytes)
+    /** Unlike text, a certificate or CRL in DER always has a zero byte, which starts its signature. */
+    private static boolean isBinary(final byte[] bytes)
     {
-        return IntStream.range(0, bytes.length).anyMatch(i -> bytes[i] == 0) && bytes[0] == DER_SEQUENCE;
+        return IntStream.range(0, bytes.length).anyMatch(i -> bytes[i] == 0);
     }
 
-    private static List<PemBlock> blocks(final Path file, final byte[] bytes) throws IOException
+    /** Returns at least one block, and zeroes the given array. */
+    private List<PemBlock> blocks(final Path file, final byte[] bytes) throws IOException
     {
         try
         {
-            return PemBlock.parse(file, bytes);
+            // The parser has the right advice for UTF-16, whose byte order mark starts with 0xFE or 0xFF.
+            final boolean isText = !isBinary(bytes) || (bytes[0] & 0xFE) == 0xFE;
+            final List<PemBlock> blocks = isText ? PemBlock.parse(file, bytes) : List.of();
+            if (blocks.isEmpty())
+            {
+                throw invalid(file, bytes.length == 0 ? "it is empty." : notPem(file), null);
+            }
+
+            return blocks;
         }
         catch (final FileSystemException ex)
         {
             throw invalid(file, ex.getReason(), ex);
         }
+        finally
+        {
+            Arrays.fill(bytes, (byte)0);
+        }
+    }
+
+    private String notPem(final Path file)
+    {
+        final String reason = "it is not in PEM format, which is ASCII text with -----BEGIN and -----END lines. " +
+            "Move it to another FILE, and convert it from DER with 'openssl ";
+        final String files = " -in FILE -out " + file.getFileName() + "'";
+        if (file.equals(crlFile()))
+        {
+            return reason + "crl -inform DER" + files + ".";
+        }
+        final boolean isKey = file.equals(keyFile());
+        final String certificates = file.equals(bundleFile()) ? "-nokeys -cacerts" : "-nokeys";
+
+        return reason + (isKey ? "pkey" : "x509") + " -inform DER" + files +
+            ", or from PKCS #12 with 'openssl pkcs12 " + (isKey ? "-nocerts -nodes" : certificates) + files + ".";
     }
 }

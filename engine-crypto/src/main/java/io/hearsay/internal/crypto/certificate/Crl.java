@@ -51,7 +51,7 @@ public record Crl(
     private static final String DELTA_CRL_INDICATOR = "2.5.29.27";
     private static final String DISTRIBUTION_POINT = "2.5.29.28";
     private static final int CRL_SIGN = 6;
-    private static final String REMOVAL = "remove the CRL from the file, or delete the file if it has no other CRL.";
+    private static final String REMOVAL = "remove the CRL from the file. Delete a ca.crl that has no other CRL.";
 
     /** A CRL and the chain of its issuer, as a peer has sent them. */
     public record Unverified(X509CRL crl, List<X509Certificate> chain)

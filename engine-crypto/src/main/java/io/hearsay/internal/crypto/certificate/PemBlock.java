@@ -16,7 +16,9 @@ import io.hearsay.internal.crypto.keys.SecretLines;
 /** A block of a PEM file (RFC 7468), and the number of its first line. */
 record PemBlock(String type, byte[] content, int lineNumber)
 {
-    private static final Pattern BOUNDARY = Pattern.compile("---\\h?(BEGIN|END) ");
+    /** Also matches a boundary whose letter case or hyphens an editor has changed. */
+    private static final Pattern BOUNDARY =
+        Pattern.compile("(---|[\\p{Pd}&&[^-]]-?-?)\\h?(BEGIN|END)\\h|(?i:-----(BEGIN|END)\\h)");
     private static final Pattern BEGIN = Pattern.compile("\\h*+-----BEGIN ([A-Z0-9 #.]{1,64})-----\\h*+");
     private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/= \\t]++");
     private static final Pattern ENCRYPTION_HEADER = Pattern.compile("\\h*+Proc-Type:");
@@ -98,7 +100,7 @@ record PemBlock(String type, byte[] content, int lineNumber)
     private static IOException malformed(final SecretLines lines)
     {
         return lines.error(
-            "is part of a truncated or malformed PEM block. Put BEGIN and END on separate lines, with the complete " +
-            "Base64 data and no other text between them.");
+            "is part of a truncated or malformed PEM block. Put -----BEGIN and -----END in capitals on separate " +
+            "lines, with the complete Base64 data and no other text between them.");
     }
 }

@@ -100,7 +100,7 @@ public final class CertificateCredentials implements Credentials
         publish(true);
     }
 
-    /** Reloads the CRL file. Only the handshake thread may call this method. */
+    /** Reloads the CRL file, and applies the CRLs of the other files. Only the handshake thread may call this. */
     public void reloadCrls() throws IOException
     {
         try

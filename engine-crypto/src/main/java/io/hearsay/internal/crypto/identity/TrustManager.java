@@ -2,6 +2,7 @@ package io.hearsay.internal.crypto.identity;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
@@ -157,29 +158,39 @@ public final class TrustManager
         }
     }
 
-    /** Adopts the valid, newer CRLs in the file, and then throws if any other one was invalid. */
+    /** Adopts the valid, newer CRLs in all files, and then throws if any other one was invalid. */
     void addFileCrls() throws IOException
     {
-        final CertificateFiles.Crls read = context.files().readCrls();
-        final List<X509Certificate> issuers = new ArrayList<>(read.issuers());
-        issuers.addAll(files.chain().subList(1, files.chain().size()));
-        CertificateException failure = null;
-        for (final X509CRL unverified : read.crls())
+        final List<CertificateFiles.PublicParts> parts = new ArrayList<>(files.parts());
+        IOException failure = null;
+        try
         {
-            try
+            parts.add(context.files().readCrls());
+        }
+        catch (final IOException ex)
+        {
+            failure = ex;
+        }
+        final List<X509Certificate> issuers = parts.stream().flatMap(part -> part.certificates().stream()).toList();
+        for (final CertificateFiles.PublicParts part : parts)
+        {
+            for (final X509CRL unverified : part.crls())
             {
-                final Crl crl = Crl.verify(unverified, issuers, policy.bundle(), context.latestStartMs());
-                adopt(crl);
-                reportIfIgnored(crl);
-            }
-            catch (final CertificateException ex)
-            {
-                failure = ex;
+                try
+                {
+                    final Crl crl = Crl.verify(unverified, issuers, policy.bundle(), context.latestStartMs());
+                    adopt(crl);
+                    reportIfIgnored(crl, part.file());
+                }
+                catch (final CertificateException ex)
+                {
+                    failure = CertificateFiles.invalid(part.file(), ex.getMessage(), ex);
+                }
             }
         }
         if (failure != null)
         {
-            throw CertificateFiles.invalid(context.files().crlFile(), failure.getMessage(), failure);
+            throw failure;
         }
     }
 
@@ -297,12 +308,12 @@ public final class TrustManager
     }
 
     /** An older file is normal after a restart, unless it revokes a certificate that the current CRL does not. */
-    private void reportIfIgnored(final Crl crl)
+    private void reportIfIgnored(final Crl crl, final Path file)
     {
         final Crl current = policy.revocations().sameScope(crl);
         if (!policy.revocations().covers(crl))
         {
-            context.report(crl + " in " + context.files().crlFile() + " is ignored, because CRL " + current.number() +
+            context.report(crl + " in " + file + " is ignored, because CRL " + current.number() +
                 " is in use, which does not list all of its certificates. Unless these have expired, " +
                 "issue a CRL with a higher number.");
         }

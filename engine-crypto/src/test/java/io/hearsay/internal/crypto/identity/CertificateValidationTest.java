@@ -104,7 +104,7 @@ class CertificateValidationTest
         TestCa.write(file, key + "; " + key);
         assertRefused(directory, "tls.key", "Line " + next + " is part of a truncated or malformed");
         TestCa.write(file, key + key.replace("", "\0"));
-        assertRefused(directory, "tls.key", "Line " + next + " contains UTF-16");
+        assertRefused(directory, "tls.key", "it is not in PEM format");
         TestCa.write(file, key.replaceFirst("\n", "\nProc-Type: 4,ENCRYPTED\n"));
         assertRefused(directory, "tls.key", "Line 2 marks an encrypted private key");
     }
@@ -362,7 +362,7 @@ class CertificateValidationTest
         final CertificateFiles.Contents files = switch (copied)
         {
             case "identity" -> own;
-            case "certificate" -> new CertificateFiles.Contents(other.chain(), own.key(), own.bundle());
+            case "certificate" -> new CertificateFiles.Contents(other.chain(), own.key(), own.bundle(), List.of());
             default -> other;
         };
 

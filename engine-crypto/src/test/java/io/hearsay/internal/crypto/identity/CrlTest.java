@@ -212,7 +212,8 @@ class CrlTest
 
         assertRefused(forged, "is not signed by a known CA");
         assertRefused(ca.crl(-1, revoked), "has no valid CRL number");
-        assertRefused("garbage", "a CRL is malformed");
+        assertRefused("garbage", "it is not in PEM format");
+        assertRefused(TestCa.pem("X509 CRL", new byte[9]), "a CRL is malformed");
         assertEquals("", a.credentials.crlNumbers());
     }
 
@@ -331,7 +332,7 @@ class CrlTest
         TestCa.write(file, obsolete + next.crl(1));
         final String message = assertThrows(UncheckedIOException.class, () -> TestNode.of(files, random)).getMessage();
         assertTrue(message.contains("the CRL of CN=" + (isIntermediate ? "intermediate" : "root")), message);
-        assertTrue(message.contains("remove the CRL from the file, or delete the file"), message);
+        assertTrue(message.contains("remove the CRL from the file. Delete a ca.crl"), message);
 
         TestCa.write(file, next.crl(1));
         assertEquals("1", TestNode.of(files, random).credentials.crlNumbers());

@@ -84,6 +84,16 @@ class PassphraseFileTest
     }
 
     @Test
+    void shouldNeverChangeSpacesOrLetterCaseOfPassphrase() throws IOException
+    {
+        final String passphrase = " Walnut  FJORD gecko ";
+
+        assertEquals(List.of(passphrase), read("\ufeff\r\n" + explicit(passphrase) + " \t\r\n\r\n"));
+        assertEquals(List.of(passphrase.strip()), read(passphrase.strip() + "\r\n"));
+        assertRejected("PASSPHRASE=\"" + SECRET + "\"", "Line 1 is a malformed assignment");
+    }
+
+    @Test
     void shouldEnforceLimits() throws IOException
     {
         final String longest = SECRET + "a\"".repeat(1_354);
