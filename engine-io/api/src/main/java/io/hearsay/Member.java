@@ -103,7 +103,7 @@ public interface Member
     /**
      * Returns the Hearsay release that the member runs.
      *
-     * @return the version, or an empty string if the member does not run from a packaged jar.
+     * @return the version, or an empty string in a simulated cluster.
      */
     String version();
 

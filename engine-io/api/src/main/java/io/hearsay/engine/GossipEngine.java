@@ -50,8 +50,8 @@ public interface GossipEngine extends AutoCloseable
      */
     static GossipEngine launch(final Context context)
     {
-        WarmUp.preload(context.inputs, NodeBuilder::new);
-        return new EngineLauncher(context.inputs, null, OwnerView.NONE, (resources, engine) -> {}).launch();
+        return new EngineLauncher(context.inputs, null, OwnerView.NONE, (resources, engine) -> {})
+            .launch(() -> WarmUp.preload(context.inputs, NodeBuilder::new));
     }
 
     /**

@@ -94,7 +94,6 @@ public final class WarmUp implements AutoCloseable
      */
     public static void preload(final EngineInputs inputs, final Supplier<HearsayBuilder> builders)
     {
-        inputs.conclude();
         if (inputs.hasCustomIdling() && inputs.hasWarmUp() && Host.CURRENT.get() == Host.REAL && !DirectCall.isActive())
         {
             final WarmUp warmUp =

@@ -12,6 +12,7 @@ import java.util.function.Function;
 
 import io.hearsay.engine.History;
 import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.launch.Release;
 import io.hearsay.internal.shm.FileFailure;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -219,8 +220,8 @@ public final class HearsayCommand implements Runnable, ProcessContext.Owner
         @Override
         public String[] getVersion()
         {
-            final String version = HearsayCommand.class.getPackage().getImplementationVersion();
-            return new String[]{"hearsay " + (version == null ? "(not packaged)" : version)};
+            final String version = Release.version();
+            return new String[]{"hearsay " + (version.isEmpty() ? "(not packaged)" : version)};
         }
     }
 }

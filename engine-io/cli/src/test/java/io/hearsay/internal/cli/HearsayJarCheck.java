@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,6 +54,40 @@ class HearsayJarCheck
         {
             assertNotNull(jar.getEntry("org/slf4j/LoggerFactory.class"));
             assertNull(jar.getEntry("META-INF/services/org.slf4j.spi.SLF4JServiceProvider"));
+        }
+    }
+
+    @Tag("ci")
+    @Test
+    void shouldReportItsOwnVersionInTheShadedJarOfAnApplication(@TempDir final Path directory) throws IOException
+    {
+        final Path shaded = Files.copy(JAR, directory.resolve("application.jar"));
+        try (FileSystem entries = FileSystems.newFileSystem(shaded))
+        {
+            Files.writeString(entries.getPath(JarFile.MANIFEST_NAME), "Implementation-Version: 99.9\n");
+        }
+        final Path source = Files.writeString(directory.resolve("Main.java"), """
+            class Main
+            {
+                public static void main(String[] args)
+                {
+                    try (var node = io.hearsay.Hearsay.builder().bind("127.0.0.1:0").insecure(true).build().start())
+                    {
+                        System.out.println(node.self().version());
+                    }
+                }
+            }
+            """);
+        final List<String> command = List.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-cp", shaded.toString(),
+            "--add-exports=java.base/jdk.internal.misc=ALL-UNNAMED", "-Dhearsay.warmUp=false",
+            "-Dhearsay.directory=" + directory.resolve("node"), source.toString());
+
+        try (JarFile jar = new JarFile(JAR.toFile()))
+        {
+            assertEquals(
+                jar.getManifest().getMainAttributes().getValue("Implementation-Version"),
+                processes.fork(command, (builder) -> {}).inputReader(UTF_8).readLine());
         }
     }
 
