@@ -3,6 +3,7 @@ package io.hearsay.internal.core.agent;
 import java.util.Objects;
 import java.util.random.RandomGenerator;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.MessageJournal;
@@ -26,7 +27,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * @param random a random generator for the exclusive use of the agent.
  * @param settings the engine options, on which <code>conclude()</code> must have been called.
  * @param counters the counters that the agent updates.
- * @param errorHandler receives problems that need an operator's attention. Individual invalid packets are only counted.
+ * @param conditions receives problems that need an operator's attention. Individual invalid packets are only counted.
  * @param logMemory zeroed memory for the message log, or null to let the agent allocate it.
  * @param tableMemory memory for the replicated tables, or null to let the agent allocate it.
  * @param journal persistent message storage, or null. The agent restores from the journal but does not close it.
@@ -41,7 +42,7 @@ public record GossipContext(
     RandomGenerator random,
     Settings settings,
     EngineCounters counters,
-    ErrorHandler errorHandler,
+    Conditions conditions,
     UnsafeBuffer logMemory,
     TableMemory tableMemory,
     MessageJournal journal,
@@ -71,7 +72,7 @@ public record GossipContext(
             random,
             settings,
             counters,
-            errorHandler,
+            new Conditions(errorHandler, nanoClock, () -> epochClock.microTime() / 1_000),
             null,
             null,
             null,
@@ -87,6 +88,6 @@ public record GossipContext(
         Objects.requireNonNull(random, "random");
         Objects.requireNonNull(settings, "settings");
         Objects.requireNonNull(counters, "counters");
-        Objects.requireNonNull(errorHandler, "errorHandler");
+        Objects.requireNonNull(conditions, "conditions");
     }
 }

@@ -2,6 +2,7 @@ package io.hearsay.internal.core.agent;
 
 import java.util.random.RandomGenerator;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
@@ -25,7 +26,6 @@ import io.hearsay.internal.core.table.PrivateTableMemory;
 import io.hearsay.internal.core.table.TableClock;
 import io.hearsay.internal.core.table.TableHealth;
 import io.hearsay.internal.core.table.TableReplica;
-import org.agrona.ErrorHandler;
 
 /**
  * Creates and holds the stateful components that the protocol classes of one node share. This holder is used only by
@@ -53,18 +53,18 @@ public final class NodeComponents
     public final RandomGenerator random;
     public final Settings settings;
     public final EngineCounters counters;
-    public final ErrorHandler errorHandler;
+    public final Conditions conditions;
 
     public NodeComponents(final GossipContext context)
     {
         settings = context.settings();
         counters = context.counters();
-        errorHandler = context.errorHandler();
+        conditions = context.conditions();
         random = context.random();
         authenticator = context.authenticator();
         credentials = context.protection() instanceof PairwiseProtection pairwise ? pairwise.credentials() : null;
         clock = new CycleClock(context.nanoClock());
-        env = new Env(clock, new TimerTable(clock), settings, counters, errorHandler, random);
+        env = new Env(clock, new TimerTable(clock), settings, counters, conditions, random);
 
         final long nodeId = credentials == null ? context.nodeId() : credentials.nodeId();
         store = new MessageStore(env, context.journal(), context.logMemory());
@@ -79,7 +79,7 @@ public final class NodeComponents
             tableClock,
             env.budget(),
             counters.tableRows());
-        tableHealth = new TableHealth(table, counters, errorHandler);
+        tableHealth = new TableHealth(table, counters, conditions);
         authorization = new Authorization(env, credentials, table);
 
         peers = new PeerTable(context.transport(), settings, random, counters);

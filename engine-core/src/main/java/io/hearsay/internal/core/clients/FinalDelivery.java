@@ -1,8 +1,8 @@
 package io.hearsay.internal.core.clients;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.spi.Warning;
-import org.agrona.ErrorHandler;
 
 /**
  * Tracks a client that keeps receiving messages while its engine shuts down. A restarted engine resumes after the
@@ -42,11 +42,11 @@ final class FinalDelivery
     }
 
     /** Reports the messages that the client will not receive, and returns true if there are any. */
-    boolean reportBacklog(final ErrorHandler errorHandler)
+    boolean reportBacklog(final Conditions conditions)
     {
         if (hasBacklog())
         {
-            errorHandler.onError(new Warning(Warning.Code.CLOSED_UNDELIVERED,
+            conditions.onError(new Warning(Warning.Code.CLOSED_UNDELIVERED,
                 "The engine is closing before a client has read all " +
                 "messages. The journal does not deliver them again after a restart, so replay it to read them."));
         }

@@ -118,8 +118,7 @@ public enum CounterDescriptor
         "1 while a publisher does not wait for this node, because the node trails too far, otherwise 0."),
     LAGGING_MEMBERS(GAUGE, 606, "lagging-members", "members",
         "Members for which this node does not wait, because they trail too far."),
-    OVERRUN_TOPIC(GAUGE, 607, "overrun-topic", "id",
-        "Number of a topic whose listener has exceeded maxLag and skipped messages in the last minute, otherwise 0."),
+    // The ID 607 is reserved.
     RECEIPT_FAILURE_CAUSE(GAUGE, 603, "receipt-failure-cause", "enum",
         "Cause of the latest failed receipt: 1 = no member, 2 = timeout, 3 = loss, 4 = table write refused, " +
         "5 = rejected locally, 6 = node ID changed."),

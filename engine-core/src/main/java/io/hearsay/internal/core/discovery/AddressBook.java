@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
@@ -23,7 +24,6 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.spi.SeedList;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.MemberEntry;
-import org.agrona.ErrorHandler;
 import org.agrona.collections.Object2IntHashMap;
 
 /**
@@ -32,8 +32,6 @@ import org.agrona.collections.Object2IntHashMap;
  */
 public final class AddressBook
 {
-    private static final int MAX_REPORTED = 1_024;
-
     /** The maximum number of newly discovered addresses that this node probes in one burst. */
     private static final int MAX_PROBE_BURST = PeerTable.MIN_PROBE_BUDGET;
 
@@ -52,7 +50,7 @@ public final class AddressBook
     private final LocalNode localNode;
     private final PeerTable peers;
     private final EngineCounters counters;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
     private final PacketTransport transport;
     private final Members members;
     private final SilentSeeds silentSeeds;
@@ -63,7 +61,6 @@ public final class AddressBook
     private long batchEndNs;
     private final Object2IntHashMap<String> handleByMemberAddress =
         new Object2IntHashMap<>(PacketTransport.NULL_ADDRESS);
-    private Set<String> reported = Set.of();
     private List<String> formerAddresses = List.of();
     private boolean isFormerChanged;
     /** The number of addresses in the latest list for which the peer table had no space. */
@@ -84,7 +81,7 @@ public final class AddressBook
         this.localNode = localNode;
         this.peers = peers;
         counters = env.counters();
-        errorHandler = env.errorHandler();
+        conditions = env.conditions();
         this.members = members;
         this.transport = transport;
         silentSeeds = new SilentSeeds(env, peers);
@@ -261,14 +258,8 @@ public final class AddressBook
     private void report(final String raw)
     {
         final String text = String.valueOf(raw);
-        if (reported.isEmpty())
-        {
-            reported = new HashSet<>();
-        }
-        if (reported.size() < MAX_REPORTED && reported.add(text))
-        {
-            errorHandler.onError(new Warning(Warning.Code.DISCOVERY_FAILED,
-                "Ignoring invalid discovery address \"" + text + "\": " + transport.rejectionReason(raw) + "."));
-        }
+        conditions.onError(new Warning(Warning.Code.DISCOVERY_FAILED,
+            "Ignoring invalid discovery address \"" + text + "\": " + transport.rejectionReason(raw) + ".")
+            .about(text));
     }
 }

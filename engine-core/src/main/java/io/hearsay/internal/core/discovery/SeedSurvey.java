@@ -2,6 +2,7 @@ package io.hearsay.internal.core.discovery;
 
 import java.util.ArrayList;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.env.CycleClock;
@@ -16,7 +17,6 @@ import io.hearsay.internal.core.probe.Prober;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.table.TableReplica;
 import io.hearsay.internal.core.wire.MemberEntry;
-import org.agrona.ErrorHandler;
 import org.jspecify.annotations.NullMarked;
 
 import static io.hearsay.internal.core.options.ProtocolParameters.SEED_TIMEOUT_NS;
@@ -54,7 +54,7 @@ public final class SeedSurvey
     private final CycleClock clock;
     private final Timer timer;
     private final EngineCounters counters;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
     private final PeerTable peers;
     private final SeedFlows flows;
     private final Prober prober;
@@ -85,7 +85,7 @@ public final class SeedSurvey
         clock = env.clock();
         timer = env.timer(TimerId.SEED_SURVEY).handler(this::onCycle);
         counters = env.counters();
-        errorHandler = env.errorHandler();
+        conditions = env.conditions();
         this.peers = peers;
         flows = peers.flows();
         this.prober = prober;
@@ -192,9 +192,10 @@ public final class SeedSurvey
         final int count = flows.count(seed);
         if (count >= requiredFlowCount() && count < silentFlowNumber + FLOWS_BEFORE_START)
         {
-            errorHandler.onError(new Warning(Warning.Code.NEW_CLUSTER,
+            conditions.onError(new Warning(Warning.Code.NEW_CLUSTER,
                 "Some nodes behind " + peers.describe(seed) + " have not responded, so this node may start a new " +
-                "cluster. If they are running, check the network. Their tables will be merged once they respond."));
+                "cluster. If they are running, check the network. Their tables will be merged once they respond.")
+                .about(seed + 1));
         }
     }
 

@@ -2,7 +2,10 @@ package io.hearsay.internal.core.discovery;
 
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.EngineField;
@@ -12,6 +15,7 @@ import io.hearsay.internal.core.env.Timer;
 import io.hearsay.internal.core.env.TimerId;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.spi.Warning;
 
 /**
  * Finds the <em>silent</em> seeds: the addresses that the configured discovery has listed for 30 s without a live
@@ -25,11 +29,13 @@ import io.hearsay.internal.core.peer.PeerTable;
 public final class SilentSeeds
 {
     private static final int SILENCE_MS = 30_000;
+    private static final int MAX_LISTED = 16;
     private static final long MIN_INTERVAL_NS = 100 * CycleClock.MS_NS;
     private static final long INTERVAL_PER_SEED_NS = 100_000;
     private static final State[] STATES = State.values();
 
     private final CycleClock clock;
+    private final Conditions conditions;
     private final Timer timer;
     private final EngineCounters counters;
     private final PeerTable peers;
@@ -62,6 +68,7 @@ public final class SilentSeeds
     SilentSeeds(final Env env, final PeerTable peers)
     {
         clock = env.clock();
+        conditions = env.conditions();
         timer = env.timer(TimerId.SILENT_SEEDS).handler(this::onCycle);
         counters = env.counters();
         this.peers = peers;
@@ -117,12 +124,17 @@ public final class SilentSeeds
     {
         timer.armDeferrable(Math.max(MIN_INTERVAL_NS, states.length * INTERVAL_PER_SEED_NS));
         int silentCount = 0;
+        long revision = 0;
         for (int address = 0; address < states.length; address++)
         {
             if (state(address) != State.UNLISTED)
             {
                 update(address);
-                silentCount += contains(address) ? 1 : 0;
+                }
+            if (contains(address))
+            {
+                silentCount++;
+                revision = 31 * revision + address + 1;
             }
         }
 
@@ -135,8 +147,26 @@ public final class SilentSeeds
         {
             counters.set(CounterDescriptor.SILENT_SEEDS, silentCount);
             counters.set(EngineField.UNREACHED_SEEDS, unreachedCount == 0 ? 0 : unreachedVersion);
+            report(counters.get(EngineField.SYNCED) == 0 ? 0 : silentCount, revision);
         }
         return 0;
+    }
+
+    private void report(final int count, final long revision)
+    {
+        if (count == 0)
+        {
+            conditions.clear(Warning.Code.SILENT_SEEDS);
+        }
+        else if (!conditions.isRaised(Warning.Code.SILENT_SEEDS, 0, revision))
+        {
+            final String addresses = IntStream.range(0, states.length).filter(this::contains).limit(MAX_LISTED)
+                .mapToObj(peers::describe).collect(Collectors.joining(", "));
+            conditions.raise(new Warning(Warning.Code.SILENT_SEEDS, "No member responds at " + addresses +
+                (count > MAX_LISTED ? " and " + (count - MAX_LISTED) + " more" : "") + ", which discovery lists, so " +
+                "the cluster may be split. Check the firewalls and that all nodes have the same hearsay.transport, " +
+                "which must be tcp where UDP is blocked, or remove retired addresses from discovery."), revision);
+        }
     }
 
     private void update(final int address)

@@ -2,6 +2,7 @@ package io.hearsay.internal.core.discovery;
 
 import java.util.ArrayList;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.Minority;
@@ -18,7 +19,6 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.spi.SeedList;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.MemberEntry;
-import org.agrona.ErrorHandler;
 import org.jspecify.annotations.NullMarked;
 
 import static io.hearsay.internal.core.options.ProtocolParameters.SEED_TIMEOUT_NS;
@@ -38,13 +38,12 @@ public final class StartRule
     private final CycleClock clock;
     private final Timer timer;
     private final EngineCounters counters;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
     private final PeerTable peers;
     private final Members members;
     private final SilentSeeds seeds;
     private final SeedSurvey survey;
     private final int minMembers;
-    private long warningNs = SEED_TIMEOUT_NS;
 
     public StartRule(
         final Env env, final PeerTable peers, final Members members, final SilentSeeds seeds, final SeedSurvey survey)
@@ -52,7 +51,7 @@ public final class StartRule
         clock = env.clock();
         timer = env.timer(TimerId.START_RULE).handler(this::onCycle);
         counters = env.counters();
-        errorHandler = env.errorHandler();
+        conditions = env.conditions();
         this.peers = peers;
         this.members = members;
         this.seeds = seeds;
@@ -131,17 +130,33 @@ public final class StartRule
         final int count = isStarting && peers.discovery().isSeed() && !hasMinMembers() ? awaitedCount() : 0;
         counters.set(EngineField.AWAITED_SEEDS, count);
         members.awaitsSeeds(count > 0 && peers.hasHadContact() && timer.await(peers.firstContactNs() + GRACE_NS));
-        if (count > 0 && clock.nowNs() - clock.firstCycleNs() >= warningNs)
-        {
-            warningNs = CycleClock.NEVER;
-            final String silent = peers.describeSilentSeeds();
-            errorHandler.onError(new Warning(Warning.Code.TOO_FEW_SEEDS, "This node stays SYNCING, because " +
-                Minority.explainWait(count) + "." + (silent.isEmpty() ? "" : " No node responds at " + silent + ".")));
-        }
+        report(count);
         if (counters.get(EngineField.SYNCED) == 0)
         {
             timer.armDeferrable(INTERVAL_NS);
         }
         return 0;
+    }
+
+    private void report(final int awaitedCount)
+    {
+        final boolean isOverdue = clock.nowNs() - clock.firstCycleNs() >= SEED_TIMEOUT_NS;
+        final Warning.Code code = isOverdue ? Warning.Code.TOO_FEW_SEEDS : Warning.Code.AWAITING_SEEDS;
+        final boolean isWaiting = awaitedCount > 0 && counters.get(EngineField.SYNCED) == 0;
+        if (isOverdue || !isWaiting)
+        {
+            conditions.clear(Warning.Code.AWAITING_SEEDS);
+        }
+        if (!isWaiting)
+        {
+            conditions.clear(Warning.Code.TOO_FEW_SEEDS);
+        }
+        else if (!conditions.isRaised(code, 0, awaitedCount))
+        {
+            final String silent = peers.describeSilentSeeds();
+            conditions.raise(new Warning(code, "This node stays SYNCING, because " +
+                Minority.explainWait(awaitedCount) + "." +
+                (silent.isEmpty() ? "" : " No node responds at " + silent + ".")), awaitedCount);
+        }
     }
 }

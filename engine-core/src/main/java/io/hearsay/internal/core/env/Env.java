@@ -2,9 +2,9 @@ package io.hearsay.internal.core.env;
 
 import java.util.random.RandomGenerator;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.options.Settings;
-import org.agrona.ErrorHandler;
 
 /**
  * The environment that all components of a node share. It contains no protocol state, so a constructor's other
@@ -15,7 +15,7 @@ public record Env(
     TimerTable timers,
     Settings settings,
     EngineCounters counters,
-    ErrorHandler errorHandler,
+    Conditions conditions,
     RandomGenerator random)
 {
     public Timer timer(final TimerId id)

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import io.hearsay.internal.core.clients.ClientSessions;
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.Minority;
@@ -21,7 +22,6 @@ import io.hearsay.internal.core.reliability.OutboundStreams;
 import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.PacketFlyweight;
-import org.agrona.ErrorHandler;
 
 import static io.hearsay.internal.core.options.ProtocolParameters.ACK_TIMEOUT_NS;
 
@@ -55,7 +55,7 @@ public final class Departure
     private final Timer timer;
     /** The timers that run until the departure, because the other members need their results. */
     private final List<Timer> servingTimers;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
     private final PeerTable peers;
     private final PacketSender sender;
     private final ClientSessions clients;
@@ -89,7 +89,7 @@ public final class Departure
         clock = env.clock();
         timer = env.timer(TimerId.DEPARTURE).handler(this::onCycle);
         servingTimers = Stream.of(TimerId.REPAIR, TimerId.MEMBER_SYNC, TimerId.TABLE_SYNC).map(env::timer).toList();
-        errorHandler = env.errorHandler();
+        conditions = env.conditions();
         this.peers = peers;
         this.sender = sender;
         this.clients = clients;
@@ -209,19 +209,19 @@ public final class Departure
 
         if (dependent != null && !streams.hasUnsettled()) // Unsettled messages have their own report.
         {
-            errorHandler.onError(new Warning(Warning.Code.CLOSED_BEFORE_HANDOVER, dependent.id(),
+            conditions.onError(new Warning(Warning.Code.CLOSED_BEFORE_HANDOVER, dependent.id(),
                 "The engine closed while member " + members.describe(dependent.id()) + " was still fetching messages " +
                 "or tables from it. Stop a node only after the others are ready, or increase hearsay.closeTimeout."));
         }
         if (handover.hasLastCopyOfMinority() && streams.unconfirmedCount() == 0)
         {
-            errorHandler.onError(new Warning(Warning.Code.CLOSED_UNACKNOWLEDGED,
+            conditions.onError(new Warning(Warning.Code.CLOSED_UNACKNOWLEDGED,
                 "The engine closed with table writes that no other running member has, so they may be lost. " +
                 "The other members lack them because " + Minority.explain(counters::get) + "."));
         }
         if (handover.leavesOnlyPartialTables())
         {
-            errorHandler.onError(new Warning(Warning.Code.CLOSED_UNACKNOWLEDGED,
+            conditions.onError(new Warning(Warning.Code.CLOSED_UNACKNOWLEDGED,
                 "The engine closed with table entries for which no other running member has space, so they may be " +
                 "lost. Start a node with a larger hearsay.tableLength before you stop the last one that has them."));
         }

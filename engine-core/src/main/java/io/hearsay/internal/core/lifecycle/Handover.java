@@ -3,6 +3,7 @@ package io.hearsay.internal.core.lifecycle;
 import java.util.List;
 import java.util.stream.IntStream;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.log.MessageStore;
@@ -21,7 +22,6 @@ import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.RangeFlyweight;
-import org.agrona.ErrorHandler;
 
 /**
  * Keeps a closing node available to the members that depend on it (PROTOCOL.md, "Handover"). The closing node queries
@@ -38,7 +38,7 @@ public final class Handover
     private static final long MIN_QUERY_INTERVAL_NS = 20 * CycleClock.MS_NS;
 
     private final CycleClock clock;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
     private final MessageStore store;
     private final PacketSender sender;
     private final OutboundStreams streams;
@@ -64,7 +64,7 @@ public final class Handover
         final MemberSync members)
     {
         clock = env.clock();
-        errorHandler = env.errorHandler();
+        conditions = env.conditions();
         this.store = store;
         this.sender = sender;
         this.streams = streams;
@@ -216,7 +216,7 @@ public final class Handover
         if (peer.pointToPointProgress().acked() > 0 && !store.appendReport(
             RecordDescriptor.ALL_CLIENTS, peer.id(), 1, 1, DeliveryDescriptor.GAP_CAUSE_UNDELIVERABLE))
         {
-            errorHandler.onError(new Warning(Warning.Code.CLOSED_UNDELIVERED, peer.id(),
+            conditions.onError(new Warning(Warning.Code.CLOSED_UNDELIVERED, peer.id(),
                 "One-way messages to " + sender.describe(peer.address()) + " may have been lost, because that member " +
                 "closed before it had delivered them."));
         }

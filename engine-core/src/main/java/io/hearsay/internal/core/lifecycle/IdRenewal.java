@@ -4,6 +4,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -18,7 +19,6 @@ import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.security.SecurityPolicy;
 import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.spi.Warning;
-import org.agrona.ErrorHandler;
 import org.agrona.collections.LongArrayList;
 
 /**
@@ -61,7 +61,7 @@ public final class IdRenewal
     private final PacketSender sender;
     private final RandomGenerator random;
     private final EngineCounters counters;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
     /** Receives the broadcast stream of the previous ID after each change. */
     private final Consumer<Origin> listener;
     private final SecurityPolicy security;
@@ -91,7 +91,7 @@ public final class IdRenewal
         this.sender = sender;
         random = env.random();
         counters = env.counters();
-        errorHandler = env.errorHandler();
+        conditions = env.conditions();
         this.listener = listener;
         this.security = security;
         this.clockOffsetUs = clockOffsetUs;
@@ -217,7 +217,7 @@ public final class IdRenewal
         listener.accept(before);
         security.onIdRenewed();
         counters.increment(CounterDescriptor.IDS_RENEWED);
-        errorHandler.onError(new Warning(Warning.Code.NODE_ID_CHANGED,
+        conditions.onError(new Warning(Warning.Code.NODE_ID_CHANGED, localNode.id(),
             "Node ID changed to " + Long.toHexString(localNode.id()) + " because " + cause));
         cause = null;
     }

@@ -3,12 +3,12 @@ package io.hearsay.internal.core.membership;
 import java.util.HashMap;
 import java.util.Map;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.MemberEntry;
-import org.agrona.ErrorHandler;
 
 /**
  * Reports members that share a name or an address, or that are unreachable at the address that they advertise. A
@@ -25,19 +25,19 @@ final class MemberConflicts
     private static final int MAX_TIMEOUTS_UNTIL_FAILURE = 4;
 
     private final CycleClock clock;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
     private final long peerTimeoutNs;
 
     /** The present member that has most recently claimed each name and each address. */
     private final Map<Claim, KnownMember> claimants = new HashMap<>();
 
-    /** The conflicts that have yet to be confirmed, by the member that joined later. */
+    /** The conflicts, which are reported once they are confirmed, by the member that joined later. */
     private final Map<KnownMember, Conflict> conflicts = new HashMap<>();
 
     /** The uninterrupted period in which others have considered a member live that this node has never reached. */
     private final Map<Long, Period> unreached = new HashMap<>();
 
-    private record Period(long startNs, long endNs, boolean isReported)
+    private record Period(long startNs, long endNs)
     {
     }
 
@@ -69,13 +69,14 @@ final class MemberConflicts
     MemberConflicts(final Env env)
     {
         clock = env.clock();
-        errorHandler = env.errorHandler();
+        conditions = env.conditions();
         peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
     }
 
     void onJoined(final KnownMember member)
     {
         unreached.remove(member.id());
+        conditions.clear(Warning.Code.MEMBER_NEVER_REACHED, member.id());
         claim(member, new Claim(MemberEntry.NAME, member.entry().name()), member.entry().get(MemberEntry.NAME));
         claim(member, new Claim(MemberEntry.ADDRESS, member.address()), member.address());
     }
@@ -99,6 +100,7 @@ final class MemberConflicts
             claimants.entrySet().removeIf(entry -> entry.getValue() == member && entry.getKey().isAddress());
             conflicts.entrySet().removeIf(entry ->
                 (entry.getKey() == member || entry.getValue().rival == member) && entry.getValue().claim.isAddress());
+            clearResolved();
             claim(member, new Claim(MemberEntry.ADDRESS, member.address()), member.address());
         }
     }
@@ -107,6 +109,13 @@ final class MemberConflicts
     {
         claimants.values().removeIf(claimant -> claimant == member);
         conflicts.entrySet().removeIf(entry -> entry.getKey() == member || entry.getValue().rival == member);
+        clearResolved();
+    }
+
+    private void clearResolved()
+    {
+        conditions.retain(
+            Warning.Code.MEMBER_CONFLICT, id -> conflicts.keySet().stream().anyMatch(member -> member.id() == id));
     }
 
     /** Reports a member's conflict once both sides have been heard from long after it began. */
@@ -114,10 +123,10 @@ final class MemberConflicts
     {
         final Conflict conflict = conflicts.isEmpty() ? null : conflicts.get(member);
         if (conflict != null &&
-            Math.min(member.lastSeenNs(), conflict.rival.lastSeenNs()) - conflict.sinceNs > peerTimeoutNs)
+            Math.min(member.lastSeenNs(), conflict.rival.lastSeenNs()) - conflict.sinceNs > peerTimeoutNs &&
+            !conditions.isRaised(Warning.Code.MEMBER_CONFLICT, member.id()))
         {
-            conflicts.remove(member);
-            errorHandler.onError(new Warning(Warning.Code.MEMBER_CONFLICT, member.id(),
+            conditions.raise(new Warning(Warning.Code.MEMBER_CONFLICT, member.id(),
                 "Two live members have the " + conflict.claim.attribute +
                 " " + conflict.claim.value + ": " + describe(conflict.rival) + " and " + describe(member) + ". " +
                 (conflict.claim.isAddress() ? REMEDY :
@@ -135,15 +144,15 @@ final class MemberConflicts
 
         // Anti-entropy fetches the record again whenever its absence reaches the peer timeout.
         final long nowNs = clock.nowNs();
-        final Period known = unreached.getOrDefault(member.id(), new Period(nowNs, nowNs, false));
+        final Period known = unreached.getOrDefault(member.id(), new Period(nowNs, nowNs));
         final long startNs = nowNs - known.endNs > 2 * peerTimeoutNs ? nowNs : known.startNs;
         final boolean isDue = nowNs - startNs >= MAX_TIMEOUTS_UNTIL_FAILURE * peerTimeoutNs;
-        unreached.put(member.id(), new Period(startNs, nowNs, known.isReported || isDue));
-        if (isDue && !known.isReported)
+        unreached.put(member.id(), new Period(startNs, nowNs));
+        if (isDue)
         {
             final boolean isSameAddress = member.address().equals(localAddress);
             final Warning.Code code = isSameAddress ? Warning.Code.MEMBER_CONFLICT : Warning.Code.MEMBER_NEVER_REACHED;
-            errorHandler.onError(new Warning(code, member.id(), "Other members can reach " + describe(member) +
+            conditions.onError(new Warning(code, member.id(), "Other members can reach " + describe(member) +
                 (isSameAddress ? ", but it advertises the same address as this node. " :
                 ", but it has never responded to this node. Check the firewalls in both directions. ") + REMEDY));
         }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.CounterTable;
@@ -20,6 +21,7 @@ import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.security.SecurityPolicy;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.MemberEntry;
 
 /**
@@ -31,6 +33,7 @@ final class MemberRows
     private static final Set<String> LOCAL_ATTRIBUTES = Set.of(MemberEntry.SERIAL, MemberEntry.REACHED_BY_OTHERS);
 
     private final CycleClock clock;
+    private final Conditions conditions;
     private final MemberRegistry registry;
     private final PeerTable peers;
     private final SecurityPolicy security;
@@ -48,6 +51,7 @@ final class MemberRows
         final Successors successors)
     {
         clock = env.clock();
+        conditions = env.conditions();
         this.registry = registry;
         this.peers = peers;
         this.security = security;
@@ -166,28 +170,23 @@ final class MemberRows
     /** After a crash, the verdicts of the members differ by less than two timeouts. Records then repeat within one. */
     private void reportIfPartitioned(final KnownMember member)
     {
-        if (member.state() == State.FAILED && member.outlivedStateNs() >= 2 * peerTimeoutNs &&
-            member.absenceNs(clock.nowNs()) < 2 * peerTimeoutNs)
+        final boolean isPartitioned = member.state() == State.FAILED &&
+            member.outlivedStateNs() >= 2 * peerTimeoutNs && member.absenceNs(clock.nowNs()) < 2 * peerTimeoutNs;
+        if (!isPartitioned)
         {
-            counters.set(EngineField.PARTITIONED_MEMBER, member.id());
+            conditions.clear(Warning.Code.MEMBER_PARTITIONED, member.id());
         }
-        else
+        else if (!conditions.isRaised(Warning.Code.MEMBER_PARTITIONED, member.id()))
         {
-            withdrawPartitioned(member);
-        }
-    }
-
-    private void withdrawPartitioned(final KnownMember member)
-    {
-        if (counters.get(EngineField.PARTITIONED_MEMBER) == member.id())
-        {
-            counters.set(EngineField.PARTITIONED_MEMBER, 0);
+            conditions.raise(new Warning(Warning.Code.MEMBER_PARTITIONED, member.id(),
+                "This node cannot reach " + conditions.nameOf(member.id()) + " although other members can, so it " +
+                "hides that member's ephemeral entries. Check the firewalls in both directions."));
         }
     }
 
     void free(final KnownMember member)
     {
-        withdrawPartitioned(member);
+        conditions.clear(Warning.Code.MEMBER_PARTITIONED, member.id());
         if (member.row() != CounterTable.NO_ROW)
         {
             rows.free(member.row());

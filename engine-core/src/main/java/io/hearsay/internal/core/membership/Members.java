@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BinaryOperator;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
@@ -25,10 +25,9 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.publish.Outbox;
 import io.hearsay.internal.core.security.SecurityPolicy;
-import io.hearsay.internal.core.spi.EventLog;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.MemberEntry;
-import org.agrona.ErrorHandler;
 
 /**
  * Decides the states of the cluster members from their records and the verdicts of the failure detector.
@@ -56,7 +55,7 @@ public final class Members
 
     private final CycleClock clock;
     private final EngineCounters counters;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
     private final Timer announcementTimer;
     private final Timer timer;
     private final LocalNode localNode;
@@ -102,12 +101,12 @@ public final class Members
     {
         clock = env.clock();
         counters = env.counters();
-        errorHandler = env.errorHandler();
+        conditions = env.conditions();
         timer = env.timer(TimerId.MEMBER_CHECK).handler(this::checkMembers);
         announcementTimer = env.timer(TimerId.ANNOUNCEMENT).handler(this::announce).poller(this::pollDescription);
         this.localNode = localNode;
         this.peers = peers;
-        this.sharedOptions = new SharedOptions(env.settings(), env.errorHandler());
+        this.sharedOptions = new SharedOptions(env.settings(), env.conditions());
         conflicts = new MemberConflicts(env);
         this.transport = transport;
         peerTimeoutNs = env.settings().get(EngineOption.PEER_TIMEOUT);
@@ -395,7 +394,10 @@ public final class Members
             if (wasListedWithoutRecord)
             {
                 addresses.onChange();
-                sharedOptions.reportDifferences(announcer.entry(), member.entry());
+                if (member.isLive())
+                {
+                    sharedOptions.reportDifferences(announcer.entry(), id, member.entry());
+                }
             }
             rows.onDescriptionChanged(member);
             watched.onRecordChanged();
@@ -439,7 +441,7 @@ public final class Members
         if (member.id() == localNode.id())
         {
             peers.discovery().recheckLocalAddresses();
-            EventLog.log(errorHandler,
+            conditions.onEvent(
                 "This node's advertised address has changed from " + previousAddress + " to " + member.address() + ".");
         }
     }
@@ -593,13 +595,15 @@ public final class Members
 
     private void reportPartialTables(final KnownMember member)
     {
-        if (member.isLive() && member.id() != localNode.id() && member.entry().hasPartialTables())
+        if (!member.isLive() || member.id() == localNode.id() || !member.entry().hasPartialTables())
         {
-            counters.set(EngineField.PARTIAL_MEMBER, member.id());
+            conditions.clear(Warning.Code.MEMBER_TABLES_PARTIAL, member.id());
         }
-        else if (counters.get(EngineField.PARTIAL_MEMBER) == member.id())
+        else if (!conditions.isRaised(Warning.Code.MEMBER_TABLES_PARTIAL, member.id()))
         {
-            counters.set(EngineField.PARTIAL_MEMBER, 0);
+            conditions.raise(new Warning(Warning.Code.MEMBER_TABLES_PARTIAL, member.id(),
+                "Member " + describe(member.id()) + " is out of sync, because it has no space for some table " +
+                "entries. Restart it with a larger hearsay.tableLength, or check its file system."));
         }
     }
 
@@ -772,9 +776,9 @@ public final class Members
         {
             recoveryCount++;
         }
-        else if (member.id() != localNode.id())
+        if (member.id() != localNode.id())
         {
-            sharedOptions.reportDifferences(announcer.entry(), member.entry());
+            sharedOptions.reportDifferences(announcer.entry(), member.id(), member.entry());
         }
         list.transition(member, State.LIVE);
         missing.onJoined(member);
@@ -789,11 +793,12 @@ public final class Members
         }
         successors.onGone(member);
         conflicts.onGone(member);
+        conditions.clear(Warning.Code.OPTIONS_DIFFER, member.id());
         list.transition(member, list.absentState(member));
         onLivenessChanged();
         if (member.state() == State.FAILED && member.id() != localNode.id())
         {
-            EventLog.log(errorHandler, "Removing member " + describe(member.id()) + ", because " + causeOf(member));
+            conditions.onEvent("Removing member " + describe(member.id()) + ", because " + causeOf(member));
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.Minority;
@@ -17,10 +18,8 @@ import io.hearsay.internal.core.membership.KnownMember.State;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
-import io.hearsay.internal.core.spi.EventLog;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.MemberEntry;
-import org.agrona.ErrorHandler;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -41,7 +40,7 @@ final class MissingMembers
 
     private final CycleClock clock;
     private final EngineCounters counters;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
     private final PeerTable peers;
     private final MemberRegistry registry;
     private final Successors successors;
@@ -73,7 +72,7 @@ final class MissingMembers
     {
         clock = env.clock();
         counters = env.counters();
-        errorHandler = env.errorHandler();
+        conditions = env.conditions();
         this.peers = peers;
         this.registry = registry;
         this.successors = successors;
@@ -272,8 +271,8 @@ final class MissingMembers
         {
             majorityNs = isMinority ? CycleClock.NEVER : clock.nowNs();
             announcer.isMinority(isMinority);
-            report(isMinority);
-        }
+            }
+        report(isMinority);
     }
 
     /** An even split is reported for longer than its members count, and a node that is alone keeps reporting it. */
@@ -284,20 +283,39 @@ final class MissingMembers
         {
             expiredHalf = 0;
         }
-        counters.set(EngineField.LOST_HALF, sinceNs.size() == liveCount ? liveCount : expiredHalf);
+        final long lostCount = sinceNs.size() == liveCount ? liveCount : expiredHalf;
+        final long revision = lostCount << Integer.SIZE | liveCount;
+        if (lostCount == 0 || Minority.isIn(counters))
+        {
+            conditions.clear(Warning.Code.LOST_HALF);
+        }
+        else if (!conditions.isRaised(Warning.Code.LOST_HALF, 0, revision))
+        {
+            conditions.raise(new Warning(Warning.Code.LOST_HALF, "This node has lost contact with " + lostCount +
+                " of " + (lostCount + liveCount) + " members, so its data may be outdated. Check those members and " +
+                "this node's network link."), revision);
+        }
     }
 
     /** With an explicit <code>minMembers</code>, every cluster begins as a minority, which is not worth a warning. */
     private void report(final boolean isMinority)
     {
-        if (isMinority && !sinceNs.isEmpty())
+        final Warning.Code code = sinceNs.isEmpty() ? Warning.Code.AWAITING_MEMBERS : Warning.Code.MINORITY;
+        if (!isMinority || code != Warning.Code.MINORITY)
         {
-            errorHandler.onError(new Warning(Warning.Code.MINORITY, "Receipts fail and caches are bypassed, because " +
-                Minority.explain(counters::get) + "."));
+            conditions.clear(Warning.Code.MINORITY);
         }
-        else if (!isMinority && minMembers != 1)
+        if (!isMinority || code != Warning.Code.AWAITING_MEMBERS)
         {
-            EventLog.log(errorHandler, "This node has enough members to confirm messages.");
+            conditions.clear(Warning.Code.AWAITING_MEMBERS);
+        }
+
+        final long revision = (long)sinceNs.size() << Integer.SIZE | counters.get(EngineField.MEMBERS);
+        if (isMinority && !conditions.isRaised(code, 0, revision))
+        {
+            conditions.raise(new Warning(
+                code, "Receipts fail and caches are bypassed, because " + Minority.explain(counters::get) + "."),
+                revision);
         }
     }
 }

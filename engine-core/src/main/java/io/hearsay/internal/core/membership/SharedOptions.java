@@ -2,11 +2,11 @@ package io.hearsay.internal.core.membership;
 
 import java.util.List;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.MemberEntry;
-import org.agrona.ErrorHandler;
 
 /**
  * Detects configuration mismatches in options that should be identical on all nodes. Each node publishes its values in
@@ -19,12 +19,12 @@ final class SharedOptions
         List.of(EngineOption.PEER_TIMEOUT, EngineOption.TABLE_LENGTH, EngineOption.MAX_LAG);
 
     private final Settings settings;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
 
-    SharedOptions(final Settings settings, final ErrorHandler errorHandler)
+    SharedOptions(final Settings settings, final Conditions conditions)
     {
         this.settings = settings;
-        this.errorHandler = errorHandler;
+        this.conditions = conditions;
     }
 
     MemberEntry addTo(final MemberEntry entry)
@@ -37,7 +37,7 @@ final class SharedOptions
         return result;
     }
 
-    void reportDifferences(final MemberEntry localEntry, final MemberEntry remote)
+    void reportDifferences(final MemberEntry localEntry, final long remoteId, final MemberEntry remote)
     {
         final StringBuilder differences = new StringBuilder();
         for (final EngineOption option : SHARED_OPTIONS)
@@ -52,7 +52,7 @@ final class SharedOptions
         }
         if (!differences.isEmpty())
         {
-            errorHandler.onError(new Warning(Warning.Code.OPTIONS_DIFFER,
+            conditions.raise(new Warning(Warning.Code.OPTIONS_DIFFER, remoteId,
                 "Member " + remote.name() + " at " + remote.get(MemberEntry.ADDRESS) + " uses " +
                 differences +
                 ". Configure the same values on all nodes."));

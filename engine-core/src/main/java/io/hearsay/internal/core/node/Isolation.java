@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.node;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.EngineField;
@@ -13,7 +14,6 @@ import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.table.TableReplica;
-import org.agrona.ErrorHandler;
 
 /**
  * Decides whether this node is alone or excluded, and publishes both in the engine file.
@@ -31,17 +31,24 @@ public final class Isolation
     private static final long FIRST_CONTACT_NS = 10_000 * CycleClock.MS_NS;
     /** Rejections for a shorter time are normal, for example until a restarted node has new sessions. */
     private static final long MIN_REJECTING_NS = 1_500 * CycleClock.MS_NS;
+    private static final long USUAL_CONTACT_NS = 1_000 * CycleClock.MS_NS;
     private static final long INTERVAL_NS = 100 * CycleClock.MS_NS;
+    private static final String NO_CONTACT_REMEDY = " in the first 10 s. Check that other nodes are running, that " +
+        "hearsay.discovery lists their addresses, and that they can reach this node's port too, or the address in " +
+        "hearsay.advertise. All nodes need the same key, cluster name and transport, which is hearsay.transport=tcp " +
+        "where UDP is blocked, and either all or none must use certificates.";
 
     private final CycleClock clock;
     private final Timer timer;
     private final PeerTable peers;
     private final TableReplica table;
     private final EngineCounters counters;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
     /** The time without packets after which a series of rejections, or the contact with all members, has ended. */
     private final long silenceNs;
-    private long warningNs;
+
+    /** The latest time at which discovery had listed no address. */
+    private long unlistedNs;
     private ExclusionCause rejection = ExclusionCause.NONE;
     private long firstRejectionNs;
     private long lastRejectionNs;
@@ -59,7 +66,7 @@ public final class Isolation
         this.peers = peers;
         this.table = table;
         counters = env.counters();
-        errorHandler = env.errorHandler();
+        conditions = env.conditions();
         silenceNs = 2 * env.settings().get(EngineOption.PEER_TIMEOUT);
     }
 
@@ -99,22 +106,7 @@ public final class Isolation
         timer.armDeferrable(INTERVAL_NS);
         final boolean isAlone = !peers.hasHadContact() && peers.expectsOtherNodes();
         counters.set(EngineField.ALONE, isAlone ? 1 : 0);
-        if (isAlone && warningNs != CycleClock.NEVER && !peers.discovery().hasConfiguredAddress())
-        {
-            warningNs = clock.nowNs() + FIRST_CONTACT_NS; // Discovery reports its own failures.
-        }
-        if (timer.await(Math.max(warningNs, clock.firstCycleNs() + FIRST_CONTACT_NS)))
-        {
-            warningNs = CycleClock.NEVER;
-            if (isAlone)
-            {
-                errorHandler.onError(new Warning(Warning.Code.NO_CONTACT,
-                    "No other node responded in the first 10 s. Check that other nodes are running, that " +
-                    "hearsay.discovery lists their addresses, and that they can reach this node's port too, or the " +
-                    "address in hearsay.advertise. All nodes need the same key, cluster name and transport, which is " +
-                    "hearsay.transport=tcp where UDP is blocked, and either all or none must use certificates."));
-            }
-        }
+        reportContact(isAlone);
 
         final ExclusionCause current;
         if (table.isComplete())
@@ -129,14 +121,61 @@ public final class Isolation
         {
             current = ExclusionCause.NONE;
         }
-        if (current != cause && current != ExclusionCause.NONE)
+        if (current == ExclusionCause.NONE)
         {
-            errorHandler.onError(
+            conditions.clear(Warning.Code.EXCLUDED);
+        }
+        else if (current != cause)
+        {
+            conditions.raise(
                 new Warning(Warning.Code.EXCLUDED, "Excluded from the cluster: " + current.description() + "."));
         }
         cause = current;
         counters.set(CounterDescriptor.EXCLUSION_CAUSE, cause.ordinal());
         return 0;
+    }
+
+    private void reportContact(final boolean isAlone)
+    {
+        if (isAlone && !peers.discovery().hasConfiguredAddress())
+        {
+            unlistedNs = clock.nowNs(); // Discovery reports its own failures.
+        }
+        final boolean isStarting = isAlone || counters.get(EngineField.SYNCED) == 0;
+        final int silentCount = isStarting ? peers.discovery().silentSeedCount() : 0;
+        final boolean isOverdue = isAlone && timer.await(Math.max(unlistedNs, clock.firstCycleNs()) + FIRST_CONTACT_NS);
+        final boolean isWaiting =
+            !isOverdue && (isAlone || silentCount > 0) && timer.await(clock.firstCycleNs() + USUAL_CONTACT_NS);
+        if (!isWaiting)
+        {
+            conditions.clear(Warning.Code.AWAITING_CONTACT);
+        }
+        if (!isOverdue)
+        {
+            conditions.clear(Warning.Code.NO_CONTACT);
+        }
+
+        final Warning.Code code = isOverdue ? Warning.Code.NO_CONTACT : Warning.Code.AWAITING_CONTACT;
+        final long revision = isAlone ? silentCount : -silentCount;
+        if ((isOverdue || isWaiting) && !conditions.isRaised(code, 0, revision))
+        {
+            conditions.raise(new Warning(code, describeContact(isAlone, isOverdue)), revision);
+        }
+    }
+
+    private String describeContact(final boolean isAlone, final boolean isOverdue)
+    {
+        final String silent = peers.describeSilentSeeds();
+        if (isAlone && silent.isEmpty())
+        {
+            return "This node is alone and bypasses its caches, because discovery has returned no address of another " +
+                "node. Check hearsay.discovery, which should also list this node if it may start a cluster.";
+        }
+
+        final String finding = isAlone ?
+            "This node is alone and bypasses its caches, because no node has responded at " + silent :
+            "The initial sync has not finished, and no node responds at " + silent;
+        return finding + (isOverdue ? NO_CONTACT_REMEDY : ". Check hearsay.discovery and the network.");
     }
 
     /** Returns the local fault that has preceded the loss of all members, if any. */

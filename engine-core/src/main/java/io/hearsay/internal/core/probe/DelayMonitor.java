@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.probe;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.env.CycleClock;
@@ -10,7 +11,10 @@ import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.peer.MemberRing;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
+import io.hearsay.internal.core.spi.Warning;
 import org.jspecify.annotations.NullMarked;
+
+import java.util.concurrent.TimeUnit;
 
 /**
  * Notices that the round trips to all neighbors take seconds. This node may then be outdated, and cannot rely on the
@@ -22,6 +26,7 @@ public final class DelayMonitor
     private static final long INTERVAL_NS = 500 * CycleClock.MS_NS;
 
     private final CycleClock clock;
+    private final Conditions conditions;
     private final Timer timer;
     private final EngineCounters counters;
     private final MemberRing ring;
@@ -35,6 +40,7 @@ public final class DelayMonitor
     public DelayMonitor(final Env env, final PeerTable peers, final Prober prober)
     {
         clock = env.clock();
+        conditions = env.conditions();
         timer = env.timer(TimerId.DELAY_MONITOR).handler(this::onCycle);
         counters = env.counters();
         ring = peers.ring();
@@ -55,6 +61,7 @@ public final class DelayMonitor
 
         final boolean isDelayed = shortestNs > limitNs;
         counters.set(EngineField.ROUND_TRIP_DELAY, isDelayed ? shortestNs : 0);
+        report(isDelayed, TimeUnit.NANOSECONDS.toSeconds(shortestNs));
 
         // Nothing else probes a peer whose packets keep arriving, so nothing would show the end of the delay.
         if (isDelayed && timer.await(probeDueNs))
@@ -65,5 +72,19 @@ public final class DelayMonitor
             timer.arm(probeDueNs);
         }
         return 0;
+    }
+
+    private void report(final boolean isDelayed, final long seconds)
+    {
+        if (!isDelayed)
+        {
+            conditions.clear(Warning.Code.ROUND_TRIPS_DELAYED);
+        }
+        else if (!conditions.isRaised(Warning.Code.ROUND_TRIPS_DELAYED, 0, seconds))
+        {
+            conditions.raise(new Warning(Warning.Code.ROUND_TRIPS_DELAYED, "This node may be outdated and bypasses " +
+                "its caches, because round trips to the other members take at least " + seconds + " s. Check this " +
+                "node's network link."), seconds);
+        }
     }
 }

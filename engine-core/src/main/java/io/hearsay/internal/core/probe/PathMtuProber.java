@@ -2,6 +2,7 @@ package io.hearsay.internal.core.probe;
 
 import java.util.ArrayList;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.env.Timer;
@@ -14,7 +15,6 @@ import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.PacketFlyweight;
-import org.agrona.ErrorHandler;
 
 import static io.hearsay.internal.core.options.ProtocolParameters.ACK_TIMEOUT_NS;
 
@@ -39,7 +39,7 @@ public final class PathMtuProber
     private final Timer timer;
     private final PeerTable peers;
     private final PacketSender sender;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
     private final PacketTransport transport;
     private final Prober prober;
 
@@ -61,7 +61,7 @@ public final class PathMtuProber
         timer = env.timer(TimerId.PATH_MTU).handler(this::onCycle);
         this.peers = peers;
         this.sender = sender;
-        errorHandler = env.errorHandler();
+        conditions = env.conditions();
         this.transport = transport;
         this.prober = prober;
         beginLap();
@@ -190,7 +190,7 @@ public final class PathMtuProber
         {
             final int longest = sender.bodyLength(path.length()) - BatchFlyweight.HEADER_LENGTH -
                 BatchFlyweight.ENTRY_HEADER_LENGTH;
-            errorHandler.onError(new Warning(Warning.Code.LOW_PATH_MTU, peer.id(),
+            conditions.onError(new Warning(Warning.Code.LOW_PATH_MTU, peer.id(),
                 "The peer at " + transport.describe(peer.address()) + " cannot receive messages longer than " +
                 longest +
                 " bytes because the network path drops 1200-byte IP packets. Increase the path MTU to at least 1200 " +

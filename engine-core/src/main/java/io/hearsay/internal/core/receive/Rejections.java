@@ -1,5 +1,6 @@
 package io.hearsay.internal.core.receive;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.ExclusionCause;
@@ -15,15 +16,14 @@ import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import io.hearsay.internal.core.wire.PacketValidator;
 import org.agrona.DirectBuffer;
-import org.agrona.ErrorHandler;
 import org.agrona.collections.Long2LongCounterMap;
 
 /**
  * Counts rejected packets by cause, and logs likely misconfigurations. An error is logged if this node repeatedly
  * rejects packets from an address that is not a live peer's address.
  * <p>
- * Each address that discovery returned gets at most one error per cause. All other addresses share a single error per
- * cause, so that unknown senders cannot fill the error log.
+ * Each address that discovery returned has its own row per cause. All other addresses share a single row per cause, so
+ * that unknown senders cannot hide a listed one.
  */
 public final class Rejections
 {
@@ -43,7 +43,7 @@ public final class Rejections
     private final CycleClock clock;
     private final PeerTable peers;
     private final EngineCounters counters;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
     private final PacketTransport transport;
     private final PacketProtection protection;
     private final Isolation isolation;
@@ -59,7 +59,7 @@ public final class Rejections
         this.peers = peers;
         clock = env.clock();
         counters = env.counters();
-        errorHandler = env.errorHandler();
+        conditions = env.conditions();
         this.transport = transport;
         this.protection = protection;
         this.isolation = isolation;
@@ -77,13 +77,15 @@ public final class Rejections
         final boolean isSameVersion = PacketFlyweight.version(packet, offset) == PacketFlyweight.VERSION;
         if (!isSameVersion && shouldReport(address, VERSION))
         {
-            report(address, "the sender uses protocol version " + PacketFlyweight.version(packet, offset) +
+            report(address, VERSION,
+                "the sender uses protocol version " + PacketFlyweight.version(packet, offset) +
                 ", but this node uses version " + PacketFlyweight.VERSION + ". Run the same Hearsay release on both.");
         }
         else if (isSameVersion &&
             PacketFlyweight.type(packet, offset) == PacketFlyweight.KEY_EXCHANGE && shouldReport(address, CERTIFICATES))
         {
-            report(address, "the sender uses certificates, but this node does not. Set hearsay.certificates on both.");
+            report(address, CERTIFICATES,
+                "the sender uses certificates, but this node does not. Set hearsay.certificates on both.");
         }
     }
 
@@ -107,7 +109,7 @@ public final class Rejections
             final String reason = protection.explain(code, packet, offset);
             if (reason != null)
             {
-                report(address, reason);
+                report(address, -code, reason);
             }
         }
     }
@@ -116,10 +118,11 @@ public final class Rejections
     void onBody(final int address, final Packet.Validity validity)
     {
         counters.increment(CounterDescriptor.REJECTED_MALFORMED);
-        if (validity == Packet.Validity.UNKNOWN_FLAG && counts.incrementAndGet(key(address, FLAGS)) == 1)
+        if (validity == Packet.Validity.UNKNOWN_FLAG &&
+            !conditions.tryRepeat(Warning.Code.REJECTED_PACKET, key(address, FLAGS)))
         {
-            report(
-                address, "the sender uses a protocol feature that this release does not support. Upgrade this node.");
+            report(address, FLAGS,
+                "the sender uses a protocol feature that this release does not support. Upgrade this node.");
         }
     }
 
@@ -128,8 +131,8 @@ public final class Rejections
     {
         if (shouldReport(address, PEER_TABLE))
         {
-            report(address, "the peer table is full, so the sender cannot join this node. Increase hearsay.maxPeers. " +
-                "Every seed address and every recently failed member also takes an entry.");
+            report(address, PEER_TABLE, "the peer table is full, so the sender cannot join this node. " +
+                "Increase hearsay.maxPeers. Every seed address and every recently failed member also takes an entry.");
         }
     }
 
@@ -144,8 +147,12 @@ public final class Rejections
     private boolean shouldReport(final int address, final int cause)
     {
         final Peer peer = peers.at(address);
-        return (peer == null || !peers.isLive(peer)) &&
-            counts.incrementAndGet(key(address, cause)) == REPORTED_AFTER;
+        final long key = key(address, cause);
+        if (peer != null && peers.isLive(peer) || conditions.tryRepeat(Warning.Code.REJECTED_PACKET, key))
+        {
+            return false;
+        }
+        return counts.incrementAndGet(key) % REPORTED_AFTER == 0;
     }
 
     private long key(final int address, final int cause)
@@ -154,12 +161,12 @@ public final class Rejections
         return addressKey << CAUSE_BITS | cause;
     }
 
-    private void report(final int address, final String reason)
+    private void report(final int address, final int cause, final String reason)
     {
         final String source = transport.describe(address) +
             (peers.isDiscovered(address) ? "" : " (not listed by discovery)");
-        errorHandler.onError(new Warning(Warning.Code.REJECTED_PACKET,
-            "Rejected packet from " + source + ": " + reason));
+        conditions.onError(new Warning(Warning.Code.REJECTED_PACKET,
+            "Rejected packet from " + source + ": " + reason).about(key(address, cause)));
     }
 
     private static CounterDescriptor counterOf(final int code)

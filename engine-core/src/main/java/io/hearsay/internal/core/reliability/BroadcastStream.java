@@ -2,6 +2,7 @@ package io.hearsay.internal.core.reliability;
 
 import java.util.function.BooleanSupplier;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.EngineField;
@@ -21,7 +22,6 @@ import io.hearsay.internal.core.send.PacketSender;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
-import org.agrona.ErrorHandler;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
@@ -42,7 +42,7 @@ public final class BroadcastStream extends OutboundStream
     private final MessageStore store;
     private final PeerTable peers;
     private final EngineCounters counters;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
     private final PacketSender sender;
     private final boolean hasMinMembers;
     private final MemberCounts memberCounts = new MemberCounts();
@@ -73,7 +73,7 @@ public final class BroadcastStream extends OutboundStream
         this.peers = peers;
         clock = env.clock();
         counters = env.counters();
-        errorHandler = env.errorHandler();
+        conditions = env.conditions();
         this.sender = sender;
         hasMinMembers = env.settings().get(EngineOption.MIN_MEMBERS) > 0;
     }
@@ -380,7 +380,7 @@ public final class BroadcastStream extends OutboundStream
         final long lostCount = isOnTopic(settled() + 1, BatchFlyweight.MEMBER_TOPIC) ? 0 : last - settled();
         if (!isConfirmed && isolatedCount == 0 && lostCount > 0)
         {
-            errorHandler.onError(new Warning(Warning.Code.UNACKNOWLEDGED, NO_ACK_ERROR));
+            conditions.onError(new Warning(Warning.Code.UNACKNOWLEDGED, NO_ACK_ERROR));
         }
         hasStoppedWaiting |= !isConfirmed;
         isolatedCount += lostCount;

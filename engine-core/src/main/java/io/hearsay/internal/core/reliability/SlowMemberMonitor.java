@@ -1,12 +1,11 @@
 package io.hearsay.internal.core.reliability;
 
 import java.util.ArrayList;
-import java.util.function.LongFunction;
 
 import io.hearsay.internal.core.congestion.RttEstimator;
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
-import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.LimitCause;
 import io.hearsay.internal.core.counters.TopicTable;
 import io.hearsay.internal.core.env.CycleClock;
@@ -18,7 +17,6 @@ import io.hearsay.internal.core.peer.MemberState;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.Warning;
-import org.agrona.ErrorHandler;
 
 /**
  * Attributes the time for which publishing has to wait to the member that causes the wait. All such time is added to
@@ -33,7 +31,6 @@ import org.agrona.ErrorHandler;
 public final class SlowMemberMonitor
 {
     private static final long REPORT_AFTER_NS = 3_000 * CycleClock.MS_NS;
-    private static final long REPORT_INTERVAL_NS = 60_000 * CycleClock.MS_NS;
     private static final long MAX_LEAD_NS = 500 * CycleClock.MS_NS;
     private static final long MAX_LEAD_LENGTH = 128 * 1024;
 
@@ -54,11 +51,10 @@ public final class SlowMemberMonitor
 
     private final CycleClock clock;
     private final Timer timer;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
     private final EngineCounters counters;
     private final LocalNode localNode;
     private final PeerTable peers;
-    private LongFunction<String> describer = Long::toHexString;
     private Peer limiting;
     private boolean isBackPressure;
 
@@ -75,29 +71,19 @@ public final class SlowMemberMonitor
     private long leadLength;
     private long pacingMemberId;
     private int pacedTopic;
-    private LimitCause reportedCause = LimitCause.NONE;
-    private long reportedMemberId;
-    private long reportedNs;
 
     private Peer awaited;
     private long awaitedLeadNs;
     private long watermarkNs;
-    private long awaitedNoticeEndNs = CycleClock.NEVER;
 
     public SlowMemberMonitor(final Env env, final LocalNode localNode, final PeerTable peers)
     {
         clock = env.clock();
         timer = env.timer(TimerId.SLOW_MEMBER).handler(this::onCycle);
-        errorHandler = env.errorHandler();
+        conditions = env.conditions();
         counters = env.counters();
         this.localNode = localNode;
         this.peers = peers;
-    }
-
-    /** Sets the function that provides a member's name and address for the log, given its node ID. */
-    public void describer(final LongFunction<String> newDescriber)
-    {
-        describer = newDescriber;
     }
 
     /**
@@ -170,20 +156,12 @@ public final class SlowMemberMonitor
 
         if (awaited != null && ageNs >= SLOW_RECEIPT_NS && awaitedLeadNs >= MIN_AWAITED_LEAD_NS)
         {
-            counters.set(EngineField.AWAITED_MEMBER, awaited.id());
-            awaitedNoticeEndNs = clock.nowNs() + AWAITED_NOTICE_NS;
-            timer.arm(awaitedNoticeEndNs);
+            reportAwaited(awaited);
         }
     }
 
     int onCycle()
     {
-        if (timer.await(awaitedNoticeEndNs))
-        {
-            counters.set(EngineField.AWAITED_MEMBER, 0);
-            awaitedNoticeEndNs = CycleClock.NEVER;
-        }
-
         final long elapsedNs = Math.min(MAX_CYCLE_NS, clock.elapsedNs());
         if (suspect != null && (suspect.hasDeparted() || suspect.broadcastProgress().isLagging()))
         {
@@ -292,18 +270,31 @@ public final class SlowMemberMonitor
 
     private void show(final LimitCause cause, final long memberId, final int topicNumber)
     {
+        final LimitCause previous = LimitCause.of(counters.get(CounterDescriptor.LIMIT_CAUSE));
+        final long previousId = counters.get(CounterDescriptor.LIMIT_MEMBER);
+        if (previous != LimitCause.NONE && (previous != cause || previousId != memberId))
+        {
+            conditions.clear(codeOf(previous), previousId);
+        }
         counters.set(CounterDescriptor.LIMIT_MEMBER, memberId);
         counters.set(CounterDescriptor.LIMIT_TOPIC, cause == LimitCause.NONE ? 0 : topicNumber);
         counters.set(CounterDescriptor.LIMIT_CAUSE, cause.ordinal());
-        final boolean isNew = cause != reportedCause || memberId != reportedMemberId;
-        if (cause != LimitCause.NONE && clock.nowNs() - reportedNs >= (isNew ? REPORT_AFTER_NS : REPORT_INTERVAL_NS))
+        if (cause != LimitCause.NONE && !conditions.isRaised(codeOf(cause), memberId, topicNumber))
         {
-            reportedCause = cause;
-            reportedMemberId = memberId;
-            reportedNs = clock.nowNs();
-            errorHandler.onError(new Warning(codeOf(cause), memberId, topicNumber,
-                cause.explain(TopicTable.labelOf(topicNumber, counters.topics().read()), describer.apply(memberId)) +
-                "."));
+            final String topic = TopicTable.labelOf(topicNumber, counters.topics().read());
+            conditions.raise(new Warning(
+                codeOf(cause), memberId, topicNumber, cause.explain(topic, conditions.nameOf(memberId)) + "."),
+                topicNumber);
+        }
+    }
+
+    private void reportAwaited(final Peer member)
+    {
+        if (!conditions.tryRepeat(Warning.Code.RECEIPTS_DELAYED, member.id()))
+        {
+            conditions.report(new Warning(Warning.Code.RECEIPTS_DELAYED, member.id(),
+                "Receipts have recently waited for a second or more for " + conditions.nameOf(member.id()) +
+                ". Check that member's network link, CPU and listeners."), AWAITED_NOTICE_NS);
         }
     }
 

@@ -3,6 +3,7 @@ package io.hearsay.internal.core.replication;
 import java.util.List;
 import java.util.function.LongSupplier;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.env.CycleClock;
@@ -11,7 +12,6 @@ import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.table.TableReplica;
-import org.agrona.ErrorHandler;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -23,11 +23,10 @@ import org.jspecify.annotations.NullMarked;
 public final class TombstoneRetention
 {
     private static final long INTERVAL_NS = 1_000 * CycleClock.MS_NS;
-    private static final long REPORT_INTERVAL_NS = 600_000 * CycleClock.MS_NS;
 
     private final CycleClock clock;
     private final EngineCounters counters;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
     private final TableReplica table;
     private final List<Peer> livePeers;
     private final LongSupplier absenceNs;
@@ -39,7 +38,6 @@ public final class TombstoneRetention
     private long periodEndNs;
     private long disturbanceEndNs;
     private long dueNs;
-    private long reportNs;
 
     /**
      * @param absenceNs returns the longest absence of a member that may return with writes, or 0.
@@ -49,7 +47,7 @@ public final class TombstoneRetention
     {
         clock = env.clock();
         counters = env.counters();
-        errorHandler = env.errorHandler();
+        conditions = env.conditions();
         this.table = table;
         this.livePeers = livePeers;
         this.absenceNs = absenceNs;
@@ -85,10 +83,9 @@ public final class TombstoneRetention
             disturbanceEndNs = nowNs + 2 * periodNs;
         }
         table.keepTombstones(keptVersion(), nowNs < disturbanceEndNs);
-        if (nowNs < disturbanceEndNs && nowNs >= reportNs && table.pollEarlyPurge())
+        if (nowNs < disturbanceEndNs && table.pollEarlyPurge())
         {
-            reportNs = nowNs + REPORT_INTERVAL_NS;
-            errorHandler.onError(new Warning(Warning.Code.REMOVALS_FORGOTTEN,
+            conditions.onError(new Warning(Warning.Code.REMOVALS_FORGOTTEN,
                 "The tables have no space to remember all keys that were removed while a member was unreachable or " +
                 "out of sync. If that member has written one of those keys meanwhile, the key returns with it. " +
                 "Restore the member, or increase hearsay.tableLength."));

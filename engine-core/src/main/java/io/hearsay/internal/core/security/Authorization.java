@@ -3,6 +3,7 @@ package io.hearsay.internal.core.security;
 import java.util.HexFormat;
 import java.util.Objects;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
@@ -18,9 +19,7 @@ import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.FragmentFlyweight;
 import io.hearsay.internal.core.wire.TopicPrefix;
 import org.agrona.DirectBuffer;
-import org.agrona.ErrorHandler;
 import org.agrona.MutableDirectBuffer;
-import org.agrona.collections.LongHashSet;
 
 /**
  * Checks each received message against the permissions of its publisher's proven identity. A message is checked once,
@@ -29,26 +28,19 @@ import org.agrona.collections.LongHashSet;
  */
 public final class Authorization
 {
-    private static final int MAX_REPORTS = 256;
-    private static final long REPORT_PERIOD_NS = 3_600_000 * CycleClock.MS_NS;
-
     private final CycleClock clock;
     private final EngineCounters counters;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
     private final RateEntries rates;
 
     /** Is null unless the cluster uses certificates. */
     private final Credentials credentials;
 
-    /** The hashes of the identities and subjects that have been reported in the current period. */
-    private final LongHashSet reported = new LongHashSet();
-    private long periodStartNs;
-
     public Authorization(final Env env, final Credentials credentials, final TableReplica table)
     {
         clock = env.clock();
         counters = env.counters();
-        errorHandler = env.errorHandler();
+        conditions = env.conditions();
         this.credentials = credentials;
         rates = new RateEntries(credentials, table, env.settings().getInt(EngineOption.TABLE_LENGTH));
     }
@@ -89,7 +81,7 @@ public final class Authorization
             {
                 BatchFlyweight.markDenied(buffer, entry);
                 stream.window.onRefused(first + i);
-                if (startsMessage(buffer, entry) && count(stream.publisher(), topic))
+                if (startsMessage(buffer, entry) && count(Warning.Code.UNAUTHORIZED_WRITER, stream.publisher(), 0))
                 {
                     report(Warning.Code.UNAUTHORIZED_WRITER, stream.publisher(), 0,
                         "write tables", "Its writes are ignored");
@@ -115,9 +107,9 @@ public final class Authorization
     {
         final AuthorizationRules rules = rules();
         if (rules != null && !rules.permissionsOf(credentials.identity(nodeId)).mayServe(endpoint) &&
-            count(nodeId, ~endpoint.hashCode()))
+            count(Warning.Code.UNAUTHORIZED_SERVER, nodeId, endpoint.hashCode()))
         {
-            report(Warning.Code.UNAUTHORIZED_SERVER, nodeId, 0,
+            report(Warning.Code.UNAUTHORIZED_SERVER, nodeId, endpoint.hashCode(),
                 Permissions.describeServing(endpoint), "It receives no requests from this node");
         }
     }
@@ -168,7 +160,7 @@ public final class Authorization
         }
 
         BatchFlyweight.markDenied(buffer, entry);
-        if (count(stream.publisher(), topic))
+        if (count(Warning.Code.UNAUTHORIZED_PUBLISHER, stream.publisher(), topic))
         {
             report(Warning.Code.UNAUTHORIZED_PUBLISHER, stream.publisher(), topic,
                 Permissions.describePublishing(topic, buffer, offset, length), "Its messages are dropped");
@@ -200,24 +192,25 @@ public final class Authorization
     }
 
     /** Counts a violation, and returns true if it has yet to be reported. */
-    private boolean count(final long nodeId, final int subject)
+    private boolean count(final Warning.Code code, final long nodeId, final int subject)
     {
         counters.increment(CounterDescriptor.UNAUTHORIZED);
-        if (clock.nowNs() - periodStartNs >= REPORT_PERIOD_NS)
-        {
-            periodStartNs = clock.nowNs();
-            reported.clear();
-        }
+        return !conditions.tryRepeat(code, subjectOf(nodeId, subject));
+    }
 
-        final long key = (long)Objects.hashCode(credentials.identity(nodeId)) << Integer.SIZE | subject & 0xFFFF_FFFFL;
-        return reported.size() < MAX_REPORTS && reported.add(key);
+    /** A member can choose any number of node IDs, so its identity distinguishes the reports. */
+    private long subjectOf(final long nodeId, final int subject)
+    {
+        return (long)Objects.hashCode(credentials.identity(nodeId)) << Integer.SIZE | subject & 0xFFFF_FFFFL;
     }
 
     private void report(
-        final Warning.Code code, final long nodeId, final int topic, final String action, final String consequence)
+        final Warning.Code code, final long nodeId, final int subject, final String action, final String consequence)
     {
-        errorHandler.onError(new Warning(code, nodeId, topic, "The identity " + credentials.identity(nodeId) +
+        final int topic = code == Warning.Code.UNAUTHORIZED_PUBLISHER ? subject : 0;
+        conditions.onError(new Warning(code, nodeId, topic, "The identity " + credentials.identity(nodeId) +
             " (node " + HexFormat.of().toHexDigits(nodeId) + ") is not authorized to " + action + ". " + consequence +
-            ". Add a rule to hearsay.authorizationFile on all nodes, or investigate that member."));
+            ". Add a rule to hearsay.authorizationFile on all nodes, or investigate that member.")
+            .about(subjectOf(nodeId, subject)));
     }
 }

@@ -1,6 +1,7 @@
 package io.hearsay.internal.core.status;
 
 import io.hearsay.internal.core.clients.ClientSessions;
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.EngineField;
@@ -24,6 +25,7 @@ import io.hearsay.internal.core.table.TableHealth;
 public final class Gauges
 {
     private static final long INTERVAL_NS = CycleClock.MS_NS;
+    private static final long EXPIRY_INTERVAL_NS = 250 * CycleClock.MS_NS;
 
     private final CycleClock clock;
     private final Timer timer;
@@ -44,6 +46,8 @@ public final class Gauges
     private final TableHealth tableHealth;
     private final TopicSampler topics;
     private final LagReporter lag;
+    private final Conditions conditions;
+    private long expiryDueNs;
 
     public Gauges(
         final Env env,
@@ -69,6 +73,7 @@ public final class Gauges
         this.tables = tables;
         topics = new TopicSampler(log, counters, clock.nowNs());
         this.lag = lag;
+        conditions = env.conditions();
     }
 
     private int onCycle()
@@ -80,6 +85,11 @@ public final class Gauges
         lag.onCycle();
         topics.onCycle(clock.nowNs(), clock.nowMs());
         update();
+        if (clock.nowNs() >= expiryDueNs)
+        {
+            expiryDueNs = clock.nowNs() + EXPIRY_INTERVAL_NS;
+            conditions.onTimer();
+        }
         return 0;
     }
 

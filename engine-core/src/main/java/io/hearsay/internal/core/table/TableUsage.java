@@ -1,9 +1,9 @@
 package io.hearsay.internal.core.table;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.env.WorkBudget;
 import io.hearsay.internal.core.spi.Warning;
 import org.agrona.DirectBuffer;
-import org.agrona.ErrorHandler;
 import org.agrona.collections.Long2LongCounterMap;
 import org.jspecify.annotations.NullMarked;
 
@@ -14,16 +14,15 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class TableUsage
 {
-    public static final int NEARLY_FULL_PERCENT = 80;
+    private static final int NEARLY_FULL_PERCENT = 80;
 
     private static final int RELIEVED_PERCENT = 75;
     private static final long SCAN_INTERVAL_US = 60_000_000;
     private static final long IDLE = -1;
 
     private final TableReplica replica;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
     private final Long2LongCounterMap lengthByNameHash = new Long2LongCounterMap(0);
-    private String largestTable = "";
     private String leader = "";
     private int leaderHash;
     private long leaderLength;
@@ -31,24 +30,10 @@ public final class TableUsage
     private long end;
     private long scanUs = Long.MIN_VALUE;
 
-    public TableUsage(final TableReplica replica, final ErrorHandler errorHandler)
+    public TableUsage(final TableReplica replica, final Conditions conditions)
     {
         this.replica = replica;
-        this.errorHandler = errorHandler;
-    }
-
-    /** Returns the name of the largest table while the store is nearly full, and otherwise an empty string. */
-    public String largestTable()
-    {
-        return largestTable;
-    }
-
-    /** Describes a store that is nearly full, in a phrase that starts in lower case. */
-    public static String explain(final long percent, final String largestTable)
-    {
-        return "the tables use " + percent + "% of their capacity" +
-            (largestTable.isEmpty() ? "" : ", and the largest is \"" + largestTable + "\"") +
-            " (remove keys, or increase hearsay.tableLength on all nodes)";
+        this.conditions = conditions;
     }
 
     /** Returns true if a scan must be continued in the next cycle. */
@@ -58,7 +43,7 @@ public final class TableUsage
         final long percent = 100 * replica.usedLength() / replica.capacity();
         if (percent < RELIEVED_PERCENT)
         {
-            largestTable = "";
+            conditions.clear(Warning.Code.TABLE_NEARLY_FULL);
             position = IDLE;
             scanUs = Long.MIN_VALUE;
         }
@@ -114,14 +99,10 @@ public final class TableUsage
 
     private void finish(final long percent)
     {
-        final boolean isNew = scanUs == Long.MIN_VALUE;
         position = IDLE;
         scanUs = replica.clock().nowUs() + SCAN_INTERVAL_US;
-        largestTable = leader.replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
-        if (isNew)
-        {
-            errorHandler.onError(new Warning(Warning.Code.TABLE_NEARLY_FULL,
-                "Writes of new keys fail at the capacity of the store. Now " + explain(percent, largestTable) + "."));
-        }
+        conditions.raise(new Warning(Warning.Code.TABLE_NEARLY_FULL, "The tables use " + percent + "% of their " +
+            "capacity" + (leader.isEmpty() ? "" : ", and the largest is \"" + leader + "\"") + ". Writes of new " +
+            "keys fail at the capacity. Remove keys, or increase hearsay.tableLength on all nodes."));
     }
 }

@@ -3,6 +3,7 @@ package io.hearsay.internal.core.agent;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.env.Env;
@@ -47,7 +48,8 @@ public final class ComponentFixture
     /** Returns the node's environment with another error handler. */
     public Env envReportingTo(final ErrorHandler errorHandler)
     {
-        return new Env(node.clock, node.env.timers(), node.settings, node.counters, errorHandler, node.random);
+        return new Env(node.clock, node.env.timers(), node.settings, node.counters,
+            new Conditions(errorHandler, node.clock::nowNs, node.clock::nowMs), node.random);
     }
 
     public void advance(final long ns)

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -53,7 +54,8 @@ final class FuzzedNode
         logMemory.setMemory(0, logMemory.capacity(), (byte)0);
         agent = new GossipAgent(new GossipContext(
             nodeId, transport, new PassThroughProtection(), () -> world.nowNs, () -> world.nowUs,
-            new SplittableRandom(nodeId), settings(), counters, errors::add, logMemory, null, null, null),
+            new SplittableRandom(nodeId), settings(), counters, new Conditions(errors::add, () -> world.nowNs, () -> 0),
+            logMemory, null, null, null),
             TestMembers.entry("node-" + nodeId, ""));
     }
 

@@ -57,7 +57,7 @@ class GossipAgentTest
                     node.advance(stepNs[0]);
                     return node.nowNs;
                 },
-                base.epochClock(), base.random(), base.settings(), base.counters(), base.errorHandler()),
+                base.epochClock(), base.random(), base.settings(), base.counters(), base.conditions()),
             TestMembers.LOCAL);
         stepNs[0] = 0;
 

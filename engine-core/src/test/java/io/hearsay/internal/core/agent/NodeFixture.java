@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.options.Settings;
@@ -50,7 +51,7 @@ public final class NodeFixture
             new SplittableRandom(1),
             settings.conclude(),
             counters,
-            errors::add,
+            new Conditions(errors::add, () -> nowNs, () -> nowUs / 1_000),
             null,
             null,
             journal,

@@ -6,6 +6,7 @@ import java.util.List;
 import io.hearsay.internal.core.agent.ComponentFixture;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.LimitCause;
+import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.peer.Peer;
 import io.hearsay.internal.core.peer.PeerProgress;
@@ -20,14 +21,14 @@ class SlowMemberMonitorTest
 {
     private final ComponentFixture fixture = new ComponentFixture(new Settings());
     private final List<Throwable> errors = new ArrayList<>();
-    private final SlowMemberMonitor monitor =
-        new SlowMemberMonitor(fixture.envReportingTo(errors::add), fixture.node.localNode, fixture.node.peers);
+    private final Env env = fixture.envReportingTo(errors::add);
+    private final SlowMemberMonitor monitor = new SlowMemberMonitor(env, fixture.node.localNode, fixture.node.peers);
     private final Peer slow = fixture.addPeer(3);
     private final Peer other = fixture.addPeer(4);
 
     SlowMemberMonitorTest()
     {
-        monitor.describer((nodeId) -> "node-" + nodeId);
+        env.conditions().names((nodeId) -> "node-" + nodeId);
         monitor.onCycle();
     }
 

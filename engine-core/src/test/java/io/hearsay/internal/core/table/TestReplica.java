@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.TableRows;
 import io.hearsay.internal.core.env.WorkBudget;
@@ -92,7 +93,7 @@ final class TestReplica implements TableMemory
         rows = new TableRows(new UnsafeBuffer(new byte[4_096]), 0, LISTED_TABLES);
         table = new TableReplica(tableLength, this, clock, budget, rows);
         archive.restore(new CheckpointReader(table));
-        health = new TableHealth(table, COUNTERS, errors::add);
+        health = new TableHealth(table, COUNTERS, new Conditions(errors::add, () -> 0, () -> 0));
         writer = new TableWriter(table, health);
         maintenance = new TableMaintenance(table, () -> id, livePeers::contains, (buffer, offset, length) ->
         {

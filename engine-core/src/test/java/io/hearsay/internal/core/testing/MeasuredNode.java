@@ -7,6 +7,7 @@ import java.util.stream.IntStream;
 
 import io.hearsay.internal.core.agent.GossipAgent;
 import io.hearsay.internal.core.agent.GossipContext;
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.options.EngineOption;
@@ -66,8 +67,9 @@ public final class MeasuredNode implements PacketTransport
             new SplittableRandom(1),
             settings.conclude(),
             counters,
-            (throwable) -> assertTrue(
-                throwable.getMessage().matches("(No other node|Receipts fail) .*"), throwable::toString),
+            new Conditions((throwable) -> assertTrue(
+            throwable.getMessage().matches("(This node is alone|Receipts fail) .*"), throwable::toString),
+            () -> nowNs, () -> 0),
             log,
             null,
             null,

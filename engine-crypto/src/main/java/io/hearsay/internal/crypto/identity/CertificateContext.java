@@ -48,6 +48,6 @@ public record CertificateContext(
 
     void report(final String message)
     {
-        errorHandler.onError(new Warning(Warning.Code.CERTIFICATE_PROBLEM, message));
+        errorHandler.onError(new Warning(Warning.Code.CERTIFICATE_PROBLEM, message).about(message));
     }
 }

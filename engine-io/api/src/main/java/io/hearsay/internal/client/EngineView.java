@@ -6,6 +6,7 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 
 import io.hearsay.Member;
+import io.hearsay.internal.core.counters.Condition;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.table.TableReader;
@@ -13,7 +14,6 @@ import io.hearsay.internal.host.Host;
 import io.hearsay.internal.member.MemberSnapshot;
 import io.hearsay.internal.shm.EngineHandle;
 import io.hearsay.internal.status.EngineStatus;
-import io.hearsay.internal.status.HealthLine;
 import io.hearsay.internal.status.Limit;
 import org.agrona.concurrent.NanoClock;
 
@@ -136,14 +136,9 @@ final class EngineView
         return readStatus((current, ignore) -> current.laggingIds(), null, List.of());
     }
 
-    synchronized String journalError()
+    synchronized List<Condition> conditions()
     {
-        return readStatus((current, ignore) -> current.journalError(), null, "");
-    }
-
-    synchronized List<String> notices()
-    {
-        return readStatus((current, ignore) -> HealthLine.notices(current), null, List.of());
+        return readStatus((current, ignore) -> current.engineConditions(), null, List.of());
     }
 
     private <A, T> T readStatus(final BiFunction<EngineStatus, A, T> query, final A argument, final T ifDisconnected)

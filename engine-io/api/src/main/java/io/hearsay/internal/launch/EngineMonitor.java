@@ -3,6 +3,7 @@ package io.hearsay.internal.launch;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
+import io.hearsay.internal.core.counters.Condition;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.NodeState;
@@ -15,7 +16,6 @@ import io.hearsay.internal.host.Service;
 import io.hearsay.internal.host.ServiceTask;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.shm.HeartbeatMonitor;
-import io.hearsay.internal.status.HealthLine;
 
 /**
  * Runs an engine's {@link FileTasks}, and periodically checks for an agent that is not run, deleted engine files,
@@ -37,8 +37,6 @@ final class EngineMonitor implements Service
     /** The state of the signal before the latest cycle. */
     private long token;
     private long checkDeadlineNs;
-    private boolean isStuck;
-    private boolean isDirectoryLost;
 
     EngineMonitor(
         final Host host,
@@ -73,7 +71,7 @@ final class EngineMonitor implements Service
             loop,
             tasks::stop,
             "the engine directory and discovery are no longer monitored. Restart the node." + Warning.KEEP_TABLES,
-            resources.errors()).start("hearsay-monitor");
+            resources.conditions()).start("hearsay-monitor");
     }
 
     @Override
@@ -132,7 +130,7 @@ final class EngineMonitor implements Service
         final CounterReader counters = resources.counterReader();
         if (NodeState.of(counters.get(EngineField.NODE_STATE)) == NodeState.NONE)
         {
-            member.isDegraded(!HealthLine.engineProblems(counters::get, () -> "").isEmpty());
+            member.isDegraded(Condition.hasProblem(resources.conditions().rows()));
         }
     }
 
@@ -140,31 +138,32 @@ final class EngineMonitor implements Service
     {
         resources.directory().renewLock();
         final Path lost = resources.directory().findLostFile();
-        if (isDirectoryLost != (lost != null))
+        if (lost == null)
         {
-            isDirectoryLost = lost != null;
-            resources.counterReader().set(CounterDescriptor.DIRECTORY_LOST, isDirectoryLost ? 1 : 0);
-            if (isDirectoryLost)
-            {
-                resources.errors().onError(new Warning(Warning.Code.ENGINE_FILE_LOST,
-                    "Engine file " + lost + " was deleted or replaced. " +
-                    "The node keeps running, but other processes and tools cannot attach until it restarts. " +
-                    "Exclude its directory from automatic cleanup." + Warning.KEEP_TABLES));
-            }
+            resources.conditions().clear(Warning.Code.ENGINE_FILE_LOST);
         }
+        else
+        {
+            resources.conditions().raise(new Warning(Warning.Code.ENGINE_FILE_LOST,
+                "Engine file " + lost + " was deleted or replaced. " +
+                "The node keeps running, but other processes and tools cannot attach until it restarts. " +
+                "Exclude its directory from automatic cleanup." + Warning.KEEP_TABLES));
+        }
+        final boolean isLost = lost != null || resources.conditions().isRaised(Warning.Code.NO_ENGINE_DIRECTORY, 0);
+        resources.counterReader().set(CounterDescriptor.DIRECTORY_LOST, isLost ? 1 : 0);
     }
 
     /** The clients in this process have no timeout that would reveal this mistake. */
     private void checkAgent()
     {
-        final boolean wasStuck = isStuck;
-        isStuck = isExternalAgent &&
-            !progress.isAlive(resources.counterReader().get(CounterDescriptor.DUTY_CYCLES), System.nanoTime());
-        if (isStuck && !wasStuck)
+        if (!isExternalAgent ||
+            progress.isAlive(resources.counterReader().get(CounterDescriptor.DUTY_CYCLES), System.nanoTime()))
         {
-            resources.errors().onError(new Warning(Warning.Code.ENGINE_STUCK,
-                "The engine's agent has not run for hearsay.clientLivenessTimeout, so nothing is sent or received. " +
-                "Pass engine.agent() to an AgentRunner or AgentInvoker, and do not block that thread."));
+            resources.conditions().clear(Warning.Code.ENGINE_STUCK);
+            return;
         }
+        resources.conditions().raise(new Warning(Warning.Code.ENGINE_STUCK,
+            "The engine's agent has not run for hearsay.clientLivenessTimeout, so nothing is sent or received. " +
+            "Pass engine.agent() to an AgentRunner or AgentInvoker, and do not block that thread."));
     }
 }

@@ -120,7 +120,7 @@ final class JdbcDiscovery implements AddressSource
         }
 
         return new Warning(Warning.Code.DISCOVERY_FAILED, "JDBC discovery cannot use the table " + TABLE + " (" + kind +
-            "), and keeps retrying. " + remedy + "\nThe driver reported: " + details.replaceAll("\\s+", " "));
+            "), and keeps retrying. " + remedy).withDetail("The driver reported: " + details.replaceAll("\\s+", " "));
     }
 
     @Override

@@ -191,9 +191,10 @@ final class SourcePoller implements Service
         final boolean isIo = failure instanceof UncheckedIOException;
         final Throwable shown = isIo ? failure.getCause() : failure;
         final String text = "Lookup of " + source + " has failed (" + shown.getClass().getName() + "), so the " +
-            "previous addresses remain in use. Correct the cause in the log.\n" + ErrorLogger.describe(shown);
+            "previous addresses remain in use. Correct the cause in the log.";
         // A network condition is logged without a stack trace.
-        return new Warning(Warning.Code.DISCOVERY_FAILED, text, isIo ? null : failure);
+        return new Warning(Warning.Code.DISCOVERY_FAILED, text, isIo ? null : failure)
+            .withDetail(ErrorLogger.describe(shown));
     }
 
     /** Replaces a URL, which can contain credentials, because the engine quotes an invalid address in an error. */

@@ -1,15 +1,14 @@
 package io.hearsay.internal.node;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 import io.hearsay.Health;
 import io.hearsay.Hearsay;
-import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.NodeClient;
+import io.hearsay.internal.core.counters.Condition;
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.NodeState;
@@ -23,37 +22,29 @@ import io.hearsay.internal.node.lifecycle.Component;
 import io.hearsay.internal.node.lifecycle.Lifecycle;
 import io.hearsay.internal.node.lifecycle.Lifecycle.Phase;
 import io.hearsay.internal.shm.HeartbeatMonitor;
-import io.hearsay.internal.status.HealthLine;
-import org.agrona.ErrorHandler;
 
 /**
- * Derives a node's health and state. It reports each new delivery problem to the error handler, and publishes the state
- * of an engine's owner in the engine's file. The {@code Conductor} updates the monitor, and any thread may query it.
+ * Derives a node's health and state from the conditions of the node and its engine, raises the conditions of delivery,
+ * and publishes the state of an engine's owner in the engine's file. The {@code Conductor} updates the monitor, and any
+ * thread may query it.
  */
 final class HealthMonitor implements Component
 {
     private static final long ENGINE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(3);
-    private static final String ENGINE_STUCK = "the engine's duty cycle is stuck";
 
     private final NodeClient client;
 
     private final NodeEngine engine;
     private final Mailboxes mailboxes;
     private final CallbackPool completions;
-    private final ErrorHandler errors;
+    private final Conditions conditions;
     private final HeartbeatMonitor engineProgress;
     private final Lifecycle lifecycle;
     private final GapListeners gaps;
     private final StateListeners states;
     private final BooleanSupplier isSynced;
-    private final Supplier<List<String>> featureNotices;
-    private List<String> reported = new ArrayList<>();
-    private List<String> reportedNotices = List.of();
     private boolean hasFailedSinceTimer;
-    private String lastFailure;
     private Hearsay.State timerState;
-    private volatile boolean isEngineStuck;
-    private volatile boolean isPollFailing;
     private volatile boolean isReceiving = true;
 
     HealthMonitor(
@@ -64,33 +55,27 @@ final class HealthMonitor implements Component
         final Lifecycle lifecycle,
         final GapListeners gaps,
         final StateListeners states,
-        final BooleanSupplier isSynced,
-        final Supplier<List<String>> featureNotices)
+        final BooleanSupplier isSynced)
     {
         this.client = client;
         this.engine = engine;
         mailboxes = callbacks.mailboxes;
         completions = callbacks.completions;
-        errors = callbacks.errors;
+        conditions = callbacks.conditions;
         engineProgress = new HeartbeatMonitor(ENGINE_TIMEOUT_NS, 0, nowNs);
         this.lifecycle = lifecycle;
         this.gaps = gaps;
         this.states = states;
         this.isSynced = isSynced;
-        this.featureNotices = featureNotices;
     }
 
-    /** Records an exception from a component, and reports it unless it repeats the previous one. */
+    /** Records an exception from a component. */
     void onFailure(final Throwable failure)
     {
         hasFailedSinceTimer = true;
         try
         {
-            if (!failure.toString().equals(lastFailure))
-            {
-                errors.onError(failure);
-                lastFailure = failure.toString();
-            }
+            conditions.onError(failure);
         }
         catch (final OutOfMemoryError ignore)
         {
@@ -103,17 +88,12 @@ final class HealthMonitor implements Component
     {
         if (!lifecycle.phase().isClosing())
         {
-            reportCallbackNotices();
             update(nowNs);
         }
         timerState = publishState();
         states.update(timerState);
-        if (!hasFailedSinceTimer)
-        {
-            lastFailure = null;
-        }
         hasFailedSinceTimer = false;
-        return !reported.isEmpty() || !reportedNotices.isEmpty() || !isReceiving;
+        return Condition.hasProblem(conditions.rows()) || !isReceiving;
     }
 
     @Override
@@ -156,68 +136,54 @@ final class HealthMonitor implements Component
 
     private Hearsay.State stateWhileStarted()
     {
-        if (!problems().isEmpty())
+        checkAttachment();
+        if (Condition.hasProblem(conditions.rows()) || Condition.hasProblem(engine.conditions()))
         {
             return Hearsay.State.DEGRADED;
         }
         return isSynced.getAsBoolean() ? Hearsay.State.RUNNING : Hearsay.State.SYNCING;
     }
 
-    private void reportCallbackNotices()
-    {
-        final List<String> notices = mailboxes.notices();
-        for (final String notice : notices)
-        {
-            if (!reportedNotices.contains(notice) && !reported.contains(notice))
-            {
-                errors.onError(new Warning(Warning.Code.SLOW_LISTENER, "A callback is delayed: " + notice +
-                    ". The node stays ready while this delays nothing else. Take a thread dump to find the cause."));
-            }
-        }
-        reportedNotices = notices;
-    }
-
     private void update(final long nowNs)
     {
-        isPollFailing = hasFailedSinceTimer;
         // The client has its own report of a lost connection, which names the cause.
         final long cycleCount = engine.owned() != null || client.isConnected() ?
             engine.counter(CounterDescriptor.DUTY_CYCLES) : nowNs;
-        isEngineStuck = !engineProgress.isAlive(cycleCount, nowNs);
-        isReceiving = !isPollFailing && !isEngineStuck && !mailboxes.pool.isSaturated();
+        final boolean isEngineStuck = !engineProgress.isAlive(cycleCount, nowNs);
+        isReceiving = !hasFailedSinceTimer && !isEngineStuck && !mailboxes.pool.isSaturated();
 
-        final List<String> callbackProblems = mailboxes.problems();
-        final List<String> problems = deliveryProblems(callbackProblems);
-        engine.counter(CounterDescriptor.DELIVERY_PROBLEMS, problems.size());
+        final List<Warning> stalled = mailboxes.describeDelayed(true);
+        conditions.replace(Warning.Code.CALLBACK_STALLED, stalled);
+        conditions.replace(Warning.Code.CALLBACK_DELAYED, mailboxes.describeDelayed(false));
+        final int count = stalled.size() +
+            set(Warning.Code.STAGES_BLOCKED, completions.isSaturated(),
+            "Delivery is impaired: blocked stages of futures occupy all threads, so no future can complete.") +
+            set(Warning.Code.ENGINE_STUCK, isEngineStuck, "Delivery is impaired: the engine's duty cycle is stuck.") +
+            set(Warning.Code.POLLING_FAILED, hasFailedSinceTimer,
+            "Delivery is impaired: polling the engine is failing.");
+        engine.counter(CounterDescriptor.DELIVERY_PROBLEMS, count);
         engine.counter(CounterDescriptor.DELIVERY_GAPS, gaps.count());
-        final List<String> overrun = gaps.overrunTopics();
-        engine.counter(CounterDescriptor.OVERRUN_TOPIC, overrun.isEmpty() ? 0 : TopicName.of(overrun.get(0)).number());
-        if (problems.equals(reported))
-        {
-            return;
-        }
+    }
 
-        for (final String problem : problems)
+    /** Runs for every query, because a state that trails the connection would hide why an operation has failed. */
+    private synchronized void checkAttachment()
+    {
+        final boolean isConnected = client.isConnected();
+        set(Warning.Code.NOT_ATTACHED, !isConnected || client.isRecovering(), isConnected ?
+            "The client has reattached, and its tables are not in sync yet." :
+            "The client is not attached to the engine.");
+    }
+
+    /** Raises or clears a condition, and returns 1 if it holds. */
+    private int set(final Warning.Code code, final boolean holds, final String text)
+    {
+        if (!holds)
         {
-            if (!reported.contains(problem))
-            {
-                final Warning.Code code;
-                if (callbackProblems.contains(problem))
-                {
-                    code = Warning.Code.CALLBACK_STALLED;
-                }
-                else if (problem.equals(ENGINE_STUCK))
-                {
-                    code = Warning.Code.ENGINE_STUCK;
-                }
-                else
-                {
-                    code = Warning.Code.DELIVERY_IMPAIRED;
-                }
-                errors.onError(new Warning(code, "Delivery is impaired: " + problem + "."));
-            }
+            conditions.clear(code);
+            return 0;
         }
-        reported = problems;
+        conditions.raise(new Warning(code, text));
+        return 1;
     }
 
     /** Returns true if messages reach the listeners that are not blocked, and are not long delayed. */
@@ -237,50 +203,11 @@ final class HealthMonitor implements Component
             }
             return HealthReport.of(client.isStarted() ? "the engine has stopped" : "the node has failed to start");
         }
-        return client.isStarted() ?
-            new HealthReport(problems(), notices()) : HealthReport.of("the node has not been started");
-    }
-
-    private List<String> notices()
-    {
-        final List<String> notices = new ArrayList<>(client.notices());
-        gaps.overrunTopics().forEach(topic -> notices.add(HealthLine.overrunNotice(topic)));
-        notices.addAll(featureNotices.get());
-        return List.copyOf(notices);
-    }
-
-    private List<String> problems()
-    {
-        final List<String> problems = deliveryProblems(mailboxes.problems());
-        problems.addAll(HealthLine.engineProblems(engine::counter, client::journalError));
-        if (problems.isEmpty() && !client.isConnected())
+        if (!client.isStarted())
         {
-            problems.add("the client is not attached to the engine");
+            return HealthReport.of("the node has not been started");
         }
-        if (problems.isEmpty() && client.isRecovering())
-        {
-            problems.add("the client has reattached, and its tables are not in sync yet");
-        }
-
-        return problems.isEmpty() ? problems : problems.stream().distinct().toList();
-    }
-
-    private List<String> deliveryProblems(final List<String> callbackProblems)
-    {
-        final List<String> problems = new ArrayList<>(callbackProblems);
-        if (completions.isSaturated())
-        {
-            problems.add("blocked stages of futures occupy all threads, so no future can complete");
-        }
-        if (isEngineStuck)
-        {
-            problems.add(ENGINE_STUCK);
-        }
-        if (isPollFailing)
-        {
-            problems.add("polling the engine is failing");
-        }
-
-        return problems;
+        checkAttachment();
+        return HealthReport.of(Condition.merge(engine.conditions(), conditions.rows()));
     }
 }

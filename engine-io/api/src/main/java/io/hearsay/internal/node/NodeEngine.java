@@ -1,11 +1,13 @@
 package io.hearsay.internal.node;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.engine.ClientContext;
 import io.hearsay.internal.client.Attachment;
 import io.hearsay.internal.client.MemberMap;
 import io.hearsay.internal.client.NodeClient;
+import io.hearsay.internal.core.counters.Condition;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.NodeState;
@@ -35,6 +37,7 @@ final class NodeEngine implements Component
     private final Reporter errors;
     private final DirectCallbacks direct;
     private volatile EmbeddedEngine owned;
+    private volatile EngineResources resources;
     /** The latest time within the leaving phase at which the engine was still running. */
     private long runningNs;
     /** True once the shutdown has stopped waiting for a blocked engine, which closes itself if it ever resumes. */
@@ -71,15 +74,14 @@ final class NodeEngine implements Component
         }
 
         final Attachment[] attachment = new Attachment[1];
-        final EngineResources[] launched = new EngineResources[1];
         try
         {
-            owned = new EngineLauncher(options.engine(), errors, owner, (resources, local) ->
+            owned = new EngineLauncher(options.engine(), errors, owner, (launched, local) ->
             {
-                resources.counterReader().set(EngineField.NODE_STATE, NodeState.SYNCING.ordinal());
+                launched.counterReader().set(EngineField.NODE_STATE, NodeState.SYNCING.ordinal());
                 attachment[0] = new Attachment(
-                    resources.directory().path(), local, context, members, host, true);
-                launched[0] = resources;
+                    launched.directory().path(), local, context, members, host, true);
+                resources = launched;
             }).launch();
         }
         catch (final RuntimeException | Error ex)
@@ -89,11 +91,11 @@ final class NodeEngine implements Component
         }
         owned.tasks(direct);
         direct.onEngineStarted(owned::wake);
-        client.start(attachment[0], launched[0].table().generation());
+        client.start(attachment[0], resources.table().generation());
         errors.onEvent("Started node " + Amounts.nodeId(owned.nodeId()) + " at " + owned.localAddress() +
             " with directory " + owned.directory() + "." + (isMissingDiscovery() ?
             " It has no discovery (hearsay.discovery), so it runs alone until another node contacts it." : ""));
-        return launched[0].journal();
+        return resources.journal();
     }
 
     boolean isMissingDiscovery()
@@ -140,6 +142,25 @@ final class NodeEngine implements Component
         if (owned != null)
         {
             owned.counterReader().set(field, value);
+        }
+    }
+
+    /** Returns the engine's conditions. Thread-safe. */
+    List<Condition> conditions()
+    {
+        if (resources != null)
+        {
+            return resources.conditions().rows();
+        }
+        return client.isStarted() ? client.conditions() : List.of();
+    }
+
+    /** Shows the node's conditions to other processes, unless the node is attached. Thread-safe. */
+    void publish(final List<Condition> rows)
+    {
+        if (resources != null)
+        {
+            resources.counterReader().ownerConditions(rows);
         }
     }
 

@@ -16,7 +16,6 @@ import java.util.function.LongFunction;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.status.Amounts;
-import io.hearsay.internal.status.HealthLine;
 import io.hearsay.internal.status.Limit;
 import io.hearsay.internal.status.StatusRow;
 import picocli.CommandLine.Command;
@@ -113,7 +112,7 @@ final class RowCommand
             }
             if (scope == CounterScope.PEER && !isJson)
             {
-                HealthLine.lagNotices(status).forEach(notice -> lines.addAll(List.of("", SafeText.printable(notice))));
+                status.conditions().forEach(row -> lines.addAll(List.of("", row.toString())));
             }
             return lines;
         });

@@ -1,5 +1,7 @@
 package io.hearsay.internal.cli;
 
+import io.hearsay.internal.core.spi.Printable;
+
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
@@ -18,21 +20,7 @@ final class SafeText
     /** Escapes control characters, line separators and bidirectional marks with JSON escape sequences. */
     static String printable(final String text)
     {
-        final StringBuilder escaped = new StringBuilder(text.length() + 16);
-        for (int i = 0; i < text.length(); i++)
-        {
-            final char character = text.charAt(i);
-            switch (character)
-            {
-                case '\t' -> escaped.append("\\t");
-                case '\r' -> escaped.append("\\r");
-                case '\n' -> escaped.append("\\n");
-                default -> escaped.append(
-                    needsEscape(character) ? "\\u" + HexFormat.of().toHexDigits(character) : String.valueOf(character));
-            }
-        }
-
-        return escaped.toString();
+        return Printable.of(text);
     }
 
     /**
@@ -61,13 +49,5 @@ final class SafeText
     static String line(final String message)
     {
         return printable(message.replace('\r', ' ').replace('\n', ' '));
-    }
-
-    private static boolean needsEscape(final char character)
-    {
-        final boolean isSeparatorOrOverride = character >= '\u2028' && character <= '\u202e';
-        final boolean isIsolate = character >= '\u2066' && character <= '\u2069';
-        return Character.isISOControl(character) || character == '\u061c' || character == '\u200e' ||
-            character == '\u200f' || isSeparatorOrOverride || isIsolate;
     }
 }

@@ -42,8 +42,7 @@ enum StatGroup
                 REJECTED_SIGNATURE, UNAUTHORIZED, LIMIT_CAUSE, LIMIT_MEMBER, LIMIT_TOPIC, RECEIPT_FAILURE_CAUSE,
                 RECEIPT_FAILURE_MEMBER, MESSAGES_DISCARDED -> MESSAGES;
             case CONNECTIONS_REJECTED, WATCHED_PEERS -> TRANSPORT;
-            case DISCOVERY_FAILURES, PEERS_CONTESTED, SILENT_SEEDS, EXCLUSION_CAUSE, LAGGING, LAGGING_MEMBERS,
-                OVERRUN_TOPIC -> PEERS;
+            case DISCOVERY_FAILURES, PEERS_CONTESTED, SILENT_SEEDS, EXCLUSION_CAUSE, LAGGING, LAGGING_MEMBERS -> PEERS;
             default -> Arrays.stream(values())
                 .filter(group -> descriptor.id() >= group.from && descriptor.id() <= group.to)
                 .findFirst().orElseThrow();

@@ -132,7 +132,8 @@ final class FileDiscovery implements AddressSource
                     final String shown = rawAddress.substring(0, Math.min(MAX_SHOWN, rawAddress.length()));
                     errorHandler.onError(new Warning(Warning.Code.DISCOVERY_FAILED, path + ":" + number +
                         " has an entry that is skipped because it is not a valid host:port address. Save the file as " +
-                        "UTF-8, and separate the addresses with line breaks or commas.\nIt is: " + shown));
+                        "UTF-8, and separate the addresses with line breaks or commas.")
+                        .withDetail("It is: " + shown).about(path + ":" + number));
                 }
             }
         }

@@ -112,7 +112,7 @@ final class ClientRegistry implements MessageHandler
         directory = resources.directory();
         engineFile = resources.file();
         counters = resources.counters();
-        errorHandler = resources.errors();
+        errorHandler = resources.conditions();
         clock = resources.clock();
         livenessTimeoutNs = engineFile.info().livenessTimeoutNs();
         this.admission = admission;
@@ -146,7 +146,7 @@ final class ClientRegistry implements MessageHandler
     private void reject(final String cause)
     {
         counters.increment(CounterDescriptor.CLIENTS_REJECTED);
-        errorHandler.onError(new Warning(Warning.Code.ATTACH_FAILED, cause));
+        errorHandler.onError(new Warning(Warning.Code.ATTACH_FAILED, cause).about(cause));
     }
 
     private void attach(final long clientId)

@@ -2,10 +2,13 @@ package io.hearsay.internal.engine;
 
 import java.util.List;
 
+import io.hearsay.internal.core.counters.Condition;
+import io.hearsay.internal.core.counters.ConditionTable;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.counters.EngineField;
+import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.MemberStatus;
 
@@ -15,15 +18,19 @@ import io.hearsay.internal.status.MemberStatus;
  */
 public final class CounterReader implements AutoCloseable
 {
+    private final ConditionTable engineConditions;
+    private final ConditionTable ownerConditions;
     private EngineCounters counters;
     private EngineStatus status;
     private long[] last;
     private final long[] lastFields = new long[EngineField.values().length];
 
-    public CounterReader(final EngineCounters counters, final EngineStatus status)
+    public CounterReader(final EngineCounters counters, final EngineFile file)
     {
         this.counters = counters;
-        this.status = status;
+        status = EngineStatus.of(file);
+        engineConditions = file.engineConditions();
+        ownerConditions = file.ownerConditions();
     }
 
     /** Returns a counter's current value, or its final value if the engine is closed. */
@@ -74,6 +81,24 @@ public final class CounterReader implements AutoCloseable
         if (last == null)
         {
             counters.set(field, value);
+        }
+    }
+
+    /** Publishes the engine's conditions, unless the engine is closed. */
+    public synchronized void engineConditions(final List<Condition> rows)
+    {
+        if (last == null)
+        {
+            engineConditions.write(rows);
+        }
+    }
+
+    /** Publishes the conditions of the engine's owner, unless the engine is closed. */
+    public synchronized void ownerConditions(final List<Condition> rows)
+    {
+        if (last == null)
+        {
+            ownerConditions.write(rows);
         }
     }
 

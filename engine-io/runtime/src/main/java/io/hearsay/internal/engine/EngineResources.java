@@ -1,5 +1,6 @@
 package io.hearsay.internal.engine;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.journal.Journal;
 import io.hearsay.internal.shm.EngineDirectory;
@@ -14,7 +15,8 @@ public record EngineResources(
     EngineFile file,
     EngineCounters counters,
     CounterReader counterReader,
-    EngineErrors errors,
+    EngineErrors errorLog,
+    Conditions conditions,
     EngineClock clock,
     LogMemory log,
     TableFile table,

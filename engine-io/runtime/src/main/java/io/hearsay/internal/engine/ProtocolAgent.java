@@ -4,7 +4,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 import io.hearsay.internal.core.agent.GossipAgent;
 import io.hearsay.internal.core.spi.ClientPort;
@@ -20,7 +19,6 @@ import org.agrona.concurrent.Agent;
  * @param abandon detaches a client whose heartbeat has timed out, and returns false if the client ID is unknown.
  * @param leave starts leaving the cluster.
  * @param hasLeft returns true once the node has left and needs no further duty cycles.
- * @param largestTable returns the name of the largest table if the store is nearly full, or an empty string.
  */
 record ProtocolAgent(
     Agent agent,
@@ -30,13 +28,12 @@ record ProtocolAgent(
     LongPredicate abandon,
     Runnable leave,
     BooleanSupplier hasLeft,
-    LongSupplier prepareSleep,
-    Supplier<String> largestTable)
+    LongSupplier prepareSleep)
 {
     static ProtocolAgent of(final GossipAgent agent)
     {
         return new ProtocolAgent(
             agent, agent::nodeId, agent::attach, agent::detach, agent::abandon, agent::leave, agent::hasLeft,
-            agent::prepareSleep, agent::largestTable);
+            agent::prepareSleep);
     }
 }

@@ -76,7 +76,7 @@ public final class Journal implements MessageJournal, AutoCloseable
     private Journal(final JournalContext configured, final DirectoryLock directory) throws IOException
     {
         this.directory = directory;
-        damage = new DamageReport(configured.errorHandler());
+        damage = new DamageReport(configured.conditions());
         history = new StreamTable<>(configured.limits().maxOrigins(), StreamState::new);
         stored = new StoredOrigins(configured.limits().maxOrigins());
         notices = new RemovalNotices(stored);
@@ -185,7 +185,7 @@ public final class Journal implements MessageJournal, AutoCloseable
                 },
                 () -> isFailed = true,
                 "the node and its clients are closing. Restart the node.",
-                context.errorHandler()).start(maintenance.roleName());
+                context.conditions()).start(maintenance.roleName());
         }
 
         @Override
@@ -484,14 +484,17 @@ public final class Journal implements MessageJournal, AutoCloseable
     public void checkDisk(final long nowNs)
     {
         final long phase = maintenance.phase();
-        final boolean wasHung = isDiskHung();
         blockedNs = phase % 2 == 1 && phase == checkedPhase ?
             blockedNs + Math.min(MAX_CHECK_INTERVAL_NS, nowNs - checkedNs) : 0;
         checkedPhase = phase;
         checkedNs = nowNs;
-        if (isDiskHung() && !wasHung)
+        if (!isDiskHung())
         {
-            context.errorHandler().onError(new Warning(Warning.Code.DISK_HUNG,
+            context.conditions().clear(Warning.Code.DISK_HUNG, 0);
+        }
+        else if (!context.conditions().isRaised(Warning.Code.DISK_HUNG, 0))
+        {
+            context.conditions().raise(new Warning(Warning.Code.DISK_HUNG,
                 "Journal " + context.directory() + " has been waiting " +
                 "for its disk for 3 s. The node continues, but cannot store messages. Check the disk."));
         }
@@ -524,9 +527,9 @@ public final class Journal implements MessageJournal, AutoCloseable
         signal.signal();
         if (thread != null && !awaitTermination() && !isFailed)
         {
-            context.errorHandler().onError(new Warning(Warning.Code.DISK_HUNG,
-                "Journal " + context.directory() + " has been " +
-                "waiting for its disk for " + CLOSE_TIMEOUT_S + " s, and finishes closing in the background."));
+            context.conditions().raise(new Warning(Warning.Code.DISK_HUNG,
+                "Journal " + context.directory() + " has been waiting for its disk for " + CLOSE_TIMEOUT_S +
+                " s, and finishes closing in the background.").about("close"));
             return;
         }
 

@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
-import org.agrona.ErrorHandler;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
@@ -19,7 +19,7 @@ import org.agrona.concurrent.NanoClock;
  * @param trustIds            the {@linkplain TrustMarkers IDs} of the node's keys and CAs. If there are none, the
  *     journal's keys and CAs are not checked.
  * @param host                the real or simulated machine that runs the background maintenance.
- * @param errorHandler        the thread-safe handler for I/O errors.
+ * @param conditions          receives I/O errors.
  * @param disk                the device that holds the directory.
  * @param isManualMaintenance true if the caller runs {@link Journal#maintenance()} instead of a background thread.
  */
@@ -30,7 +30,7 @@ public record JournalContext(
     Limits limits,
     Timing timing,
     Host host,
-    ErrorHandler errorHandler,
+    Conditions conditions,
     Disk disk,
     boolean isManualMaintenance)
 {
@@ -86,11 +86,12 @@ public record JournalContext(
     public JournalContext(
         final Path directory, final String cluster, final Limits limits, final Timing timing, final Host host)
     {
-        this(directory, cluster, Set.of(), limits, timing, host, ErrorLogger.INSTANCE, host.disk(directory), false);
+        this(directory, cluster, Set.of(), limits, timing, host, new Conditions(ErrorLogger.INSTANCE, host, host),
+            host.disk(directory), false);
     }
 
     /** Adds the parts of the configuration that are known only once the engine is starting. */
-    public JournalContext forEngine(final Set<String> ids, final ErrorHandler handler)
+    public JournalContext forEngine(final Set<String> ids, final Conditions handler)
     {
         return new JournalContext(directory, cluster, ids, limits, timing, host, handler, disk, isManualMaintenance);
     }
@@ -99,7 +100,7 @@ public record JournalContext(
     {
         final Limits changed = new Limits(length, limits.retainedLength, limits.retainedMs, limits.maxOrigins);
         return new JournalContext(
-            directory, cluster, trustIds, changed, timing, host, errorHandler, disk, isManualMaintenance);
+            directory, cluster, trustIds, changed, timing, host, conditions, disk, isManualMaintenance);
     }
 
     /** Returns true if a segment must be synced to disk before it is indexed. */

@@ -193,7 +193,7 @@ final class JournalMaintenance implements Agent
         isOutOfMemory = true;
         memoryRetryNs = nowNs() + context.timing().retryIntervalNs();
         rangeScan.abandonSegment();
-        context.errorHandler().onError(new Warning(Warning.Code.JOURNAL_OUT_OF_MEMORY,
+        context.conditions().onError(new Warning(Warning.Code.JOURNAL_OUT_OF_MEMORY,
             "The journal ran out of memory and will retry once before failing. Increase the heap size (-Xmx).",
             error));
     }
@@ -230,20 +230,17 @@ final class JournalMaintenance implements Agent
             final int length = writer.write();
             hasWritten = length > 0;
             final int work = sync(nowNs) + storeState(nowNs) + (length >= BUSY_LENGTH || !writer.isDrained() ? 1 : 0);
+            context.conditions().clear(Warning.Code.JOURNAL_WRITE_FAILING);
             writeError = null;
             return work;
         }
         catch (final IOException ex)
         {
             retryNs = nowNs + context.timing().retryIntervalNs();
-            final String error = FileFailure.describe(ex);
-            if (!error.equals(writeError))
-            {
-                writeError = error;
-                context.errorHandler().onError(new Warning(Warning.Code.DISK_WRITE_FAILED,
-                    "Journal " + context.directory() + " cannot be written and will retry: " + error +
-                    ". Correct this error before the journal has to skip messages.", ex));
-            }
+            writeError = FileFailure.describe(ex);
+            context.conditions().raise(new Warning(Warning.Code.JOURNAL_WRITE_FAILING,
+                "Journal " + context.directory() + " cannot be written and will retry: " + writeError +
+                ". Correct this error before the journal has to skip messages.", ex));
             return 0;
         }
     }
@@ -350,9 +347,10 @@ final class JournalMaintenance implements Agent
             CloseHelper.quietClose(positions::markStaleIfUnflushed);
             if (!isWriteFailing())
             {
-                context.errorHandler().onError(new Warning(Warning.Code.DISK_WRITE_FAILED,
+                context.conditions().onError(new Warning(Warning.Code.DISK_WRITE_FAILED,
                     "Journal " + context.directory() + " closed without " +
-                    "its last records: " + FileFailure.describe(ex) + ". Correct this error before a restart.", ex));
+                    "its last records: " + FileFailure.describe(ex) + ". Correct this error before a restart.", ex)
+                    .about("close"));
             }
         }
         finally

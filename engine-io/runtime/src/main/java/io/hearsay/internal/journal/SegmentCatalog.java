@@ -18,6 +18,8 @@ import io.hearsay.internal.shm.FileFailure;
  */
 final class SegmentCatalog
 {
+    private static final long INDEX_SUBJECT = "index".hashCode();
+
     private final JournalContext context;
     private final StreamTable<StreamState> history;
     final ArrayDeque<StoredSegment> segments;
@@ -26,8 +28,6 @@ final class SegmentCatalog
     /** The removed segments whose files remain. Windows cannot delete a segment while a reader has it open. */
     private final ArrayDeque<StoredSegment> undeleted = new ArrayDeque<>();
     private volatile long totalLength;
-    private boolean isIndexFailing;
-    private boolean isVolumeReported;
 
     SegmentCatalog(
         final JournalContext context,
@@ -82,18 +82,14 @@ final class SegmentCatalog
                 segment.sync(context.disk());
             }
             segment.indexed(SegmentIndex.write(context.disk(), segment, history, context.isForced()));
-            isIndexFailing = false;
+            context.conditions().clear(Warning.Code.DISK_WRITE_FAILED, INDEX_SUBJECT);
             return true;
         }
         catch (final IOException ex)
         {
-            if (!isIndexFailing)
-            {
-                isIndexFailing = true;
-                context.errorHandler().onError(new Warning(Warning.Code.DISK_WRITE_FAILED,
-                    "Cannot write the index of the journal segment " + segment.path + " and will retry: " +
-                    FileFailure.describe(ex) + ". Correct this error.", ex));
-            }
+            context.conditions().raise(new Warning(Warning.Code.DISK_WRITE_FAILED,
+                "Cannot write the index of the journal segment " + segment.path + " and will retry: " +
+                FileFailure.describe(ex) + ". Correct this error.", ex).about(INDEX_SUBJECT));
             return false;
         }
     }
@@ -111,10 +107,9 @@ final class SegmentCatalog
     {
         final boolean exceeds =
             segments.size() > 1 && totalLength / 3 > context.disk().usableSpace(context.directory());
-        if (exceeds && !isVolumeReported)
+        if (exceeds && !context.conditions().tryRepeat(Warning.Code.DISK_NEARLY_FULL, 0))
         {
-            isVolumeReported = true;
-            context.errorHandler().onError(new Warning(Warning.Code.DISK_NEARLY_FULL,
+            context.conditions().onError(new Warning(Warning.Code.DISK_NEARLY_FULL,
                 "Journal " + context.directory() + " removes " +
                 "its oldest messages before it has reached hearsay.journalLength, because its volume is nearly " +
                 "full. Enlarge the volume, or reduce the option."));
@@ -145,7 +140,7 @@ final class SegmentCatalog
             // Remove the journal segment even though the agent thread could not be notified of the removal. That thread
             // may still request messages from the segment, which is harmless: the journal returns only messages that
             // still exist.
-            context.errorHandler().onError(ex);
+            context.conditions().onError(ex);
         }
 
         segments.removeFirst();
@@ -188,7 +183,7 @@ final class SegmentCatalog
         {
             if (!undeleted.contains(segment) && !PlatformFiles.mayBeInUse(ex))
             {
-                context.errorHandler().onError(ex);
+                context.conditions().onError(ex);
             }
             return false;
         }

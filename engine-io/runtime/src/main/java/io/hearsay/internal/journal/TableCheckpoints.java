@@ -28,6 +28,8 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  */
 final class TableCheckpoints implements TableArchive
 {
+    private static final long SUBJECT = "checkpoint".hashCode();
+
     static final String FILE_NAME = "table.checkpoint";
 
     private static final int RING_LENGTH = 1024 * 1024;
@@ -304,12 +306,16 @@ final class TableCheckpoints implements TableArchive
 
     private void finish()
     {
-        if (failure != null && !isFailing)
+        if (failure == null)
         {
-            context.errorHandler().onError(new Warning(Warning.Code.DISK_WRITE_FAILED,
+            context.conditions().clear(Warning.Code.DISK_WRITE_FAILED, SUBJECT);
+        }
+        else
+        {
+            context.conditions().raise(new Warning(Warning.Code.DISK_WRITE_FAILED,
                 "Journal " + context.directory() + " cannot write a " +
                 "checkpoint of the tables and will retry: " + FileFailure.describe(failure) +
-                ". Correct this error.", failure));
+                ". Correct this error.", failure).about(SUBJECT));
         }
         isFailing = failure != null;
         if (!isFailing)

@@ -160,7 +160,8 @@ public final class LocalAddress
         }
         else
         {
-            reason = message;
+            return new Warning(Warning.Code.SOCKET_FAILED,
+                "Cannot send to " + AddressLiteral.format(peer) + " from " + this + ".").withDetail(message);
         }
         return new Warning(Warning.Code.SOCKET_FAILED,
             "Cannot send to " + AddressLiteral.format(peer) + " from " + this + ": " + reason);

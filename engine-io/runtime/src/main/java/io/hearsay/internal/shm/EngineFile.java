@@ -3,16 +3,17 @@ package io.hearsay.internal.shm;
 import java.io.IOException;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
+import io.hearsay.internal.core.counters.ConditionTable;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.counters.StatusDescriptor;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.host.Memory;
+import org.agrona.BitUtil;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.AtomicBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -119,14 +120,21 @@ public final class EngineFile implements AutoCloseable
     static int length(final EngineInfo info)
     {
         return (int)metadataOffset(COMMAND_RING_LENGTH) + METADATA_LENGTH + VALUES_LENGTH + ERROR_LOG_LENGTH +
-            StatusDescriptor.length(info.statusRows(), info.clientRows());
+            statusLength(info);
+    }
+
+    /** The condition tables are the end of the status area, where clients of version 1.0 ignore them. */
+    private static int statusLength(final EngineInfo info)
+    {
+        return BitUtil.align(StatusDescriptor.length(info.statusRows(), info.clientRows()), BitUtil.CACHE_LINE_LENGTH) +
+            EngineFileDescriptor.CONDITIONS_LENGTH;
     }
 
     /** Takes the ownership of zeroed memory of the right {@link #length}, and writes the header. */
     static EngineFile initialize(final Memory memory, final EngineInfo info)
     {
         final EngineFile file = new EngineFile(memory, COMMAND_RING_LENGTH, METADATA_LENGTH, VALUES_LENGTH,
-            ERROR_LOG_LENGTH, StatusDescriptor.length(info.statusRows(), info.clientRows()));
+            ERROR_LOG_LENGTH, statusLength(info));
         EngineFileDescriptor.initialize(file.header, info);
         return file;
     }
@@ -245,45 +253,6 @@ public final class EngineFile implements AutoCloseable
         header.putIntRelease(ADDRESS_LENGTH_OFFSET, length);
     }
 
-    /** Returns the journal's latest write error. */
-    public String journalError()
-    {
-        return getText(EngineFileDescriptor.JOURNAL_ERROR_OFFSET);
-    }
-
-    public void journalError(final String error)
-    {
-        putText(EngineFileDescriptor.JOURNAL_ERROR_OFFSET, error);
-    }
-
-    /** Returns the name of the largest table if the store is nearly full, or an empty string. */
-    public String largestTable()
-    {
-        return getText(EngineFileDescriptor.LARGEST_TABLE_OFFSET);
-    }
-
-    public void largestTable(final String name)
-    {
-        putText(EngineFileDescriptor.LARGEST_TABLE_OFFSET, name);
-    }
-
-    /** Returns a text as one printable line. A concurrent update can garble it. */
-    private String getText(final int offset)
-    {
-        final int length = Math.min(header.getIntVolatile(offset), EngineFileDescriptor.MAX_TEXT_LENGTH);
-        return header.getStringWithoutLengthUtf8(offset + Integer.BYTES, Math.max(0, length))
-            .replaceAll("[\\p{C}\\p{Zl}\\p{Zp}]", "?");
-    }
-
-    /** A long text loses its beginning, because the reason of an error follows the path. */
-    private void putText(final int offset, final String text)
-    {
-        final byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        final int length = Math.min(bytes.length, EngineFileDescriptor.MAX_TEXT_LENGTH);
-        header.putBytes(offset + Integer.BYTES, bytes, bytes.length - length, length);
-        header.putIntRelease(offset, length);
-    }
-
     /**
      * Returns the time of the engine's last heartbeat in milliseconds since the epoch, or
      * {@link EngineFileDescriptor#ACTIVITY_CLOSED}.
@@ -395,6 +364,26 @@ public final class EngineFile implements AutoCloseable
     public AtomicBuffer status()
     {
         return status;
+    }
+
+    /** Returns a new view of the conditions that the engine writes. */
+    public ConditionTable engineConditions()
+    {
+        return conditions(0);
+    }
+
+    /** Returns a new view of the conditions that the node which has launched the engine writes. */
+    public ConditionTable ownerConditions()
+    {
+        return conditions(ConditionTable.LENGTH);
+    }
+
+    private ConditionTable conditions(final int offset)
+    {
+        final int length = header.getInt(EngineFileDescriptor.CONDITIONS_LENGTH_OFFSET);
+        final boolean isPresent = length >= EngineFileDescriptor.CONDITIONS_LENGTH && length <= status.capacity();
+        return new ConditionTable(isPresent ?
+            new UnsafeBuffer(status, status.capacity() - length + offset, ConditionTable.LENGTH) : new UnsafeBuffer());
     }
 
     @Override

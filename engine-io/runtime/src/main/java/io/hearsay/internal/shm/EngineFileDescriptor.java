@@ -1,5 +1,6 @@
 package io.hearsay.internal.shm;
 
+import io.hearsay.internal.core.counters.ConditionTable;
 import io.hearsay.internal.core.counters.StatusDescriptor;
 import org.agrona.BitUtil;
 import org.agrona.concurrent.AtomicBuffer;
@@ -46,6 +47,8 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  +---------------------------------------------------------------+
  *  |              row count of the client status table             |
  *  +---------------------------------------------------------------+
+ *  |      length of the condition tables; 0 in version 1.0         |
+ *  +---------------------------------------------------------------+
  *  |                              ...  to offset 128               |
  *  +---------------------------------------------------------------+
  *  |   last activity, milliseconds since the epoch; -1 = closed    |
@@ -69,9 +72,7 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  +---------------------------------------------------------------+
  *  |   fields, see EngineField    ...  to offset 1536              |
  *  +---------------------------------------------------------------+
- *  |   latest journal write error ...  to offset 1792              |
- *  +---------------------------------------------------------------+
- *  |   name of the largest table  ...  to offset 2048              |
+ *  |   reserved                   ...  to offset 2048              |
  *  +---------------------------------------------------------------+
  *  |   key IDs, see KeyTable      ...  to offset 4096              |
  *  +---------------------------------------------------------------+
@@ -84,6 +85,8 @@ import org.agrona.concurrent.ringbuffer.RingBufferDescriptor;
  *  |   distinct error log                                         ...
  *  +---------------------------------------------------------------+
  *  |   tables and histograms, see {@link StatusDescriptor}        ...
+ *  +---------------------------------------------------------------+
+ *  |   {@link ConditionTable}s of the engine and of its owner     ...
  *  +---------------------------------------------------------------+
  * </pre>
  */
@@ -108,6 +111,7 @@ public final class EngineFileDescriptor
     public static final int DELIVERY_RING_LENGTH_OFFSET = PUBLICATION_RING_LENGTH_OFFSET + Integer.BYTES;
     public static final int STATUS_ROWS_OFFSET = DELIVERY_RING_LENGTH_OFFSET + Integer.BYTES;
     public static final int CLIENT_ROWS_OFFSET = STATUS_ROWS_OFFSET + Integer.BYTES;
+    public static final int CONDITIONS_LENGTH_OFFSET = CLIENT_ROWS_OFFSET + Integer.BYTES;
     public static final int ADDRESS_LENGTH_OFFSET = 256;
     public static final int ADDRESS_OFFSET = ADDRESS_LENGTH_OFFSET + Integer.BYTES;
     public static final int MAX_ADDRESS_LENGTH = 256;
@@ -121,12 +125,6 @@ public final class EngineFileDescriptor
     public static final int ASLEEP_OFFSET = 16 * BitUtil.CACHE_LINE_LENGTH;
     public static final int FIELDS_OFFSET = 20 * BitUtil.CACHE_LINE_LENGTH;
 
-    /** The length of the journal's latest write error, which is followed by its text in UTF-8. */
-    public static final int JOURNAL_ERROR_OFFSET = 24 * BitUtil.CACHE_LINE_LENGTH;
-
-    /** The name of the largest table of a store that is nearly full, in the same format. */
-    public static final int LARGEST_TABLE_OFFSET = 28 * BitUtil.CACHE_LINE_LENGTH;
-    public static final int MAX_TEXT_LENGTH = 252;
     public static final int KEY_TABLE_OFFSET = 2_048;
     public static final int KEY_TABLE_LENGTH = PageAlignment.PAGE_SIZE - KEY_TABLE_OFFSET;
 
@@ -140,6 +138,7 @@ public final class EngineFileDescriptor
     /** In Agrona's counter layout, the values buffer is a quarter of the length of the metadata buffer. */
     public static final int VALUES_LENGTH = METADATA_LENGTH / 4;
     public static final int ERROR_LOG_LENGTH = 256 * 1024;
+    public static final int CONDITIONS_LENGTH = 2 * ConditionTable.LENGTH;
 
     private EngineFileDescriptor()
     {
@@ -166,6 +165,7 @@ public final class EngineFileDescriptor
         header.putInt(DELIVERY_RING_LENGTH_OFFSET, info.deliveryRingLength());
         header.putInt(STATUS_ROWS_OFFSET, info.statusRows());
         header.putInt(CLIENT_ROWS_OFFSET, info.clientRows());
+        header.putInt(CONDITIONS_LENGTH_OFFSET, CONDITIONS_LENGTH);
         header.putLong(ACTIVITY_OFFSET, info.startMs());
         header.putLongRelease(MAGIC_OFFSET, MAGIC);
     }

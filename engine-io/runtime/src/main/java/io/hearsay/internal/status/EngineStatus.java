@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
+import io.hearsay.internal.core.counters.Condition;
+import io.hearsay.internal.core.counters.ConditionTable;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.EngineCounters;
@@ -48,6 +50,8 @@ public final class EngineStatus implements AutoCloseable
     private final MemberDescriptions descriptions;
     private final TopicTable topics;
     private final TableRows tableRows;
+    private final ConditionTable engineConditions;
+    private final ConditionTable ownerConditions;
 
     /** The entries from the last call that listed all members, in case the engine is paused while it updates one. */
     private Map<Long, MemberEntry> lastEntries = Map.of();
@@ -56,6 +60,8 @@ public final class EngineStatus implements AutoCloseable
     {
         this.file = file;
         info = file.info();
+        engineConditions = file.engineConditions();
+        ownerConditions = file.ownerConditions();
         findCounters();
         int offset = 0;
         for (final CounterScope scope : StatusDescriptor.TABLES)
@@ -123,16 +129,16 @@ public final class EngineStatus implements AutoCloseable
         return file.address().replaceAll("[^ -~]", "?");
     }
 
-    /** Returns the I/O error that has most recently set <code>journal-write-failing</code>. */
-    public String journalError()
+    /** Returns the conditions of the engine and of the node that owns it, with the problems first. */
+    public List<Condition> conditions()
     {
-        return file.journalError();
+        return Condition.merge(engineConditions(), ownerConditions.read());
     }
 
-    /** Returns the name of the largest table if the store is nearly full, or an empty string. */
-    String largestTable()
+    /** Returns the conditions that also apply to attached nodes. */
+    public List<Condition> engineConditions()
     {
-        return file.largestTable();
+        return engineConditions.read();
     }
 
     /** Returns the last heartbeat in epoch milliseconds, or {@link EngineFileDescriptor#ACTIVITY_CLOSED}. */

@@ -193,7 +193,7 @@ final class OutboundConnections
         errors.report(new Warning(Warning.Code.LOW_PATH_MTU,
             "TCP connections to " + AddressLiteral.format(peer) + " keep stalling soon after they are established. " +
             "The path probably drops large packets, as a tunnel with a low MTU does, or loses many packets. Lower " +
-            "the MTU of the interface, clamp the TCP MSS, or set net.ipv4.tcp_mtu_probing=1."));
+            "the MTU of the interface, clamp the TCP MSS, or set net.ipv4.tcp_mtu_probing=1.").about(peer.hashCode()));
     }
 
     void onRefused(final InetSocketAddress peer, final PacketHandler handler)

@@ -154,8 +154,7 @@ class ClientRegistryTest
             },
             () -> {},
             () -> true,
-            () -> Long.MAX_VALUE,
-            () -> ""));
+            () -> Long.MAX_VALUE));
         try (ClientFile leaving = create(2))
         {
             command.putLong(CommandDescriptor.CLIENT_ID_OFFSET, 2);
@@ -200,7 +199,7 @@ class ClientRegistryTest
             command(1_000 + i, i);
             registry.onMessage(1_000 + i, command, 0, CommandDescriptor.LENGTH - 1);
         }
-        engine.resources.errors().onError(new IOException("something else"));
+        engine.resources.conditions().onError(new IOException("something else"));
 
         final List<String> logged = new ArrayList<>();
         ErrorLogReader.read(engine.file.errorLog(), (count, firstMs, lastMs, text) -> logged.add(text));

@@ -5,15 +5,12 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.ErrorLogger;
-import io.hearsay.internal.host.Host;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.errors.ErrorLogReader;
 import org.junit.jupiter.api.AfterEach;
@@ -21,7 +18,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
 class EngineErrorsTest
 {
@@ -61,16 +57,6 @@ class EngineErrorsTest
         logger.setUseParentHandlers(true);
     }
 
-    private static IOException here()
-    {
-        return new IOException("no route to 10.0.0.5:7400");
-    }
-
-    private static IOException elsewhere()
-    {
-        return new IOException("no route to 10.0.0.5:7400");
-    }
-
     private List<String> entries()
     {
         final List<String> entries = new ArrayList<>();
@@ -80,58 +66,29 @@ class EngineErrorsTest
     }
 
     @Test
-    void shouldDeduplicateErrorsWithDifferentStackTraces()
+    void shouldCountTheEpisodesOfAWarningInOneEntry()
     {
         final EngineErrors errors = new EngineErrors(buffer, null, error -> {});
         for (int i = 0; i < 4; i++)
         {
-            errors.onError(here());
-            errors.onError(elsewhere());
+            errors.onError(new Warning(Warning.Code.NO_CONTACT, "alone"));
         }
         errors.onError(new IOException("another"));
 
-        assertEquals(
-            List.of("8 java.io.IOException: no route to 10.0.0.5:7400", "1 java.io.IOException: another"), entries());
+        assertEquals(List.of("4 " + Warning.class.getName() + ": alone", "1 java.io.IOException: another"), entries());
         assertEquals(List.of(), logged, "The default logger must not be used if there is a custom handler.");
     }
 
     @Test
-    void shouldLogEachDistinctErrorOnceByDefault()
+    void shouldLogEveryErrorByDefaultAlsoAfterClosing()
     {
         final EngineErrors errors = new EngineErrors(buffer, null, null);
-        errors.onError(here());
-        errors.onError(elsewhere());
+        errors.onError(new IOException("no route"));
+        errors.onError(new IOException("no route"));
         errors.close();
-        errors.onError(here());
         errors.onError(new IOException("late"));
         ErrorLogger.flush();
 
-        assertEquals(List.of("no route to 10.0.0.5:7400", "late"), logged);
-    }
-
-    @Test
-    void shouldReportOrCountEachErrorBeyondTheLimitOfDistinctErrors()
-    {
-        final AtomicLong nowNs = new AtomicLong();
-        Host.CURRENT.set(new Host()
-        {
-            @Override
-            public long nanoTime()
-            {
-                return nowNs.get();
-            }
-        });
-        final EngineErrors errors = new EngineErrors(buffer, null, error -> logged.add(error.getMessage()), true);
-        Host.CURRENT.remove();
-
-        for (int i = 0; i < 1_030; i++)
-        {
-            nowNs.set(i < 1_027 ? 0 : TimeUnit.SECONDS.toNanos(1));
-            errors.onError(new Warning(Warning.Code.NO_CONTACT, "error " + i));
-        }
-        errors.close();
-
-        assertLinesMatch(
-            List.of("Discarded 3 .*", "error 1027", "Discarded 2 .*"), logged.subList(1_024, logged.size()));
+        assertEquals(List.of("no route", "no route", "late"), logged);
     }
 }

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.options.EngineOption;
@@ -22,7 +23,6 @@ import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineInfo;
 import io.hearsay.internal.shm.TableFile;
-import io.hearsay.internal.status.EngineStatus;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -79,7 +79,7 @@ public final class FakeEngine implements Agent
             8));
         counters = new EngineCounters(
             new CountersManager(file.metadata(), file.values()), file.fields(), file.status(), 16, 8);
-        final CounterReader counterReader = new CounterReader(counters, EngineStatus.of(file));
+        final CounterReader counterReader = new CounterReader(counters, file);
         final EngineErrors log = new EngineErrors(file.errorLog(), counterReader, errors::add);
         final KeyRotation keys = new KeyRotation(
             new ClusterProtection().algorithm(Algorithm.NONE).build(),
@@ -90,6 +90,7 @@ public final class FakeEngine implements Agent
             counters,
             counterReader,
             log,
+            new Conditions(log, Host.REAL, Host.REAL, counterReader::engineConditions),
             new EngineClock(Host.REAL::nanoTime, Host.REAL::time),
             null,
             TableFile.create(Disk.REAL, path, (int)EngineOption.TABLE_LENGTH.min(), 1),
@@ -98,7 +99,7 @@ public final class FakeEngine implements Agent
             1);
         protocol = new ProtocolAgent(
             this, () -> this.nodeId, this::attach, this::detach, this::abandon, () -> {}, () -> hasLeft,
-            () -> Long.MAX_VALUE, () -> "");
+            () -> Long.MAX_VALUE);
         wakeups = new Wakeups(resources, null, () -> 0, new Host() {}); // The clients are in another process.
         agent = new EngineAgent(resources, protocol, keys, wakeups, "fake", Long.MAX_VALUE);
     }

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.agent.GossipAgent;
 import io.hearsay.internal.core.agent.GossipContext;
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.options.EngineOption;
@@ -33,7 +34,6 @@ import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineInfo;
 import io.hearsay.internal.shm.FuzzedFile;
-import io.hearsay.internal.status.EngineStatus;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.CountersManager;
 
@@ -72,7 +72,7 @@ final class FuzzedEngine
                 1, 1, 42, LIVENESS_NS, RING_LENGTH, RING_LENGTH, 4, 4));
             counters = new EngineCounters(
                 new CountersManager(file.metadata(), file.values()), file.fields(), file.status(), 4, 4);
-            final CounterReader counterReader = new CounterReader(counters, EngineStatus.of(file));
+            final CounterReader counterReader = new CounterReader(counters, file);
             final EngineErrors log = new EngineErrors(file.errorLog(), counterReader, errors::add);
             final EngineClock clock = new EngineClock(() -> nowNs, () -> nowNs / 1_000_000);
             final Settings settings = new Settings()
@@ -84,7 +84,8 @@ final class FuzzedEngine
                 new ClusterProtection().key(ClusterKey.take(new byte[ClusterKey.LENGTH])).build(),
                 new KeyFiles(List.of(), ""), file.keyTable(), log);
             final EngineResources resources =
-                new EngineResources(claimed, file, counters, counterReader, log, clock, null, null, null, 0, 1);
+                new EngineResources(claimed, file, counters, counterReader, log,
+                new Conditions(log, clock, clock::milliTime), clock, null, null, null, 0, 1);
             agent = new EngineAgent(
                 resources, gossip, keys, new Wakeups(resources, null, () -> 0, Host.REAL), "fuzzed", Long.MAX_VALUE);
             honest = ClientFile.create(directory, clientInfo(HONEST_ID, ClientFileDescriptor.FLAG_LOCAL, null));

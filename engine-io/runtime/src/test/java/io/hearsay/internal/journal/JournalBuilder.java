@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.host.Disk;
 import io.hearsay.internal.host.Host;
@@ -51,7 +52,7 @@ public final class JournalBuilder
             new JournalContext.Limits(segmentLength, retainedLength, retainedMs, maxOrigins),
             new JournalContext.Timing(syncPolicy, syncIntervalNs, retryIntervalNs, epochClock, nanoClock),
             Host.REAL,
-            errorHandler,
+            new Conditions(errorHandler, nanoClock, epochClock),
             disk,
             manualMaintenance);
     }

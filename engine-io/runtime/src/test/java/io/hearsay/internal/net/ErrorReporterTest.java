@@ -6,13 +6,14 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.hearsay.internal.core.counters.Conditions;
 import org.junit.jupiter.api.Test;
 
 class ErrorReporterTest
 {
     private final List<Throwable> reported = new ArrayList<>();
     private final ErrorReporter reporter = new ErrorReporter(
-        reported::add, new LocalAddress(AddressLiteral.parse("127.0.0.1:7400", 1)));
+        new Conditions(reported::add, () -> 0, () -> 0), new LocalAddress(AddressLiteral.parse("127.0.0.1:7400", 1)));
 
     @Test
     void shouldRateLimitRepeatedError()
@@ -22,21 +23,7 @@ class ErrorReporterTest
             reporter.onError(new IOException("no route"));
         }
 
-        assertEquals(10, reported.size());
-    }
-
-    @Test
-    void shouldReportEachDistinctErrorImmediately()
-    {
-        for (int i = 0; i < 7; i++)
-        {
-            reporter.onError(new IOException("no route"));
-        }
-        reporter.onError(new IOException("no permission"));
-        reporter.onError(new IllegalStateException("no route"));
-        reporter.onError(new IOException((String)null));
-
-        assertEquals(3 + 3, reported.size());
+        assertEquals(1, reported.size());
     }
 
     @Test
@@ -55,18 +42,7 @@ class ErrorReporterTest
                     "Bind to a network address or to 0.0.0.0.",
                 "Cannot send to 127.0.0.1:7401 from 127.0.0.1:7400: a local firewall blocked the packet. " +
                     "Allow outbound traffic to that address.",
-                "Socket at 127.0.0.1:7400 failed: Too many open files"),
+                "Socket at 127.0.0.1:7400 failed (java.io.IOException). Too many open files"),
             reported.stream().map(Throwable::getMessage).toList());
-    }
-
-    @Test
-    void shouldBeBoundedWhenErrorsDoNotRepeat()
-    {
-        for (int i = 0; i < 32 + 1_000; i++)
-        {
-            reporter.onError(new IOException("error " + i));
-        }
-
-        assertEquals(32 + 10, reported.size());
     }
 }

@@ -53,7 +53,7 @@ class EngineStatusTest
             counters.table(CounterScope.PEER).allocate(2, "10.0.0.2:7400");
             counters.histogram(LatencyDescriptor.HOP).record(100);
             final EngineErrors errors = new EngineErrors(
-                file.errorLog(), new CounterReader(counters, EngineStatus.of(file)), error -> {});
+                file.errorLog(), new CounterReader(counters, file), error -> {});
             errors.onError(new IllegalStateException("it broke"));
         }
 

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 import io.hearsay.Hearsay;
-import io.hearsay.internal.node.Node;
 import io.hearsay.internal.simnet.SimulatedLink;
 import io.hearsay.system.fixture.SimulatedFixture;
 import org.junit.jupiter.api.BeforeEach;
@@ -53,7 +52,7 @@ class ServerAvoidanceTest extends SimulatedFixture
         }
         assertEquals(List.of(5L, 10L, 20L, 40L, 60L, 60L), intervals);
         assertTrue(isNamed());
-        assertTrue(Node.of(caller).ownerView().notices().get().toString().contains("avoids faulty"));
+        assertTrue(caller.health().notices().toString().contains("avoids faulty"));
     }
 
     @Test

@@ -4,6 +4,7 @@ import java.util.SplittableRandom;
 
 import io.hearsay.internal.core.agent.GossipAgent;
 import io.hearsay.internal.core.agent.GossipContext;
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.options.Settings;
@@ -77,7 +78,7 @@ final class AllocationFreeCluster
             new SplittableRandom(i),
             settings.conclude(),
             counters[i],
-            (throwable) -> { throw new AssertionError(throwable); },
+            new Conditions((throwable) -> { throw new AssertionError(throwable); }, () -> nowNs, () -> 0),
             null,
             null,
             journal,

@@ -4,6 +4,7 @@ import java.util.HexFormat;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.Env;
@@ -15,13 +16,11 @@ import io.hearsay.internal.core.security.SecurityPolicy;
 import io.hearsay.internal.core.security.handshake.CredentialExchange;
 import io.hearsay.internal.core.security.handshake.KeyExchange;
 import io.hearsay.internal.core.spi.Credentials;
-import io.hearsay.internal.core.spi.EventLog;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.wire.ControlFlyweight;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.core.wire.PacketFlyweight;
 import org.agrona.DirectBuffer;
-import org.agrona.ErrorHandler;
 
 /** Admits nodes by their certificates, establishes a session with each peer, and signs and verifies member records. */
 public final class CertificatePolicy implements SecurityPolicy
@@ -33,7 +32,7 @@ public final class CertificatePolicy implements SecurityPolicy
     private final Authorization authorization;
     private final PacketTransport transport;
     private final EngineCounters counters;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
 
     /** A new ID is generated in the background. It is 0 until it is ready. */
     private long generatedId;
@@ -55,7 +54,7 @@ public final class CertificatePolicy implements SecurityPolicy
         this.authorization = authorization;
         this.transport = transport;
         counters = env.counters();
-        errorHandler = env.errorHandler();
+        conditions = env.conditions();
     }
 
     /** Completes the policy with the components that depend on it. Must be called before the first duty cycle. */
@@ -124,7 +123,7 @@ public final class CertificatePolicy implements SecurityPolicy
     public void onAdmitted(final Peer peer)
     {
         keyExchange.onAdmitted(peer);
-        EventLog.log(errorHandler, "Admitted " + identity(peer.id()) + " with the certificate serial number " +
+        conditions.onEvent("Admitted " + identity(peer.id()) + " with the certificate serial number " +
             serial(peer.id()) + " as node " + HexFormat.of().toHexDigits(peer.id()) + " at " +
             transport.describe(peer.address()) + ".");
     }

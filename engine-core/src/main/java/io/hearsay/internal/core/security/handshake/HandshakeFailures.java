@@ -1,10 +1,9 @@
 package io.hearsay.internal.core.security.handshake;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineCounters;
 import io.hearsay.internal.core.env.CycleClock;
@@ -12,23 +11,22 @@ import io.hearsay.internal.core.env.Env;
 import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.PacketTransport;
 import io.hearsay.internal.core.spi.Warning;
-import org.agrona.ErrorHandler;
 
-/** Counts failed handshakes, and reports each reason once per address and hour. */
+/** Counts failed handshakes, and reports their reasons. */
 final class HandshakeFailures
 {
-    /** Any host can send a certificate, so hosts that discovery does not list can cause only a few reports. */
-    private static final int MAX_UNLISTED_REPORTS = 16;
-    private static final int MAX_REPORTS = 256;
+    /** Any host can send a certificate, so hosts that discovery does not list share a few rows and counts. */
+    private static final int UNLISTED_ROWS = Conditions.MAX_ROWS_PER_CODE / 2;
+    private static final int MAX_UNLISTED_COUNTS = 16;
+    private static final int MAX_COUNTS = 256;
     private static final long PERIOD_NS = 3_600_000 * CycleClock.MS_NS;
 
     private final CycleClock clock;
     private final PeerTable peers;
     private final EngineCounters counters;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
     private final PacketTransport transport;
-    private final Map<String, Integer> countByReport = new HashMap<>();
-    private final Set<String> reportedHosts = new HashSet<>();
+    private final Map<String, Integer> countByFailure = new HashMap<>();
     private int unlistedCount;
     private long periodStartNs;
 
@@ -37,7 +35,7 @@ final class HandshakeFailures
         clock = env.clock();
         this.peers = peers;
         counters = env.counters();
-        errorHandler = env.errorHandler();
+        conditions = env.conditions();
         this.transport = transport;
     }
 
@@ -49,7 +47,7 @@ final class HandshakeFailures
     /**
      * Counts a failure, and reports it unless the reason is null.
      *
-     * @return how often the address has failed for this reason in the current hour, or 0 if that is not reported.
+     * @return how often the address has failed for this reason in the current hour, or 0 if that is not counted.
      */
     int onRejected(final int address, final String reason)
     {
@@ -57,8 +55,7 @@ final class HandshakeFailures
         if (clock.nowNs() - periodStartNs >= PERIOD_NS)
         {
             periodStartNs = clock.nowNs();
-            countByReport.clear();
-            reportedHosts.clear();
+            countByFailure.clear();
             unlistedCount = 0;
         }
 
@@ -67,23 +64,22 @@ final class HandshakeFailures
             return 0;
         }
 
-        final String text = "Rejected the node at " + transport.describe(address) + ": " + reason;
-        if (!countByReport.containsKey(text))
+        // A node that is alone tries its seeds from ever new ports.
+        final boolean isListed = peers.isDiscovered(address);
+        final String source = transport.describe(address);
+        final String failure = (isListed ? source : source.substring(0, source.lastIndexOf(':') + 1)) + reason;
+        conditions.onError(
+            new Warning(Warning.Code.REJECTED_HANDSHAKE, "Rejected the node at " + source + ": " + reason)
+            .about(isListed ? failure.hashCode() : Math.floorMod(failure.hashCode(), UNLISTED_ROWS)));
+
+        if (!countByFailure.containsKey(failure))
         {
-            final boolean isListed = peers.isDiscovered(address);
-            if (countByReport.size() >= MAX_REPORTS || !isListed && unlistedCount >= MAX_UNLISTED_REPORTS)
-            {
-                return 0;
-            }
-            // A node that is alone tries its seeds from ever new ports.
-            final String source = transport.describe(address);
-            if (!reportedHosts.add(source.substring(0, source.lastIndexOf(':') + 1) + reason) && !isListed)
+            if (countByFailure.size() >= MAX_COUNTS || !isListed && unlistedCount >= MAX_UNLISTED_COUNTS)
             {
                 return 0;
             }
             unlistedCount += isListed ? 0 : 1;
-            errorHandler.onError(new Warning(Warning.Code.REJECTED_HANDSHAKE, text));
         }
-        return countByReport.merge(text, 1, Integer::sum);
+        return countByFailure.merge(failure, 1, Integer::sum);
     }
 }

@@ -1,7 +1,11 @@
 package io.hearsay.internal.node.callback;
 
+import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
+import io.hearsay.internal.core.counters.Condition;
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.node.lifecycle.Component;
 import io.hearsay.internal.node.lifecycle.Lifecycle;
@@ -18,6 +22,7 @@ public final class Callbacks implements Component
     /** Completes futures on one thread while no stage blocks, so that they usually complete in order. */
     public final CallbackPool completions;
     public final Reporter errors;
+    public final Conditions conditions;
     public final Mailboxes mailboxes;
     public final DirectCallbacks direct;
     public final Registrations registrations;
@@ -38,15 +43,17 @@ public final class Callbacks implements Component
         final ErrorHandler handler,
         final long budget,
         final BooleanSupplier isEngineThread,
-        final Runnable wakeConductor)
+        final Runnable wakeConductor,
+        final Consumer<List<Condition>> publisher)
     {
         this.host = host;
         this.lifecycle = lifecycle;
         listeners = new CallbackPool("hearsay-callbacks", PARALLELISM, host, isEngineThread, wakeConductor);
         completions = new CallbackPool("hearsay-futures", 1, host, isEngineThread, wakeConductor);
         errors = new Reporter(handler, host, listeners);
+        conditions = new Conditions(errors, host, host, publisher);
         mailboxes = new Mailboxes(listeners, budget, errors::onCallbackError);
-        direct = new DirectCallbacks(host, listeners, errors, wakeConductor);
+        direct = new DirectCallbacks(host, listeners, conditions, wakeConductor);
         registrations = new Registrations(host, mailboxes, direct, completions, wakeConductor);
     }
 
@@ -88,6 +95,7 @@ public final class Callbacks implements Component
     public boolean onTimer(final long nowNs)
     {
         mailboxes.onTimer();
+        conditions.onTimer();
         errors.onTimer();
         listeners.shrink(nowNs);
         completions.shrink(nowNs);

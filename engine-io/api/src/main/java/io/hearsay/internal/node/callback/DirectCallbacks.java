@@ -34,11 +34,8 @@ public final class DirectCallbacks implements EngineTasks
     private static final long LONG_CALL_NS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long WINDOW_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long HOLD_POLL_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final long REPORT_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final Queue<Mailbox> turns = new ConcurrentLinkedQueue<>();
-    /** The time of each slow mailbox's latest report. Only the engine thread uses this map. */
-    private final Map<Mailbox, Long> reportedNs = new WeakHashMap<>();
     /** The time of each mailbox's long calls in the current window. Only the engine thread uses this map. */
     private final Map<Mailbox, Long> spentNs = new WeakHashMap<>();
     private final Queue<HeldTurn> held = new ConcurrentLinkedQueue<>();
@@ -183,19 +180,15 @@ public final class DirectCallbacks implements EngineTasks
         final long totalNs = spentNs.merge(mailbox, durationNs, Long::sum);
         if (durationNs >= SLOW_NS || totalNs >= WINDOW_NS / 2)
         {
-            reportSlow(mailbox, totalNs, nowNs);
+            reportSlow(mailbox, totalNs);
         }
     }
 
-    private void reportSlow(final Mailbox mailbox, final long durationNs, final long nowNs)
+    private void reportSlow(final Mailbox mailbox, final long durationNs)
     {
-        final Long previousNs = reportedNs.get(mailbox);
-        if (previousNs == null || nowNs - previousNs >= REPORT_INTERVAL_NS)
-        {
-            reportedNs.put(mailbox, nowNs);
-            errors.onError(new Warning(Warning.Code.SLOW_LISTENER,
-                "The engine thread spent " + TimeUnit.NANOSECONDS.toMillis(durationNs) + " ms in " + mailbox +
-                ", and could not send or receive. Speed it up, or register it without Hearsay.directExecutor()."));
-        }
+        errors.onError(new Warning(Warning.Code.SLOW_LISTENER,
+            "The engine thread spent " + TimeUnit.NANOSECONDS.toMillis(durationNs) + " ms in " + mailbox +
+            ", and could not send or receive. Speed it up, or register it without Hearsay.directExecutor().")
+            .about("direct " + mailbox));
     }
 }

@@ -8,7 +8,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -24,6 +23,7 @@ import io.hearsay.NoResponderException;
 import io.hearsay.Subscription;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.MessageGapHandler;
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.node.callback.Registrations.Registration;
@@ -38,7 +38,6 @@ import org.agrona.ErrorHandler;
 public final class GapListeners implements MessageGapHandler
 {
     private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
-    private static final long OVERRUN_NOTICE_NS = TimeUnit.SECONDS.toNanos(60);
     private static final int MAX_DESTINATIONS = 4_096;
     private static final int MAX_NAMED_TOPICS = 16;
 
@@ -46,6 +45,7 @@ public final class GapListeners implements MessageGapHandler
     private final Consumer<MessageGap> subscriptions;
     private final LongPredicate isPresent;
     private final ErrorHandler errors;
+    private final Conditions conditions;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
     private final Map<GapCause, MessageGap> unreported = new EnumMap<>(GapCause.class);
 
@@ -64,15 +64,7 @@ public final class GapListeners implements MessageGapHandler
     });
     private long reportDeadlineNs;
     private long count;
-    private long timerNs;
     private Function<MessageGap, Gap> explainer = gap -> gap;
-
-    /** The topics whose listeners have recently exceeded <code>maxLag</code>. */
-    private final Map<String, Overrun> overruns = new ConcurrentSkipListMap<>();
-
-    private record Overrun(long latestNs, long reportedNs)
-    {
-    }
 
     private final class Listener
     {
@@ -105,14 +97,15 @@ public final class GapListeners implements MessageGapHandler
         final Consumer<MessageGap> subscriptions,
         final LongPredicate isPresent,
         final ErrorHandler errors,
+        final Conditions conditions,
         final long nowNs)
     {
         this.subscriptions = subscriptions;
         this.registrations = registrations;
         this.isPresent = isPresent;
         this.errors = errors;
+        this.conditions = conditions;
         reportDeadlineNs = nowNs;
-        timerNs = nowNs;
     }
 
     /** Sets the function that adds details to a gap for the log. */
@@ -204,24 +197,12 @@ public final class GapListeners implements MessageGapHandler
         }
     }
 
-    /** Records that a listener skips its backlog because of <code>maxLag</code>, and warns once per minute. */
+    /** Reports that a listener skips its backlog because of <code>maxLag</code>. */
     public void onOverrun(final String topic)
     {
-        final Overrun previous = overruns.get(topic);
-        final boolean isDue = previous == null || timerNs - previous.reportedNs >= OVERRUN_NOTICE_NS;
-        overruns.put(topic, new Overrun(timerNs, isDue ? timerNs : previous.reportedNs));
-        if (isDue)
-        {
-            errors.onError(new Warning(Warning.Code.LISTENER_OVERRUN,
-                "A listener for topic \"" + topic + "\" has exceeded hearsay.maxLag, so it skips messages instead of " +
-                "slowing the publishers down. Speed it up, publish less, or use a durable subscription."));
-        }
-    }
-
-    /** Returns the topics that were overrun in the last minute. Any thread may call this method. */
-    public List<String> overrunTopics()
-    {
-        return overruns.isEmpty() ? List.of() : List.copyOf(overruns.keySet());
+        conditions.onError(new Warning(Warning.Code.LISTENER_OVERRUN, 0, TopicName.of(topic).number(),
+            "A listener for topic \"" + topic + "\" has exceeded hearsay.maxLag, so it skips messages instead of " +
+            "slowing the publishers down. Speed it up, publish less, or use a durable subscription.").about(topic));
     }
 
     public long count()
@@ -231,11 +212,6 @@ public final class GapListeners implements MessageGapHandler
 
     public void onTimer(final long nowNs)
     {
-        timerNs = nowNs;
-        if (!overruns.isEmpty())
-        {
-            overruns.values().removeIf(overrun -> nowNs - overrun.latestNs >= OVERRUN_NOTICE_NS);
-        }
         listeners.forEach(Listener::flush);
         final boolean hasUnreported = !unreported.isEmpty() || !discardedCounts.isEmpty();
         if (hasUnreported && nowNs - reportDeadlineNs >= 0)

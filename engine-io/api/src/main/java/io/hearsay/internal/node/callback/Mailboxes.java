@@ -1,5 +1,8 @@
 package io.hearsay.internal.node.callback;
 
+import io.hearsay.internal.core.counters.Conditions;
+import io.hearsay.internal.core.spi.Warning;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -24,7 +27,7 @@ public final class Mailboxes
 {
     private static final int MIN_SHARE_DIVISOR = 256;
     private static final int MIN_THRESHOLD_DIVISOR = 16_384;
-    private static final int MAX_PROBLEMS = 5;
+    private static final int MAX_PROBLEMS = 2 * Conditions.MAX_ROWS_PER_CODE;
 
     /** A longer interval between two duty cycles is a pause of the whole process. */
     private static final long MAX_STEP_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -125,31 +128,35 @@ public final class Mailboxes
         }
     }
 
-    /** Describes the first few callbacks that are blocked or far behind, and thereby delay others or lose messages. */
-    public List<String> problems()
-    {
-        return describe(true);
-    }
-
-    /** Describes the first few callbacks that are blocked or far behind without harming anything else. */
-    public List<String> notices()
-    {
-        return describe(false);
-    }
-
-    private List<String> describe(final boolean isHarmful)
+    /**
+     * Describes the first callbacks that are blocked or far behind.
+     *
+     * @param isHarmful selects those that thereby delay others or lose messages, or else those that harm nothing.
+     */
+    public List<Warning> describeDelayed(final boolean isHarmful)
     {
         // Every timer calls this, so it avoids the garbage of a stream.
-        final List<String> problems = new ArrayList<>();
+        final List<Warning> warnings = new ArrayList<>();
         for (final Mailbox mailbox : active)
         {
-            final String problem = problems.size() < MAX_PROBLEMS && mailbox.affectsHealth() ? mailbox.problem() : null;
-            if (problem != null && mailbox.isHarmful() == isHarmful && !problems.contains(problem))
+            final String problem = warnings.size() < MAX_PROBLEMS && mailbox.affectsHealth() ? mailbox.problem() : null;
+            if (problem != null && mailbox.isHarmful() == isHarmful)
             {
-                problems.add(problem);
+                warnings.add(describe(problem, isHarmful).about(mailbox.toString()));
             }
         }
-        return problems;
+        return warnings;
+    }
+
+    private static Warning describe(final String problem, final boolean isHarmful)
+    {
+        if (isHarmful)
+        {
+            return new Warning(Warning.Code.CALLBACK_STALLED,
+                "Delivery is impaired: " + problem + ". Take a thread dump to find the cause.");
+        }
+        return new Warning(Warning.Code.CALLBACK_DELAYED, "A callback is delayed: " + problem +
+            ". The node stays ready while this delays nothing else. Take a thread dump to find the cause.");
     }
 
     /** Returns true if no call is queued, not even for a blocked listener. */

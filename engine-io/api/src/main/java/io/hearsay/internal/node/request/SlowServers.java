@@ -4,7 +4,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -12,11 +11,12 @@ import io.hearsay.Member;
 import io.hearsay.engine.ResponseHandler.Outcome;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.RequestClient;
+import io.hearsay.internal.core.counters.Conditions;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.node.lifecycle.Component;
 import io.hearsay.internal.node.lifecycle.Lifecycle;
 import io.hearsay.internal.node.request.ServerLoads.Server;
-import io.hearsay.internal.status.HealthLine;
 
 /**
  * Tracks the members whose responses have recently been slow, and the servers that {@code requestAny} avoids after a
@@ -36,16 +36,13 @@ public final class SlowServers implements Component
     private static final long MAX_AVOIDANCE_NS = TimeUnit.SECONDS.toNanos(60);
     private static final long PING_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
     private static final int PINGS_TO_RECOVER = 5;
-    private static final int MAX_NOTICES = 3;
 
     private final Host host;
     private final Lifecycle lifecycle;
     private final RequestClient client;
     private final Supplier<List<Long>> laggingReader;
-    private final LongConsumer statusWriter;
+    private final Conditions conditions;
 
-    /** The time of each member's latest slow request. */
-    private final Map<Member, Long> slowNs = new LinkedHashMap<>();
     private final Map<Server, Avoidance> avoidances = new LinkedHashMap<>();
 
     /** Lets requests skip the lock while no server has timed out. */
@@ -70,6 +67,13 @@ public final class SlowServers implements Component
         {
             this.member = member;
             this.endpoint = endpoint;
+        }
+
+        Warning describe()
+        {
+            return new Warning(Warning.Code.SERVER_AVOIDED, member.nodeId(), "requestAny avoids " + member.name() +
+                " for endpoint \"" + endpoint + "\" after a timeout. Check that member's handler and network link.")
+                .about(31 * member.nodeId() + endpoint.number());
         }
 
         boolean isActive(final long nowNs)
@@ -103,20 +107,19 @@ public final class SlowServers implements Component
      * Creates an instance without slow servers.
      *
      * @param laggingReader returns the node IDs of the members that are out of sync.
-     * @param statusWriter receives the node ID of a slow or avoided server, or 0, for the tools in other processes.
      */
     public SlowServers(
         final Host host,
         final Lifecycle lifecycle,
         final RequestClient client,
         final Supplier<List<Long>> laggingReader,
-        final LongConsumer statusWriter)
+        final Conditions conditions)
     {
         this.host = host;
         this.lifecycle = lifecycle;
         this.client = client;
         this.laggingReader = laggingReader;
-        this.statusWriter = statusWriter;
+        this.conditions = conditions;
     }
 
     /** Records the outcome of a request of any kind. */
@@ -125,7 +128,7 @@ public final class SlowServers implements Component
         final long nowNs = host.nanoTime();
         if (outcome == Outcome.TIMEOUT || outcome != Outcome.DISCONNECTED && nowNs - startNs > SLOW_NS)
         {
-            onSlow(member, nowNs);
+            onSlow(member);
         }
         if (hasAvoidances && (outcome == Outcome.OK || outcome == Outcome.REMOTE_FAILURE))
         {
@@ -133,9 +136,14 @@ public final class SlowServers implements Component
         }
     }
 
-    private synchronized void onSlow(final Member member, final long nowNs)
+    private void onSlow(final Member member)
     {
-        slowNs.put(member, nowNs);
+        if (!conditions.tryRepeat(Warning.Code.SERVER_SLOW, member.nodeId()))
+        {
+            conditions.report(new Warning(Warning.Code.SERVER_SLOW, member.nodeId(), "Requests to " + member.name() +
+                " have recently timed out or taken over a second. Check that member's handlers and network link."),
+                NOTICE_NS);
+        }
     }
 
     private synchronized void onResponse(final Server server, final long startNs, final long nowNs)
@@ -197,19 +205,17 @@ public final class SlowServers implements Component
         return hasAvoidances;
     }
 
-    /** Expires the entries, publishes a member for the tools, and returns the avoidances that are due for a ping. */
+    /** Expires the entries, reports the avoided servers, and returns the avoidances that are due for a ping. */
     private synchronized List<Avoidance> update(final long nowNs)
     {
-        if (slowNs.isEmpty() && avoidances.isEmpty())
+        if (avoidances.isEmpty())
         {
             return List.of();
         }
 
-        slowNs.values().removeIf(timeNs -> nowNs - timeNs >= NOTICE_NS);
         avoidances.values().removeIf(avoidance -> nowNs - avoidance.endNs >= MAX_AVOIDANCE_NS);
         hasAvoidances = !avoidances.isEmpty();
-        statusWriter.accept(Stream.concat(slowNs.keySet().stream(), active(nowNs).map(avoidance -> avoidance.member))
-            .mapToLong(Member::nodeId).findFirst().orElse(0));
+        conditions.replace(Warning.Code.SERVER_AVOIDED, active(nowNs).map(Avoidance::describe).toList());
 
         final List<Avoidance> due = active(nowNs).filter(avoidance -> !lifecycle.phase().isClosing() &&
             avoidance.durationNs > MIN_AVOIDANCE_NS && nowNs - avoidance.pingedNs >= PING_INTERVAL_NS).toList();
@@ -241,20 +247,5 @@ public final class SlowServers implements Component
     private Stream<Avoidance> active(final long nowNs)
     {
         return avoidances.values().stream().filter(avoidance -> avoidance.isActive(nowNs));
-    }
-
-    /** Names the first few members whose responses have recently been slow. */
-    public synchronized List<String> slowNotices()
-    {
-        return slowNs.keySet().stream().limit(MAX_NOTICES)
-            .map(member -> HealthLine.slowServerNotice(member.name())).toList();
-    }
-
-    /** Names the first few avoided servers. */
-    public synchronized List<String> avoidanceNotices()
-    {
-        return active(host.nanoTime()).limit(MAX_NOTICES).map(avoidance -> "requestAny avoids " +
-            avoidance.member.name() + " for endpoint \"" + avoidance.endpoint + "\" after a timeout (check that " +
-            "member's handler and network link)").toList();
     }
 }

@@ -52,9 +52,6 @@ final class DurableSubscription
     private long nextReportNs;
     private int crashCount;
 
-    /** Only the conductor uses this field. */
-    private boolean isStallReported;
-
     /** Creates a subscription. The predecessor is the closed one with the same key in this process, or null. */
     DurableSubscription(
         final StoredPosition.Key key,
@@ -245,14 +242,6 @@ final class DurableSubscription
         {
             onIdle(isRecovered);
         }
-
-        final String problem = isRetrying() ? null : subscription.mailbox.problem();
-        if (problem != null && !isStallReported)
-        {
-            source.errors.onError(new Warning(Warning.Code.CALLBACK_STALLED,
-                "Processing is delayed: " + problem + ". The journal retains its messages."));
-        }
-        isStallReported = problem != null;
     }
 
     private synchronized void onIdle(final boolean isRecovered)
@@ -325,12 +314,26 @@ final class DurableSubscription
         }
     }
 
-    /** Describes a subscription that is retrying, blocked or far behind, and otherwise returns null. */
-    String notice()
+    /** Returns the condition of this subscription, or null. */
+    Warning condition()
     {
         final String latestFailure = failure;
-        final String problem = latestFailure != null ? "the " + latestFailure : subscription.mailbox.problem();
-        return problem == null && subscription.isBehind() && status().lag().compareTo(NOTICEABLE_LAG) > 0 ?
-            "the " + key + " is reading its backlog from the journal" : problem;
+        if (latestFailure != null)
+        {
+            return new Warning(Warning.Code.DURABLE_RETRYING, "The " + latestFailure + ". Fix the listener, or set " +
+                "maxAttempts.").about(key.toString());
+        }
+        final String problem = subscription.mailbox.problem();
+        if (problem != null)
+        {
+            return new Warning(Warning.Code.DURABLE_DELAYED,
+                "Processing is delayed: " + problem + ". The journal retains its messages.").about(key.toString());
+        }
+        if (subscription.isBehind() && status().lag().compareTo(NOTICEABLE_LAG) > 0)
+        {
+            return new Warning(Warning.Code.DURABLE_BEHIND, "The " + key + " is reading its backlog from the journal.")
+                .about(key.toString());
+        }
+        return null;
     }
 }

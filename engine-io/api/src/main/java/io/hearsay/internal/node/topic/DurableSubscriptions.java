@@ -30,6 +30,8 @@ import io.hearsay.internal.node.callback.MessageGap;
  */
 public final class DurableSubscriptions
 {
+    private static final List<Warning.Code> CODES =
+        List.of(Warning.Code.DURABLE_RETRYING, Warning.Code.DURABLE_DELAYED, Warning.Code.DURABLE_BEHIND);
     private static final long STORE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long STORE_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final Duration NOTICEABLE_ABSENCE = Duration.ofMinutes(1);
@@ -255,15 +257,16 @@ public final class DurableSubscriptions
         return List.copyOf(all.values());
     }
 
-    /** Describes the subscriptions that are retrying, blocked, far behind or without a listener. */
-    public synchronized List<String> notices()
+    private void reportConditions()
     {
-        final Stream<String> absent = statuses().stream()
+        final Stream<Warning> absent = statuses().stream()
             .filter(status -> !status.isSubscribed() && status.lag().compareTo(NOTICEABLE_ABSENCE) >= 0)
-            .map(status -> "the " + new StoredPosition.Key(status.topic(), status.name()) +
-                " has no listener, so subscribe to it or call deleteDurableSubscription");
-        return Stream.concat(absent, used.values().stream().filter(DurableSubscription::isSubscribed)
-            .map(DurableSubscription::notice).filter(Objects::nonNull)).toList();
+            .map(status -> new StoredPosition.Key(status.topic(), status.name()).toString())
+            .map(key -> new Warning(Warning.Code.DURABLE_BEHIND,
+            "The " + key + " has no listener. Subscribe to it, or call deleteDurableSubscription.").about(key));
+        final List<Warning> all = Stream.concat(absent, used.values().stream().filter(DurableSubscription::isSubscribed)
+            .map(DurableSubscription::condition).filter(Objects::nonNull)).toList();
+        CODES.forEach(code -> source.errors.replace(code, all.stream().filter(each -> each.code() == code).toList()));
     }
 
     /** Returns true if a thread is inside a durable listener, which therefore cannot become idle. */
@@ -316,6 +319,10 @@ public final class DurableSubscriptions
         {
             storeNs = nowNs + STORE_INTERVAL_NS;
         }
+        if (state != State.STOPPED && source.ownJournal() != null)
+        {
+            reportConditions();
+        }
         return isRetrying;
     }
 
@@ -340,7 +347,7 @@ public final class DurableSubscriptions
     synchronized void reportUnfinished(final Thread excluded)
     {
         used.values().stream().filter(durable -> durable.isCalling(excluded)).forEach(durable ->
-            source.errors.onError(new Warning(Warning.Code.CALLBACK_STALLED,
+            source.errors.onError(new Warning(Warning.Code.CLOSED_UNDELIVERED,
                 "The node is closing before the listener of the " + durable.key + " has finished, so the next " +
                 "process receives that message again. Shorten the call, or increase hearsay.closeTimeout.")));
     }

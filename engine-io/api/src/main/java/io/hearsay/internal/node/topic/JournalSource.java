@@ -11,6 +11,7 @@ import io.hearsay.engine.ClientContext;
 import io.hearsay.internal.client.JournalMark;
 import io.hearsay.internal.client.JournalReplay;
 import io.hearsay.internal.client.NodeClient;
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.journal.Journal;
@@ -18,13 +19,12 @@ import io.hearsay.internal.member.MemberSnapshot;
 import io.hearsay.internal.node.callback.GapListeners;
 import io.hearsay.internal.node.callback.MemberListeners;
 import io.hearsay.internal.node.callback.MessageGap;
-import org.agrona.ErrorHandler;
 
 /** Gives a node's replays access to its engine's journal. Thread-safe, except for the methods of the conductor. */
 public final class JournalSource
 {
     final Host host;
-    final ErrorHandler errors;
+    final Conditions errors;
 
     private final NodeClient client;
     private final MemberListeners members;
@@ -43,7 +43,7 @@ public final class JournalSource
         final NodeClient client,
         final MemberListeners members,
         final GapListeners gaps,
-        final ErrorHandler errors)
+        final Conditions errors)
     {
         this.host = host;
         this.client = client;

@@ -10,6 +10,7 @@ import io.hearsay.GapCause;
 import io.hearsay.GapException;
 import io.hearsay.internal.client.MemberMap;
 import io.hearsay.internal.client.MemberRecords;
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Service;
 import org.junit.jupiter.api.Test;
@@ -50,10 +51,10 @@ class ListenerBacklogTest
 
         mailboxes.advanceClock(0);
         mailboxes.advanceClock(TimeUnit.HOURS.toNanos(1));
-        assertEquals(List.of(), mailboxes.notices());
+        assertEquals(List.of(), mailboxes.describeDelayed(false));
 
         IntStream.rangeClosed(1, 2).forEach(i -> mailboxes.advanceClock(TimeUnit.HOURS.toNanos(1) + i * 400_000_000L));
-        assertEquals(List.of("the listener has been blocked for more than a second"), mailboxes.notices());
+        assertTrue(mailboxes.describeDelayed(false).get(0).text().contains("the listener has been blocked"));
     }
 
     @Test
@@ -100,7 +101,8 @@ class ListenerBacklogTest
     @Test
     void shouldMergeGapsForListenerAndErrorHandler()
     {
-        final GapListeners gaps = new GapListeners(registrations, gap -> {}, id -> true, errors::add, 0);
+        final GapListeners gaps = new GapListeners(
+            registrations, gap -> {}, id -> true, errors::add, new Conditions(errors::add, host, host), 0);
         gaps.add(gap -> events.add(gap.nodeId() + ":" + gap.count()));
         gaps.onGap(7, 1, 1, GapCause.LOST);
         gaps.onTimer(0);

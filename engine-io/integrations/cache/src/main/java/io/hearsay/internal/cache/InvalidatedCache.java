@@ -484,7 +484,7 @@ public final class InvalidatedCache<K, V> implements NearCache<K, V>
 
     private void onUnknownKey(final Class<?> type)
     {
-        node.warnOnce(Warning.Code.AMBIGUOUS_CACHE_KEY, type.getName(), () -> "The cache " + receiver.name() +
+        node.warn(Warning.Code.AMBIGUOUS_CACHE_KEY, type.getName(), () -> "The cache " + receiver.name() +
             " cannot identify keys of the class " + type.getName() + " to other members, so they invalidate all such " +
             "keys together. Use an ID or a record as the key, or supply a KeyFunction that accepts every such key, " +
             "as a Spring bean or to NearCache.create.");

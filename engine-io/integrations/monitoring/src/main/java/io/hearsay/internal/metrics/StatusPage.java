@@ -7,7 +7,6 @@ import java.net.HttpURLConnection;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.StringJoiner;
 import java.util.function.Predicate;
 
 import io.hearsay.internal.core.counters.NodeState;
@@ -124,9 +123,7 @@ public final class StatusPage
             isLive = headline.isRunning();
             if (isLive)
             {
-                final StringJoiner health = new StringJoiner("; ").add(HealthLine.of(status, nowMs));
-                owner.notices().get().forEach(health::add);
-                lines.add(health.toString());
+                lines.add(HealthLine.of(status, nowMs));
                 isReady = HealthLine.state(status) == NodeState.RUNNING;
             }
             headline.text().lines().forEach(lines::add);

@@ -228,7 +228,7 @@ class EngineMetricsTest
         StatusDescriptor.TABLES.forEach(scope -> engine.row(scope, 0, 1, "x", Map.of()));
         final OwnerView.CacheCounts cache = new OwnerView.CacheCounts("c", 1, 1, 1, Map.of(ClearCause.GAP, 1L));
         final String text = text(snapshots(EngineFileFixture.START_MS)) +
-            text(OwnerMetrics.of(new OwnerView(List::of, () -> List.of(cache), List::of)));
+            text(OwnerMetrics.of(new OwnerView(List::of, () -> List.of(cache))));
         final List<String> names = Pattern.compile("(?<=\\ball\\.|')[a-z]+(_[a-z]+)+").matcher(StatusPage.html())
             .results().map(match -> match.group()).toList();
 

@@ -151,7 +151,7 @@ class StatusPageTest
             new OwnerView.CacheCounts(HOSTILE, 3, 1, 7, Map.of(ClearCause.GAP, 1L, ClearCause.INVALIDATION, 2L));
         final StatusPage page = new StatusPage(
             directory, () -> EngineFileFixture.START_MS,
-            new OwnerView(List::of, () -> List.of(cache, cache), List::of));
+            new OwnerView(List::of, () -> List.of(cache, cache)));
         final AtomicLong scrapeCount = new AtomicLong();
         final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         serve(server, "/", StatusPage::html);

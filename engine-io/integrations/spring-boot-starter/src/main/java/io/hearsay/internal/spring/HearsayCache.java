@@ -250,7 +250,7 @@ public final class HearsayCache extends CaffeineCache
         final long valueStamp = use == Use.DIRECT ? requireNonNullElseGet(missStamp, this::stampWithoutMiss) : stamp;
         if (missStamp != null)
         {
-            invalidations.warnOnce(Warning.Code.CACHE_CONFLICT, getName(), () -> "A put into the cache " + getName() +
+            invalidations.warn(Warning.Code.CACHE_CONFLICT, getName(), () -> "A put into the cache " + getName() +
                 " has followed a miss. Every put invalidates its key, so members that load values in this way keep " +
                 "evicting each other's values. Load values with get(key, loader) or @Cacheable instead.");
         }
