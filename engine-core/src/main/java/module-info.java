@@ -23,5 +23,5 @@ module io.hearsay.core
     exports io.hearsay.internal.core.table to io.hearsay, io.hearsay.cli, io.hearsay.runtime;
     exports io.hearsay.internal.core.wire to
         io.hearsay, io.hearsay.cache, io.hearsay.cli, io.hearsay.crypto, io.hearsay.monitoring, io.hearsay.runtime,
-        io.hearsay.simnet;
+        io.hearsay.simnet, io.hearsay.spring;
 }

@@ -17,7 +17,8 @@ public interface Discovery
      * Looks up the addresses of the cluster's nodes. The returned addresses may include the local node. An invalid
      * address is counted, reported once and ignored.
      *
-     * @return IP address literals with ports, in the form <code>10.0.0.5:7400</code> or <code>[fd00::5]:7400</code>.
+     * @return IP address literals in the form <code>10.0.0.5:7400</code> or <code>[fd00::5]:7400</code>. An address
+     *     without a port has the port 7400.
      * @throws Exception if the lookup fails. The engine reports the failure and keeps using the previous addresses.
      */
     Collection<String> addresses() throws Exception;

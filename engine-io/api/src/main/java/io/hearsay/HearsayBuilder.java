@@ -10,7 +10,7 @@ import javax.sql.DataSource;
 
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
-import io.hearsay.internal.core.wire.MemberTags;
+import io.hearsay.internal.core.options.OptionText;
 import org.agrona.concurrent.IdleStrategy;
 
 /**
@@ -82,7 +82,7 @@ public interface HearsayBuilder
     /**
      * Sets the address at which other nodes reach this node, if NAT or port mapping changes it.
      *
-     * @param address the address as <code>host:port</code>.
+     * @param address the address as <code>host:port</code>, which must not be a wildcard such as <code>0.0.0.0</code>.
      * @return this builder.
      */
     default HearsayBuilder advertise(final String address)
@@ -109,7 +109,7 @@ public interface HearsayBuilder
      * together override <code>hearsay.discovery</code>.
      *
      * @param sources entries in the form <code>host:port</code>, <code>file:PATH</code>, <code>dns:NAME:PORT</code>
-     *     or <code>dns:SERVICE</code>.
+     *     or <code>dns:SERVICE</code>. A host without a port has the port 7400.
      * @return this builder.
      */
     HearsayBuilder discovery(String... sources);
@@ -152,7 +152,7 @@ public interface HearsayBuilder
      */
     default HearsayBuilder tags(final Map<String, String> tags)
     {
-        return option(EngineProperty.TAGS.key(), MemberTags.encode(tags));
+        return option(EngineProperty.TAGS.key(), OptionText.ofTags(tags));
     }
 
     /**
@@ -171,7 +171,7 @@ public interface HearsayBuilder
     /**
      * Sets the cluster name. Nodes with different cluster names reject each other even if they share a key.
      *
-     * @param name the name, which is empty by default.
+     * @param name the name, which is empty by default. It must not have spaces or quotation marks around it.
      * @return this builder.
      */
     default HearsayBuilder cluster(final String name)

@@ -15,7 +15,7 @@ import io.hearsay.HearsayBuilder;
 import io.hearsay.Member;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
-import io.hearsay.internal.core.wire.MemberTags;
+import io.hearsay.internal.core.options.OptionText;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.launch.EngineInputs;
 import io.hearsay.internal.launch.EngineLauncher;
@@ -297,7 +297,7 @@ public interface GossipEngine extends AutoCloseable
          */
         public Context tags(final Map<String, String> tags)
         {
-            return option(EngineProperty.TAGS.key(), MemberTags.encode(tags));
+            return option(EngineProperty.TAGS.key(), OptionText.ofTags(tags));
         }
 
         /**

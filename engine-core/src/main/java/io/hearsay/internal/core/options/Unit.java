@@ -10,13 +10,13 @@ public enum Unit
     /** The unit of options whose value is a plain number without a suffix. */
     COUNT(new String[]{""}, new long[]{1}),
 
-    /** The unit for sizes in bytes. The suffixes k, m and g stand for KiB, MiB and GiB. */
+    /** The unit for sizes in bytes. The suffixes k, kB and KiB all stand for 1,024 bytes, and so on for m and g. */
     BYTES(new String[]{"g", "m", "k", ""}, new long[]{1L << 30, 1L << 20, 1L << 10, 1}),
 
     /** The unit of options that specify a duration. Their values are stored in nanoseconds. */
     TIME(
-        new String[]{"h", "m", "s", "ms", "us", "ns"},
-        new long[]{3_600_000_000_000L, 60_000_000_000L, 1_000_000_000L, 1_000_000L, 1_000L, 1});
+        new String[]{"d", "h", "m", "s", "ms", "us", "ns"},
+        new long[]{86_400_000_000_000L, 3_600_000_000_000L, 60_000_000_000L, 1_000_000_000L, 1_000_000L, 1_000L, 1});
 
     private final String[] suffixes;
     private final long[] factors;
@@ -46,7 +46,8 @@ public enum Unit
             digits++;
         }
 
-        final String suffix = trimmed.substring(digits).trim();
+        final String written = trimmed.substring(digits).trim();
+        final String suffix = this == BYTES ? written.replaceFirst("(?<=^[kmg])i?b$", "") : written;
         for (int i = 0; i < suffixes.length; i++)
         {
             if (suffixes[i].equals(suffix))
@@ -75,7 +76,7 @@ public enum Unit
         {
             case COUNT -> "an integer without a unit";
             case BYTES -> "an integer with an optional unit (k, m or g)";
-            case TIME -> "an integer with a unit (ns, us, ms, s, m or h)";
+            case TIME -> "an integer with a unit (ns, us, ms, s, m, h or d)";
         };
     }
 

@@ -51,17 +51,17 @@ public final class MemberTags
     }
 
     /**
-     * Parses configured tags. Spaces before a key are ignored.
+     * Parses configured tags. Spaces around keys and values are ignored, and so are empty entries.
      *
      * @throws IllegalArgumentException if a tag has no value or occurs twice.
      */
     public static Map<String, String> parse(final String text)
     {
         final Map<String, String> tags = new TreeMap<>();
-        for (final String tag : text.isBlank() ? new String[0] : text.split(",", -1))
+        for (final String tag : text.split(","))
         {
-            final Matcher matcher = TAG.matcher(tag.stripLeading());
-            if (!matcher.matches() || tags.put(matcher.group(1), matcher.group(2)) != null)
+            final Matcher matcher = TAG.matcher(tag.strip().replaceFirst("\\s*=\\s*", "="));
+            if (!tag.isBlank() && (!matcher.matches() || tags.put(matcher.group(1), matcher.group(2)) != null))
             {
                 throw invalid(tag);
             }
@@ -91,7 +91,7 @@ public final class MemberTags
 
     private static IllegalArgumentException invalid(final String tag)
     {
-        return new IllegalArgumentException("Invalid member tag \"" + tag + "\". Use key=value, with a unique key " +
-            "of letters, digits or the characters _./- and a value without commas or control characters.");
+        return new IllegalArgumentException("Invalid member tag \"" + tag + "\" (hearsay.tags). Use key=value, with " +
+            "a unique key of letters, digits or the characters _./- and a value without commas or control characters.");
     }
 }

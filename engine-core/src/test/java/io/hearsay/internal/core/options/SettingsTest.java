@@ -81,7 +81,7 @@ class SettingsTest
             IllegalArgumentException.class,
             () -> new Settings().load(Map.of("hearsay.probeInterval", "300")::get)).getMessage();
         assertEquals(
-            "hearsay.probeInterval=300 is invalid: expected an integer with a unit (ns, us, ms, s, m or h). " +
+            "hearsay.probeInterval=300 is invalid: expected an integer with a unit (ns, us, ms, s, m, h or d). " +
             "The range is 10ms to 1h. " + EngineOption.PROBE_INTERVAL.explanation(),
             noTime);
     }

@@ -69,13 +69,14 @@ class UnitFuzzer
             case COUNT -> 1;
             case BYTES -> switch (suffix)
             {
-                case "g" -> 1_073_741_824L;
-                case "m" -> 1_048_576L;
-                case "k" -> 1_024L;
+                case "g", "gb", "gib" -> 1_073_741_824L;
+                case "m", "mb", "mib" -> 1_048_576L;
+                case "k", "kb", "kib" -> 1_024L;
                 default -> 1;
             };
             case TIME -> switch (suffix)
             {
+                case "d" -> 86_400_000_000_000L;
                 case "h" -> 3_600_000_000_000L;
                 case "m" -> 60_000_000_000L;
                 case "s" -> 1_000_000_000L;

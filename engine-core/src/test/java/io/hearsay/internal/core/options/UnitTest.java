@@ -15,7 +15,7 @@ class UnitTest
         "COUNT, 0, 0", "COUNT, 3, 3", "COUNT, -1, -1", "COUNT, ' 12 ', 12",
         "COUNT, 9223372036854775807, 9223372036854775807",
         "BYTES, 17, 17", "BYTES, 64k, 65536", "BYTES, 64K, 65536", "BYTES, 2m, 2097152", "BYTES, 1g, 1073741824",
-        "BYTES, 1 k, 1024",
+        "BYTES, 1 k, 1024", "BYTES, 64MB, 67108864", "BYTES, 2 GiB, 2147483648", "TIME, 7d, 604800000000000",
         "TIME, 5ns, 5", "TIME, 5us, 5000", "TIME, 300ms, 300000000", "TIME, 2s, 2000000000", "TIME, 1m, 60000000000",
         "TIME, 1h, 3600000000000"})
     void shouldParseValuesWithSuffixes(final Unit unit, final String text, final long value)
@@ -27,7 +27,7 @@ class UnitTest
     @CsvSource({
         "COUNT, ''", "COUNT, -", "COUNT, 3k", "COUNT, three", "COUNT, 3.5", "COUNT, +3", "COUNT, 3 3",
         "COUNT, 9223372036854775808",
-        "BYTES, k", "BYTES, 5kb", "BYTES, 5t", "BYTES, 9223372036854775807g",
+        "BYTES, k", "BYTES, 5b", "TIME, 5mb", "BYTES, 5t", "BYTES, 9223372036854775807g",
         "TIME, 300", "TIME, ms", "TIME, 5 days", "TIME, 9223372036854775807h"})
     void shouldRejectMalformedValues(final Unit unit, final String text)
     {
@@ -62,7 +62,7 @@ class UnitTest
         final NumberFormatException exception =
             assertThrows(NumberFormatException.class, () -> Unit.TIME.parse("soon"));
         assertEquals(
-            "Invalid time value: soon. Expected an integer with a unit (ns, us, ms, s, m or h).",
+            "Invalid time value: soon. Expected an integer with a unit (ns, us, ms, s, m, h or d).",
             exception.getMessage());
     }
 }

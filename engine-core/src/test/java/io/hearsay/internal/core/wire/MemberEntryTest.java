@@ -88,14 +88,14 @@ class MemberEntryTest
         final Map<String, String> tags = Map.of("zone", "a=1 ", "example.com/role", "");
 
         assertEquals("example.com/role=,zone=a=1 ", MemberTags.encode(tags));
-        assertEquals(tags, MemberTags.parse("zone=a=1 , example.com/role="));
+        assertEquals(Map.of("zone", "a=1", "a.b/role", ""), MemberTags.parse("zone = a=1 , a.b/role=,"));
         assertEquals(tags, MemberEntry.UNKNOWN.with(MemberEntry.TAGS, "x," + MemberTags.encode(tags)).tags());
     }
 
     @Test
     void shouldRejectInvalidTags()
     {
-        for (final String text : List.of("zone", "=a", "a=1,", "a=1,a=2", "a=1\nname=x"))
+        for (final String text : List.of("zone", "=a", "a=1,a=2", "a=1\nname=x"))
         {
             assertThrows(IllegalArgumentException.class, () -> MemberTags.parse(text), text);
         }

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import io.hearsay.Discovery;
 import io.hearsay.internal.core.spi.SeedList;
 import io.hearsay.internal.discovery.AddressSource;
+import io.hearsay.internal.discovery.Discoveries;
 import org.agrona.ErrorHandler;
 
 /**
@@ -25,7 +26,7 @@ final class CustomAddressSource implements AddressSource
     {
         try
         {
-            return SeedList.of(registry.addresses().toArray(new String[0]));
+            return SeedList.of(registry.addresses().stream().map(CustomAddressSource::withPort).toArray(String[]::new));
         }
         catch (final RuntimeException ex)
         {
@@ -39,6 +40,13 @@ final class CustomAddressSource implements AddressSource
         {
             throw new IllegalStateException(ex);
         }
+    }
+
+    /** Leaves an invalid address unchanged, because the engine counts and reports it. */
+    private static String withPort(final String address)
+    {
+        final String seed = address == null ? null : Discoveries.seed(address.strip());
+        return seed == null ? address : seed;
     }
 
     @Override

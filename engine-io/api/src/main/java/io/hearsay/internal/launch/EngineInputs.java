@@ -1,5 +1,6 @@
 package io.hearsay.internal.launch;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,8 @@ import javax.sql.DataSource;
 import io.hearsay.Discovery;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
+import io.hearsay.internal.core.options.OptionText;
+import io.hearsay.internal.core.options.OptionType;
 import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketTransport;
@@ -48,10 +51,14 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 
 /**
  * Holds and validates the options and dependencies of an engine. Each option is initialized from its system property
- * and can be overridden by a setter.
+ * and can be overridden by a setter. {@link OptionText} reads only the text that prevails.
  */
 public final class EngineInputs
 {
+    /** The options that supply a key source, as the setters for keys and passphrases do. */
+    public static final List<EngineProperty> KEY_OPTIONS =
+        List.of(EngineProperty.KEY_FILE, EngineProperty.PASSPHRASE_FILE, EngineProperty.INSECURE);
+
     private static final Pattern NODE_NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,99}");
     private static final Pattern DATABASE_URL = Pattern.compile("(?i)\\bjdbc:[a-z]|(?<!file)://.*[@?]");
     private static final long MIN_PARK_NS = TimeUnit.MICROSECONDS.toNanos(1);
@@ -90,6 +97,8 @@ public final class EngineInputs
     boolean isExternalAgent;
 
     private final Map<EngineProperty, String> texts = new EnumMap<>(EngineProperty.class);
+    /** The options for a key source that were set while a setter had already supplied a key source. */
+    private final Set<EngineProperty> lateKeyOptions = EnumSet.noneOf(EngineProperty.class);
     private final Set<String> addedSeeds = new LinkedHashSet<>();
     private Stage stage = Stage.OPEN;
 
@@ -107,7 +116,7 @@ public final class EngineInputs
             final String text = properties.apply(option.key());
             if (text != null)
             {
-                texts.put(option, text.trim());
+                texts.put(option, text.trim()); // Even for a cluster's name, which other sources must not pad.
             }
         }
     }
@@ -120,6 +129,10 @@ public final class EngineInputs
         settings.load(other -> other.equals(key) ? text : null);
         Arrays.stream(EngineProperty.values())
             .filter(option -> option.key().equals(key)).forEach(option -> texts.put(option, text));
+        if (secret.count() > 0)
+        {
+            KEY_OPTIONS.stream().filter(option -> option.key().equals(key)).forEach(lateKeyOptions::add);
+        }
         if (EngineProperty.DISCOVERY.key().equals(key))
         {
             addedSeeds.clear();
@@ -165,7 +178,7 @@ public final class EngineInputs
 
     public void passphraseFile(final Path file)
     {
-        secret.passphraseFile = Objects.requireNonNull(file, "file");
+        secret.passphraseFile = resolve(EngineProperty.PASSPHRASE_FILE, file);
     }
 
     public void key(final byte[] key)
@@ -176,13 +189,13 @@ public final class EngineInputs
 
     public void keyFile(final Path... files)
     {
-        secret.keyFiles = List.of(files);
+        secret.keyFiles = Arrays.stream(files).map(file -> resolve(EngineProperty.KEY_FILE, file)).toList();
     }
 
     public void insecure(final boolean isInsecure)
     {
         secret.isInsecure = isInsecure;
-        set(EngineProperty.INSECURE.key(), String.valueOf(isInsecure));
+        texts.put(EngineProperty.INSECURE, String.valueOf(isInsecure));
     }
 
     public void idleStrategy(final IdleStrategy strategy)
@@ -211,6 +224,7 @@ public final class EngineInputs
         final byte[] key = new byte[32];
         new SecureRandom().nextBytes(key);
         secret.clear();
+        lateKeyOptions.clear();
         key(key);
         isIsolated = true;
         customDiscoveries.clear();
@@ -255,9 +269,23 @@ public final class EngineInputs
         return isExternalAgent || idleStrategy != null;
     }
 
+    /** Returns the value of an option, or throws an {@link IllegalArgumentException} if its text is ambiguous. */
     public String get(final EngineProperty option)
     {
+        return OptionText.read(option, text(option));
+    }
+
+    /** Returns the text of an option as it was set. */
+    public String text(final EngineProperty option)
+    {
         return texts.getOrDefault(option, option.defaultValue());
+    }
+
+    /** Reads a path that is only opened and never created. If it exists, it cannot be a mistake. */
+    public static Path resolve(final EngineProperty option, final Path path)
+    {
+        final String value = Files.exists(path) ? path.toString() : OptionText.value(option, path.toString());
+        return value.equals(path.toString()) ? path : Path.of(value);
     }
 
     /** Applies defaults and validates all options. Repeated calls have no effect. */
@@ -270,6 +298,7 @@ public final class EngineInputs
 
         applyHostOverrides();
         settings.conclude();
+        validateTexts();
         algorithm = parse(EngineProperty.ALGORITHM, get(EngineProperty.ALGORITHM), Algorithm::named);
         concludeTransport();
         concludeAccepted();
@@ -287,15 +316,9 @@ public final class EngineInputs
         {
             idleStrategy = idleStrategy(get(EngineProperty.IDLE_STRATEGY));
         }
-        if (DATABASE_URL.matcher(get(EngineProperty.DISCOVERY)).find())
-        {
-            throw new IllegalArgumentException("Invalid " + EngineProperty.DISCOVERY.key() + ": it contains a URL, " +
-                "which is not shown because it may include a password. With Spring Boot, set the option to jdbc and " +
-                "put the URL in spring.datasource.url. Otherwise, pass a DataSource to jdbcDiscovery().");
-        }
         discovery = new ArrayList<>(parse(EngineProperty.DISCOVERY, get(EngineProperty.DISCOVERY), Discoveries::parse));
         customDiscoveries.forEach(source -> discovery.add(new CustomAddressSource(source)));
-        hasJdbcDiscovery |= list(get(EngineProperty.DISCOVERY)).contains(Discoveries.JDBC);
+        hasJdbcDiscovery |= list(EngineProperty.DISCOVERY).stream().anyMatch(Discoveries.JDBC::equalsIgnoreCase);
         if (hasJdbcDiscovery && database == null)
         {
             throw new IllegalArgumentException("Option " + EngineProperty.DISCOVERY.key() + "=jdbc needs a " +
@@ -322,6 +345,40 @@ public final class EngineInputs
         }
 
         stage = Stage.USED;
+    }
+
+    private void validateTexts()
+    {
+        if (DATABASE_URL.matcher(text(EngineProperty.DISCOVERY)).find())
+        {
+            throw new IllegalArgumentException("Invalid " + EngineProperty.DISCOVERY.key() + ": it contains a URL, " +
+                "which is not shown because it may include a password. With Spring Boot, set the option to jdbc and " +
+                "put the URL in spring.datasource.url. Otherwise, pass a DataSource to jdbcDiscovery().");
+        }
+        for (final EngineProperty option : texts.keySet())
+        {
+            final boolean isOverridden = KEY_OPTIONS.contains(option) && secret.count() > 0;
+            if (!isOverridden)
+            {
+                final String value = get(option);
+                if (option.type() == OptionType.PATH && !value.equals(text(option)))
+                {
+                    requireUnusedPath(option, value);
+                }
+            }
+        }
+    }
+
+    /** Refuses to trim a path if the node would thereby abandon a journal or another file. */
+    private void requireUnusedPath(final EngineProperty option, final String value)
+    {
+        final File untrimmed = new File(text(option));
+        final String[] names = untrimmed.list();
+        if (untrimmed.isFile() || names != null && names.length > 0)
+        {
+            throw OptionText.ambiguous(option, text(option), "it has spaces or invisible characters around it, and " +
+                "a file or directory with exactly that name holds data. Rename it to \"" + value + "\".");
+        }
     }
 
     private static <T> T parse(final EngineProperty property, final String text, final Function<String, T> parser)
@@ -354,8 +411,8 @@ public final class EngineInputs
     private void concludeTransport()
     {
         final String transport = get(EngineProperty.TRANSPORT);
-        usesTcp = "tcp".equalsIgnoreCase(transport);
-        if (!usesTcp && !"udp".equalsIgnoreCase(transport))
+        usesTcp = "tcp".equals(transport);
+        if (!usesTcp && !"udp".equals(transport))
         {
             throw new IllegalArgumentException(
                 "Invalid " + EngineProperty.TRANSPORT.key() + "=" + transport + ": expected udp or tcp.");
@@ -372,22 +429,44 @@ public final class EngineInputs
     private void concludeAccepted()
     {
         accepted = EnumSet.noneOf(Algorithm.class);
-        for (final String name : list(get(EngineProperty.ACCEPTED_ALGORITHMS)))
+        for (final String name : list(EngineProperty.ACCEPTED_ALGORITHMS))
         {
             accepted.add(parse(EngineProperty.ACCEPTED_ALGORITHMS, name, Algorithm::named));
         }
     }
 
-    private static List<String> list(final String text)
+    private List<String> list(final EngineProperty option)
     {
-        return Arrays.stream(text.split(",")).map(String::trim).filter(part -> !part.isEmpty()).toList();
+        return OptionText.entries(option, text(option));
+    }
+
+    private List<Path> listedKeyFiles()
+    {
+        return list(EngineProperty.KEY_FILE).stream().map(Path::of).toList();
+    }
+
+    /** Refuses an option that would be ignored. Letting it prevail would change the key of a running cluster. */
+    private void requireSameKeySource(final EngineProperty option)
+    {
+        final boolean isSame = switch (option)
+        {
+            case INSECURE -> flag(option) == secret.isInsecure;
+            case KEY_FILE -> get(option).isEmpty() || listedKeyFiles().equals(secret.keyFiles);
+            default -> get(option).isEmpty() || Path.of(get(option)).equals(secret.passphraseFile);
+        };
+        if (!isSame)
+        {
+            throw new IllegalArgumentException("Option " + option.key() + " conflicts with the key source that is " +
+                "set in code or by hearsay.passphrase. Remove one of the two. To keep the key that the node has " +
+                "used so far, remove " + option.key() + ".");
+        }
     }
 
     private void concludeSecret()
     {
         if (secret.count() == 0)
         {
-            secret.keyFiles = list(get(EngineProperty.KEY_FILE)).stream().map(Path::of).toList();
+            secret.keyFiles = listedKeyFiles();
             final String passphraseFile = get(EngineProperty.PASSPHRASE_FILE);
             if (!passphraseFile.isEmpty())
             {
@@ -395,6 +474,7 @@ public final class EngineInputs
             }
             secret.isInsecure = flag(EngineProperty.INSECURE);
         }
+        lateKeyOptions.forEach(this::requireSameKeySource);
         if (secret.isInsecure && !texts.containsKey(EngineProperty.ALGORITHM))
         {
             algorithm = Algorithm.NONE;
@@ -427,6 +507,7 @@ public final class EngineInputs
         if (overrides.containsKey(EngineProperty.KEY_FILE))
         {
             secret.replaceWith(Path.of(get(EngineProperty.KEY_FILE)));
+            lateKeyOptions.clear();
         }
         if (overrides.containsKey(EngineProperty.DISCOVERY))
         {
@@ -447,7 +528,7 @@ public final class EngineInputs
             }
             return new NodeCredentials(
                 Path.of(get(EngineProperty.CERTIFICATES)),
-                list(get(EngineProperty.ALLOWED_IDENTITIES)),
+                list(EngineProperty.ALLOWED_IDENTITIES),
                 rulesFile.isEmpty() ? null : Path.of(rulesFile),
                 get(EngineProperty.CLUSTER),
                 journal == null ? null : journal.directory().resolve("credentials"),

@@ -1,7 +1,6 @@
 package io.hearsay.internal.node;
 
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -138,7 +137,7 @@ public final class NodeBuilder implements HearsayBuilder
     @Override
     public HearsayBuilder attach(final Path directory)
     {
-        attachedDirectory = Objects.requireNonNull(directory, "directory");
+        attachedDirectory = EngineInputs.resolve(EngineProperty.DIRECTORY, directory);
         return this;
     }
 

@@ -257,7 +257,7 @@ class EngineContextTest
                 .advertised.lookUp(Assertions::fail).addresses());
         assertRejected(context(Map.of()).insecure(true).advertise("here"), "hearsay.advertise=here", "host:port");
         assertRejected(
-            context(Map.of("hearsay.discovery", "there")).insecure(true), "hearsay.discovery=there", "file:PATH");
+            context(Map.of("hearsay.discovery", "a:b")).insecure(true), "hearsay.discovery=a:b", "file:PATH");
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 import io.hearsay.internal.core.options.EngineProperty;
+import io.hearsay.internal.core.options.OptionText;
 import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.shm.EngineFile;
 import io.hearsay.internal.shm.EngineFileDescriptor;
@@ -97,7 +98,7 @@ record EngineLocator(Path base, Function<String, String> properties)
     {
         // If either option is given, ignore the system properties for both the directory and the node name.
         final String text = value != null || other != null ? value : properties.apply(property.key());
-        return text == null || text.isBlank() ? null : text.trim();
+        return text == null || text.isBlank() ? null : OptionText.read(property, text);
     }
 
     private Path requireSingle(final List<Path> engines, final String kind)

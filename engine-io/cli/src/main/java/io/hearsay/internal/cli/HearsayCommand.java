@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.function.Function;
 
 import io.hearsay.engine.History;
-import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.launch.Release;
 import io.hearsay.internal.shm.FileFailure;
 import picocli.CommandLine;
@@ -112,7 +111,6 @@ public final class HearsayCommand implements Runnable, ProcessContext.Owner
         // starts with a hyphen.
         commandLine.getSubcommands().get(TableCommand.NAME).setUnmatchedOptionsArePositionalParams(true)
             .setPosixClusteredShortOptionsAllowed(false); // A value such as -hot must not be taken for -h.
-        register(commandLine, Algorithm.class, Algorithm::named);
         register(commandLine, Instant.class, text -> HistoryParser.time(text, ZoneId.systemDefault()));
         register(commandLine, History.class, HistoryParser::parse);
         commandLine.setParameterExceptionHandler((ex, args) ->

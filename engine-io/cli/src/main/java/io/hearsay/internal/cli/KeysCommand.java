@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.internal.core.options.EngineProperty;
+import io.hearsay.internal.core.options.OptionText;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.protection.KeyringEntry;
 import io.hearsay.internal.keys.KeySource;
@@ -77,11 +78,13 @@ final class KeysCommand implements Callable<Integer>
                 "The 'keys id' command does not use an engine. Omit --directory and --node-name.");
         }
 
-        final String name = cluster != null ? cluster : System.getProperty(EngineProperty.CLUSTER.key(), "");
+        final String name = OptionText.read(
+            EngineProperty.CLUSTER,
+            cluster != null ? cluster : System.getProperty(EngineProperty.CLUSTER.key(), "").trim());
         final PrintWriter out = spec.commandLine().getOut();
         for (final Path file : files)
         {
-            for (final ClusterKey key : KeySource.keyFile(file).read(name.trim()))
+            for (final ClusterKey key : KeySource.keyFile(file).read(name))
             {
                 final String id = ClusterKey.format(key.id());
                 key.close();

@@ -5,11 +5,9 @@ import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 import io.hearsay.MemberHandler;
 import io.hearsay.engine.ClientContext;
@@ -18,7 +16,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.History;
 import io.hearsay.internal.core.options.EngineProperty;
-import io.hearsay.internal.crypto.cipher.Algorithm;
+import io.hearsay.internal.core.options.OptionText;
 import io.hearsay.internal.metrics.MetricsServer;
 import io.hearsay.internal.net.LocalAddress;
 import io.hearsay.internal.status.Amounts;
@@ -70,7 +68,7 @@ final class NodeCommand implements Callable<Integer>
 
     @Option(
         names = "--discovery", paramLabel = "SOURCES",
-        description = "Comma-separated peer sources: HOST:PORT, file:PATH, dns:NAME:PORT or dns:SERVICE (SRV).")
+        description = "Comma-separated peer sources: HOST[:PORT], file:PATH, dns:NAME:PORT or dns:SERVICE (SRV).")
     private String discovery;
 
     @Option(names = "--cluster", paramLabel = "NAME", description = "Cluster name. Must be the same on all nodes.")
@@ -95,12 +93,12 @@ final class NodeCommand implements Callable<Integer>
     private Path authorizationFile;
 
     @Option(names = "--algorithm", paramLabel = "NAME", description = "Cipher suite. Default: AES-256-OCB.")
-    private Algorithm algorithm;
+    private String algorithm;
 
     @Option(
         names = "--accepted-algorithms", paramLabel = "NAMES", split = ",", hideParamSyntax = true,
         description = "Comma-separated cipher suites to accept as well.")
-    private Algorithm[] accepted;
+    private String[] accepted;
 
     @Option(
         names = "--topic", paramLabel = "TOPIC", converter = TopicArgument.Converter.class,
@@ -155,7 +153,8 @@ final class NodeCommand implements Callable<Integer>
         }
 
         final GossipEngine.Context context = context();
-        final InetSocketAddress metricsBind = forMetrics(() -> LocalAddress.parseBind(metrics));
+        final InetSocketAddress metricsBind =
+            forMetrics(() -> LocalAddress.parseBind(OptionText.read(EngineProperty.METRICS, metrics)));
         final ProcessContext process = ProcessContext.of(spec);
         final PrintStream out = process.output().buffered();
         final PrintWriter err = spec.commandLine().getErr();
@@ -223,7 +222,8 @@ final class NodeCommand implements Callable<Integer>
     private String transportName()
     {
         final EngineProperty option = EngineProperty.TRANSPORT;
-        return transport != null ? transport : System.getProperty(option.key(), option.defaultValue());
+        return OptionText.read(
+            option, transport != null ? transport : System.getProperty(option.key(), option.defaultValue()));
     }
 
     private GossipEngine.Context context()
@@ -242,10 +242,8 @@ final class NodeCommand implements Callable<Integer>
         ifGiven(advertised, context::advertise);
         ifGiven(discovery, text -> context.discovery(text));
         ifGiven(cluster, context::cluster);
-        ifGiven(algorithm, chosen -> context.option(EngineProperty.ALGORITHM.key(), chosen.label()));
-        ifGiven(accepted, others -> context.option(
-            EngineProperty.ACCEPTED_ALGORITHMS.key(),
-            Arrays.stream(others).map(Algorithm::label).collect(Collectors.joining(","))));
+        ifGiven(algorithm, text -> context.option(EngineProperty.ALGORITHM.key(), text));
+        ifGiven(accepted, names -> context.option(EngineProperty.ACCEPTED_ALGORITHMS.key(), String.join(",", names)));
         ifGiven(directory, context::directory);
         ifGiven(certificates, context::certificates);
         ifGiven(allowedIdentities, text -> context.option(EngineProperty.ALLOWED_IDENTITIES.key(), text));

@@ -66,7 +66,11 @@ class HearsayCommandTest
         assertUsageError("exclusive", "node", "--insecure", "--key-file", "x");
         assertUsageError("No cluster key", "node", "--bind", "127.0.0.1:0");
         assertUsageError("ROT13", "node", "--insecure", "--algorithm", "ROT13");
-        assertUsageError("'here'", "node", "--insecure", "--discovery", "127.0.0.1:7402,here");
+        assertUsageError("'here:'", "node", "--insecure", "--discovery", "127.0.0.1:7402,here:");
+        assertUsageError("literal:shop%20", "node", "--insecure", "--cluster", "shop ");
+        assertUsageError("literal:shop%20", "keys", "id", "a", "--cluster", "shop ");
+        assertUsageError("home directory", "node", "--insecure", "--journal=~/journal");
+        assertUsageError("home directory", "node", "--key-file=~/cluster.key");
         assertUsageError("'here:0'", "node", "--insecure", "--discovery", "here:0");
         assertUsageError("FILE", "keygen");
         assertUsageError("ROT13", "node", "--insecure", "--accepted-algorithms", "ROT13");

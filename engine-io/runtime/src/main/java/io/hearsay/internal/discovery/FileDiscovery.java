@@ -14,13 +14,12 @@ import java.util.function.Consumer;
 
 import io.hearsay.internal.core.spi.SeedList;
 import io.hearsay.internal.core.spi.Warning;
-import io.hearsay.internal.net.AddressLiteral;
 import io.hearsay.internal.shm.FileFailure;
 import org.agrona.ErrorHandler;
 
 /**
  * Discovers seeds from a UTF-8 text file that is reread every second. Entries have the form
- * <code>host:port</code> or <code>[v6]:port</code>, and are separated by line breaks or commas. A <code>#</code> starts
+ * of a {@linkplain Discoveries#seed seed}, and are separated by line breaks or commas. A <code>#</code> starts
  * a comment. Invalid entries are reported once per change of the file. While the file is unreadable or too large, its
  * previous contents remain in use. Lookups are synchronized and may block.
  */
@@ -119,12 +118,15 @@ final class FileDiscovery implements AddressSource
         {
             number++;
             final int comment = line.indexOf('#');
+            final int earlierInvalidCount = invalidCount;
             for (final String entry : (comment < 0 ? line : line.substring(0, comment)).split(","))
             {
                 final String rawAddress = entry.strip();
-                if (AddressLiteral.parse(rawAddress, 1) != null || HostNames.hasHostName(rawAddress))
+                final String seed = Discoveries.seed(rawAddress);
+                // After an invalid entry, a word without a port is more likely part of a remark than a host name.
+                if (seed != null && (seed.equals(rawAddress) || invalidCount == earlierInvalidCount))
                 {
-                    found.add(rawAddress);
+                    found.add(seed);
                 }
                 else if (!rawAddress.isEmpty() && ++invalidCount <= MAX_REPORTED)
                 {

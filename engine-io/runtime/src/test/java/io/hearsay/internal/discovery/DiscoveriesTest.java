@@ -40,10 +40,28 @@ class DiscoveriesTest
                 .flatMap(source -> source.lookUp(errors::add).addresses().stream()).toArray());
     }
 
+    @Test
+    void shouldGiveSeedWithoutPortTheDefaultPort()
+    {
+        assertEquals(
+            List.of("10.0.0.6:7400", "[::1]:7400", "10.0.0.7:7401"),
+            Discoveries.parse("10.0.0.6, [::1], 10.0.0.6:7400, 10.0.0.7:7401").get(0).lookUp(errors::add).addresses());
+        assertEquals("node-1:7400", Discoveries.parse("node-1").get(0).toString());
+    }
+
+    @Test
+    void shouldAcceptKeywordsInAnyLetterCase()
+    {
+        assertEquals(
+            "[file:Peers.txt, dns:nodes.example]",
+            Discoveries.parse("JDBC,File: Peers.txt,DNS:nodes.example:7400").toString());
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {
-        "here", "10.0.0.6", "10.0.0.256:7400", "here:0", "here:65536", "dns:", "dns:here:0", "dns:here:x",
-        "dns:10.0.0.6", "dns:10.0.0.6:7400", "dns:a:b:7400", "file:", "10.0.0.6:7400,,x", "[::1]", "dns:a b:7400"})
+        "7400", "10.0.0.256", "10.0.0.256:7400", "here:0", "here:65536", "dns:", "dns:here:0", "dns:here:x",
+        "dns:10.0.0.6", "dns:10.0.0.6:7400", "dns:a:b:7400", "file:", "10.0.0.6:7400,,x:", "::1", "dns:a b:7400",
+        "fd00::5:7400", "a:7400;b:7400", "a b"})
     void shouldIdentifyInvalidEntry(final String text)
     {
         final String message =

@@ -56,7 +56,7 @@ class FileDiscoveryTest
     @Test
     void shouldSkipInvalidLinesAndReportThemOnce() throws IOException
     {
-        Files.write(file, "10.0.0.6:7400\n10.0.0.7\n\n\u00fc\n10.0.0.8:7400\n10.0.0.9:0".getBytes("ISO-8859-1"));
+        Files.write(file, "10.0.0.6:7400\n10.0.0.\n\n\u00fc\n10.0.0.8:7400\n10.0.0.9:0".getBytes("ISO-8859-1"));
         assertAddresses("10.0.0.6:7400", "10.0.0.8:7400");
         assertEquals(3, errors.size());
         assertTrue(errors.get(0).getMessage().startsWith(file + ":2 has an entry"), errors.get(0).getMessage());
@@ -71,7 +71,7 @@ class FileDiscoveryTest
     void shouldLimitReportsOfInvalidLines() throws IOException
     {
         final int invalidCount = 10_000;
-        Files.writeString(file, "malformed\n".repeat(invalidCount) + "10.0.0.6:7400\n");
+        Files.writeString(file, "not valid\n".repeat(invalidCount) + "10.0.0.6:7400\n");
         assertAddresses("10.0.0.6:7400");
         assertEquals(FileDiscovery.MAX_REPORTED + 1, errors.size());
         final String last = errors.get(FileDiscovery.MAX_REPORTED).getMessage();
@@ -86,6 +86,22 @@ class FileDiscoveryTest
         Files.writeString(file, "\ufeff10.0.0.6:7400\r\n10.0.0.7:7400\r\n");
         assertAddresses("10.0.0.6:7400", "10.0.0.7:7400");
         assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void shouldUseDefaultPortDespitePaddingAndLetterCase() throws IOException
+    {
+        Files.writeString(file, "\ufeff10.0.0.6 \r\n\r\n \t\r\n[FD00::7]\t\r\nOne.Example \r\n");
+        assertAddresses("10.0.0.6:7400", "[FD00::7]:7400", "10.0.0.7:7400");
+        assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void shouldNotLookUpKeysOrRemarks() throws IOException
+    {
+        Files.writeString(file, "ab".repeat(32) + "\n// seeds, staging\n10.0.0.6:7400\n");
+        assertAddresses("10.0.0.6:7400");
+        assertEquals(List.of(), lookedUp);
     }
 
     @Test

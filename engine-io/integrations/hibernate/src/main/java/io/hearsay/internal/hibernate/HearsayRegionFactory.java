@@ -12,6 +12,7 @@ import io.hearsay.HearsayBuilder;
 import io.hearsay.internal.cache.CacheSettings;
 import io.hearsay.internal.cache.InvalidatedCache;
 import io.hearsay.internal.core.options.EngineOption;
+import io.hearsay.internal.core.options.EngineProperty;
 import io.hearsay.internal.core.options.Unit;
 import io.hearsay.internal.node.Invalidations;
 import io.hearsay.internal.node.Node;
@@ -101,6 +102,7 @@ public final class HearsayRegionFactory extends RegionFactoryTemplate
 
         final Map<String, String> own = new HashMap<>();
         properties.forEach((key, value) -> own.put(key, String.valueOf(value)));
+        EngineProperty.requireKnown(own.keySet().stream().filter(key -> !key.startsWith(EngineOption.PREFIX)).toList());
         own.keySet().removeIf(key -> !key.startsWith(EngineOption.PREFIX));
         node = Lookup.find(properties, Hearsay.class);
         ownsNode = node == null;
@@ -153,10 +155,20 @@ public final class HearsayRegionFactory extends RegionFactoryTemplate
         final Map<String, String> specs = new HashMap<>();
         properties.keySet().stream().filter(key -> key.startsWith(prefix))
             .forEach(key -> specs.put(key.substring(prefix.length()), properties.get(key)));
-        return new CacheSettings(
-            properties.getOrDefault(CacheSettings.SPEC, CacheSettings.DEFAULT_SPEC),
-            specs,
-            Duration.ofNanos(Unit.TIME.parse(properties.getOrDefault(CacheSettings.AWAIT, "0s"))));
+        final String spec = properties.getOrDefault(CacheSettings.SPEC, CacheSettings.DEFAULT_SPEC);
+        return new CacheSettings(spec, specs, awaitOf(properties.getOrDefault(CacheSettings.AWAIT, "0s")));
+    }
+
+    private static Duration awaitOf(final String text)
+    {
+        try
+        {
+            return Duration.ofNanos(Unit.TIME.parse(text));
+        }
+        catch (final NumberFormatException ex)
+        {
+            throw new IllegalArgumentException(CacheSettings.AWAIT + ": " + ex.getMessage(), ex);
+        }
     }
 
     private static DataSource dataSourceOf(final SessionFactoryOptions options)

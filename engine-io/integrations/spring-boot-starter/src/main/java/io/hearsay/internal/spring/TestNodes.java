@@ -59,7 +59,7 @@ final class TestNodes
     static void isolate(final ConfigurableEnvironment environment, final NodeBuilder builder)
     {
         builder.isolate();
-        if (!builder.engineOptions().get(EngineProperty.JOURNAL).isEmpty() &&
+        if (!builder.engineOptions().text(EngineProperty.JOURNAL).isBlank() &&
             !isSetByTest(environment, EngineProperty.JOURNAL.key()))
         {
             final Path journal = Path.of(System.getProperty("java.io.tmpdir"), "hearsay-test-" + UUID.randomUUID());
