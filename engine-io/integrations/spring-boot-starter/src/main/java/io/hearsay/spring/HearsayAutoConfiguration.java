@@ -40,7 +40,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
@@ -52,6 +51,7 @@ import org.springframework.cache.caffeine.CaffeineCacheManager;
 import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.ResolvableType;
@@ -68,7 +68,7 @@ import org.springframework.util.function.SingletonSupplier;
 @AutoConfiguration(beforeName = {
     "org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration",
     "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"})
-@ConditionalOnProperty(name = HearsayOptions.ENABLED, matchIfMissing = true)
+@Conditional(HearsayOptions.Enabled.class)
 public final class HearsayAutoConfiguration
 {
     private static final ListenerAnnotations ANNOTATIONS =

@@ -6,11 +6,11 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.cache.support.NoOpCacheManager;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
@@ -20,7 +20,7 @@ import org.springframework.core.env.ConfigurableEnvironment;
 @AutoConfiguration(beforeName = {
     "org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration",
     "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"})
-@ConditionalOnProperty(name = HearsayOptions.ENABLED, havingValue = "false")
+@Conditional(HearsayOptions.Disabled.class)
 final class HearsayDisabledAutoConfiguration
 {
     @Bean

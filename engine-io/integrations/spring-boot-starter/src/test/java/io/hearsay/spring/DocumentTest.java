@@ -7,14 +7,18 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
+import io.hearsay.internal.cache.CacheSettings;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
+import io.hearsay.internal.core.options.OptionType;
 import io.hearsay.internal.core.options.Unit;
 import io.hearsay.internal.spring.HearsayOptions;
+import io.hearsay.internal.spring.OptionBinder;
 import io.hearsay.spring.example.Limits;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,6 +35,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class DocumentTest
 {
     private static final Path METADATA = Path.of("src/main/resources/META-INF/spring-configuration-metadata.json");
+    private static final String MAP = "java.util.Map<java.lang.String,java.lang.String>";
 
     @Test
     void shouldMatchGuideExampleToCompiledSource() throws IOException
@@ -96,17 +101,23 @@ class DocumentTest
     @Test
     void shouldListSupportedOptionsInMetadata() throws IOException
     {
-        final String declared = Stream.concat(
-            Arrays.stream(EngineProperty.values()).filter(EngineProperty::isSupported).map(option -> property(
-                option.key(),
-                option.defaultValue().matches("true|false") ? Boolean.class : String.class,
-                option.defaultValue(),
-                option.explanation())),
+        final String declared = Stream.of(
+            Arrays.stream(EngineProperty.values()).filter(EngineProperty::isSupported)
+                .map(option -> property(option.key(), typeOf(option), option.defaultValue(), option.explanation())),
             Arrays.stream(EngineOption.values()).filter(EngineOption::isSupported).map(option -> property(
                 option.key(),
-                option.unit() == Unit.COUNT ? Integer.class : String.class,
-                option.unit().format(option.defaultValue()),
-                option.explanation() + " (" + option.range() + ")")))
+                OptionBinder.typeOf(option).getName(),
+                format(option, option.defaultValue()),
+                option.explanation() + " (" + option.range() + ")")),
+            Stream.of(
+                property("hearsay.enabled", "java.lang.Boolean", "true", "Runs a Hearsay node and its listeners."),
+                property("hearsay.passphrase", "java.lang.String", "", "Passphrase of the cluster."),
+                property(CacheSettings.SPEC, "java.lang.String", CacheSettings.DEFAULT_SPEC,
+                    "Size and expiry of every cache, in Caffeine's format."),
+                property(CacheSettings.SPECS, MAP, "", "Size and expiry of individual caches, by name."),
+                property(CacheSettings.AWAIT, "java.time.Duration", "0s",
+                    "Longest time for which an eviction, update or commit waits for the other instances.")))
+            .flatMap(properties -> properties)
             .collect(Collectors.joining(",\n", "{\"properties\": [\n", "\n]}\n"));
         if (Boolean.getBoolean("docs.write"))
         {
@@ -116,11 +127,27 @@ class DocumentTest
         assertEquals(declared, Files.readString(METADATA), "regenerate the metadata with -Ddocs.write=true");
     }
 
-    private static String property(
-        final String key, final Class<?> type, final String defaultValue, final String explanation)
+    private static String typeOf(final EngineProperty option)
     {
-        final String value = type == String.class ? "\"" + defaultValue + "\"" : defaultValue;
-        return "  {\"name\": \"" + HearsayOptions.name(key) + "\", \"type\": \"" + type.getName() + "\"" +
+        if (option.type() == OptionType.TAGS)
+        {
+            return MAP;
+        }
+        return option.type().hasEntries() ? "java.util.List<java.lang.String>" : OptionBinder.typeOf(option).getName();
+    }
+
+    /** Formats a value in Spring's syntax, which IDEs check. */
+    private static String format(final EngineOption option, final long value)
+    {
+        final String text = option.unit().format(value);
+        return option.unit() == Unit.BYTES ? text.toUpperCase(Locale.ROOT) + "B" : text;
+    }
+
+    private static String property(
+        final String key, final String type, final String defaultValue, final String explanation)
+    {
+        final String value = type.matches(".*(Boolean|Integer)") ? defaultValue : "\"" + defaultValue + "\"";
+        return "  {\"name\": \"" + HearsayOptions.name(key) + "\", \"type\": \"" + type + "\"" +
             (defaultValue.isEmpty() ? "" : ", \"defaultValue\": " + value) +
             ",\n   \"description\": \"" + explanation.replace("\"", "\\\"") + "\"}";
     }

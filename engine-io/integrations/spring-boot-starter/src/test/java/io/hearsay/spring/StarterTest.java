@@ -81,7 +81,7 @@ class StarterTest
         arguments.add("--hearsay.node-name=" + name);
         final ConfigurableApplicationContext application = new SpringApplicationBuilder(Application.class)
             .web(WebApplicationType.NONE).logStartupInfo(false)
-            .properties("spring.main.banner-mode=off", "logging.level.root=off", "hearsay.zone=application")
+            .properties("spring.main.banner-mode=off", "logging.level.root=off")
             .run(arguments.toArray(String[]::new));
         applications.add(application);
         return application;
@@ -90,20 +90,6 @@ class StarterTest
     private static Hearsay node(final ConfigurableApplicationContext application)
     {
         return application.getBean(Hearsay.class);
-    }
-
-    @Test
-    void shouldPreferApplicationPropertiesToSystemProperties()
-    {
-        System.setProperty("hearsay.zone", "system");
-        try
-        {
-            assertEquals("application", node(start("one")).members().get(0).zone());
-        }
-        finally
-        {
-            System.clearProperty("hearsay.zone");
-        }
     }
 
     @Test

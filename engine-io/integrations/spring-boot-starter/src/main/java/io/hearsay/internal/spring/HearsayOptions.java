@@ -6,32 +6,34 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Function;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 
 import io.hearsay.Hearsay;
 import io.hearsay.HearsayBuilder;
 import io.hearsay.internal.cache.CacheSettings;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
+import io.hearsay.internal.launch.EngineInputs;
 import io.hearsay.internal.node.NodeBuilder;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.bind.PropertySourcesPlaceholdersResolver;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName.Form;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.StringUtils;
 
 /**
@@ -39,8 +41,9 @@ import org.springframework.util.StringUtils;
  */
 public final class HearsayOptions
 {
-    public static final String ENABLED = "hearsay.enabled";
+    static final String ENABLED = "hearsay.enabled";
     static final String PASSPHRASE = "hearsay.passphrase";
+    static final ConfigurationPropertyName TAGS = name(EngineProperty.TAGS.key());
 
     private static final String HIBERNATE_CACHE = "spring.jpa.properties.hibernate.cache.";
     private static final ConfigurationPropertyName PREFIX = ConfigurationPropertyName.of("hearsay");
@@ -53,11 +56,34 @@ public final class HearsayOptions
     private static final Pattern AMBIGUOUS_PASSPHRASE = Pattern.compile(
         "^\\h|\\h$|[\\p{Cc}\\p{Cf}\\v\\ufffd]|\\h(#|;|//|/\\*|--|<!--)|^\\p{Punct}.*\\h|^[\"'].*[\"']$");
 
-    /** Maps each Spring property name, such as {@code hearsay.node-name}, to its engine option key. */
-    static final Map<ConfigurationPropertyName, String> KEYS = Stream.concat(
+    /** The Spring property names of the engine options, such as {@code hearsay.node-name}. */
+    private static final Set<ConfigurationPropertyName> NAMES = Stream.concat(
         Arrays.stream(EngineProperty.values()).map(EngineProperty::key),
         Arrays.stream(EngineOption.values()).map(EngineOption::key))
-        .collect(Collectors.toMap(HearsayOptions::name, Function.identity()));
+        .map(HearsayOptions::name).collect(Collectors.toSet());
+
+    private static final Set<ConfigurationPropertyName> LISTS = Arrays.stream(EngineProperty.values())
+        .filter(option -> option.type().hasEntries()).map(option -> name(option.key())).collect(Collectors.toSet());
+
+    /** Matches unless {@code hearsay.enabled} is false, in any of Spring's spellings. */
+    public static final class Enabled implements Condition
+    {
+        @Override
+        public boolean matches(final ConditionContext context, final AnnotatedTypeMetadata metadata)
+        {
+            return isEnabled(context.getEnvironment());
+        }
+    }
+
+    /** Matches if {@link Enabled} does not. */
+    public static final class Disabled implements Condition
+    {
+        @Override
+        public boolean matches(final ConditionContext context, final AnnotatedTypeMetadata metadata)
+        {
+            return !isEnabled(context.getEnvironment());
+        }
+    }
 
     private HearsayOptions()
     {
@@ -81,36 +107,32 @@ public final class HearsayOptions
     }
 
     /**
-     * Copies the application's {@code hearsay.*} properties to the builder. System properties are skipped,
-     * because the builder already reads them.
+     * Copies the application's {@code hearsay.*} properties to the builder.
      *
      * @throws IllegalArgumentException if a property is unknown or its value is out of range.
      */
     public static void apply(final ConfigurableEnvironment environment, final HearsayBuilder builder)
     {
-        final List<ConfigurationPropertySource> sources =
-            StreamSupport.stream(ConfigurationPropertySources.get(environment).spliterator(), false)
-                .filter(source -> !isNamed(source, StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME))
-                .toList();
         ConfigurationPropertySources.get(environment).forEach(HearsayOptions::requireKnown);
         final boolean isStandalone = TestNodes.isStandalone(environment);
         final Map<String, String> overrides = isStandalone ? TestNodes.overrides(environment) : Map.of();
-        final Binder binder = new Binder(sources, new PropertySourcesPlaceholdersResolver(environment));
-        binder.bind(PASSPHRASE, String.class).map(HearsayOptions::requireUnambiguous).ifBound(builder::passphrase);
-        KEYS.forEach((name, key) ->
-        {
-            final String text = binder.bind(name, Bindable.of(String.class)).orElseGet(() ->
-                binder.bind(name, Bindable.listOf(String.class)).map(list -> String.join(",", list)).orElse(null));
-            if (text != null && !overrides.containsKey(key))
-            {
-                builder.option(key, text);
-            }
-        });
+        Binder.get(environment).bind(PASSPHRASE, String.class).map(HearsayOptions::requireUnambiguous)
+            .ifBound(passphrase -> setPassphrase(builder, passphrase));
+        final OptionBinder binder = new OptionBinder(environment);
+        Arrays.stream(EngineProperty.values()).filter(option -> !overrides.containsKey(option.key()))
+            .forEach(option -> set(builder, option.key(), binder.text(option)));
+        Arrays.stream(EngineOption.values()).filter(option -> !overrides.containsKey(option.key()))
+            .forEach(option -> set(builder, option.key(), binder.text(option)));
         if (isStandalone)
         {
             overrides.forEach(builder::option);
             TestNodes.isolate(environment, NodeBuilder.of(builder));
         }
+    }
+
+    static boolean isEnabled(final Environment environment)
+    {
+        return new OptionBinder(environment).trimming().bind(ENABLED, Boolean.class).orElse(true);
     }
 
     /** Turns off Hibernate's second-level cache if Hearsay provides it. */
@@ -131,7 +153,7 @@ public final class HearsayOptions
     /** Reads the settings of the caches. */
     public static CacheSettings cacheSettings(final Environment environment)
     {
-        final Binder binder = Binder.get(environment);
+        final Binder binder = new OptionBinder(environment).trimming();
         return new CacheSettings(
             Objects.requireNonNullElse(cacheSpec(environment), CacheSettings.DEFAULT_SPEC),
             binder.bind(CacheSettings.SPECS, Bindable.mapOf(String.class, String.class)).orElse(Map.of()),
@@ -143,6 +165,24 @@ public final class HearsayOptions
     {
         return Stream.of(CacheSettings.SPEC, "spring.cache.caffeine.spec").map(environment::getProperty)
             .filter(StringUtils::hasText).findFirst().orElse(null);
+    }
+
+    /** The setter would override a key source among the system properties, so the builder has to see the conflict. */
+    private static void setPassphrase(final HearsayBuilder builder, final String passphrase)
+    {
+        if (!passphrase.isEmpty())
+        {
+            builder.passphrase(passphrase);
+            EngineInputs.KEY_OPTIONS.forEach(option -> set(builder, option.key(), System.getProperty(option.key())));
+        }
+    }
+
+    private static void set(final HearsayBuilder builder, final String key, final String text)
+    {
+        if (text != null)
+        {
+            builder.option(key, text);
+        }
     }
 
     /**
@@ -157,16 +197,24 @@ public final class HearsayOptions
             names.filter(CACHE::isAncestorOf).forEach(name -> CacheSettings.requireKnown(name.toString()));
             if (!isNamed(source, StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME))
             {
-                names.filter(name -> PREFIX.isAncestorOf(name) && !CACHE.isAncestorOf(name))
-                    .forEach(name -> requireOption(name.isNumericIndex(name.getNumberOfElements() - 1) ?
-                        name.getParent() : name));
+                names.filter(name -> PREFIX.isAncestorOf(name) && !CACHE.isAncestorOf(name) && !TAGS.isAncestorOf(name))
+                    .forEach(HearsayOptions::requireOption);
             }
         }
     }
 
     private static void requireOption(final ConfigurationPropertyName name)
     {
-        if (!KEYS.containsKey(name) && !List.of(ENABLED, PASSPHRASE).contains(name.toString()))
+        if (name.isNumericIndex(name.getNumberOfElements() - 1))
+        {
+            requireOption(name.getParent());
+            if (!LISTS.contains(name.getParent()))
+            {
+                throw new IllegalArgumentException(
+                    "Property " + name.getParent() + " is a list, but takes a single value. Write only that value.");
+            }
+        }
+        else if (!NAMES.contains(name) && !List.of(ENABLED, PASSPHRASE).contains(name.toString()))
         {
             EngineProperty.requireKnown(
                 PREFIX.isParentOf(name) ? EngineOption.PREFIX + name.getLastElement(Form.ORIGINAL) : name.toString());
@@ -186,7 +234,7 @@ public final class HearsayOptions
         return passphrase;
     }
 
-    private static boolean isNamed(final ConfigurationPropertySource source, final String name)
+    static boolean isNamed(final ConfigurationPropertySource source, final String name)
     {
         return source.getUnderlyingSource() instanceof PropertySource<?> origin && origin.getName().equals(name);
     }

@@ -37,7 +37,7 @@ public final class SliceBeans implements BeanDefinitionRegistryPostProcessor
         {
             registry.registerBeanDefinition("hearsayNoCaches", new RootBeanDefinition(NoOpCacheManager.class));
         }
-        if (!context.getEnvironment().getProperty(HearsayOptions.ENABLED, Boolean.class, true))
+        if (!HearsayOptions.isEnabled(context.getEnvironment()))
         {
             HearsayOptions.disableHibernateCache(context.getEnvironment());
         }
