@@ -65,15 +65,15 @@ final class RuleSyntax
     {
     }
 
-    /** Throws an {@link IllegalArgumentException} that names the first ambiguous word of a rule. */
-    static void requireUnambiguous(final String identity, final List<String> names)
+    /** Throws an {@link IllegalArgumentException} that names an ambiguous word of a rule. */
+    static void requireUnambiguous(final List<String> words)
     {
-        IN_ANY_WORD.forEach(mistake -> mistake.refuse(identity));
-        IN_IDENTITY.refuse(identity);
+        words.forEach(word -> IN_ANY_WORD.forEach(mistake -> mistake.refuse(word)));
+        IN_IDENTITY.refuse(words.get(0));
+        final List<String> names = words.stream().skip(2).toList();
         for (int i = 0; i < names.size(); i++)
         {
             final String name = names.get(i);
-            IN_ANY_WORD.forEach(mistake -> mistake.refuse(name));
             IN_NAME.refuse(name);
             if (i + 1 < names.size())
             {

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 import io.hearsay.internal.core.spi.AuthorizationRules;
 import io.hearsay.internal.core.spi.Permissions;
@@ -66,10 +66,10 @@ public final class Rules implements AuthorizationRules
     /** Parses the text that an engine has stored for its clients, which must apply whatever that engine enforces. */
     public static Rules parseStored(final String text)
     {
-        return parse(text, (identity, names) -> {});
+        return parse(text, words -> {});
     }
 
-    private static Rules parse(final String text, final BiConsumer<String, List<String>> check)
+    private static Rules parse(final String text, final Consumer<List<String>> check)
     {
         final List<Rule> rules = new ArrayList<>();
         final List<String> lines = text.lines().map(line -> line.replaceFirst("^\\uFEFF", "")).toList();
@@ -81,9 +81,8 @@ public final class Rules implements AuthorizationRules
             {
                 if (!words.isEmpty())
                 {
-                    final Rule rule = parseRule(words);
-                    check.accept(words.get(0), rule.names);
-                    rules.add(rule);
+                    check.accept(words);
+                    rules.add(parseRule(words));
                 }
             }
             catch (final IllegalArgumentException ex)

@@ -84,6 +84,14 @@ class RulesTest
     }
 
     @Test
+    void shouldNameInvisibleSeparator()
+    {
+        assertEquals(
+            "line 1 is invalid. The word a?serve contains an invisible character. Separate words by ordinary spaces.",
+            assertThrows(IllegalArgumentException.class, () -> Rules.parse("a\u00a0serve quote")).getMessage());
+    }
+
+    @Test
     void shouldReadStoredRulesAsTheirEngineEnforcesThem()
     {
         assertTrue(Rules.parseStored(IDENTITY + " serve quote // audit").permissionsOf(IDENTITY).mayServe("audit"));
