@@ -146,7 +146,10 @@ public final class TableRows
 
     private void addTo(final int field, final int amount)
     {
-        buffer.putLongRelease(field, buffer.getLong(field) + amount);
+        if (amount != 0)
+        {
+            buffer.putLongRelease(field, buffer.getLong(field) + amount);
+        }
     }
 
     private int slotOffset(final int slot)

@@ -2,9 +2,9 @@ package io.hearsay.internal.core.table;
 
 import io.hearsay.internal.core.counters.TableRows;
 import org.agrona.BitUtil;
-import org.agrona.DirectBuffer;
 import org.agrona.collections.Hashing;
 import org.agrona.collections.Long2LongHashMap;
+import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -19,7 +19,7 @@ final class TableCounts
 {
     private static final int BUCKETS_PER_SLOT = 4;
 
-    private final DirectBuffer memory;
+    private final UnsafeBuffer memory;
     private final long seed;
     private final TableRows rows;
     private final Long2LongHashMap slotByTable;
@@ -29,7 +29,7 @@ final class TableCounts
     private final int[] otherLengths;
     private int lastAssigned;
 
-    TableCounts(final DirectBuffer memory, final long seed, final TableRows rows)
+    TableCounts(final UnsafeBuffer memory, final long seed, final TableRows rows)
     {
         this.memory = memory;
         this.seed = seed;
@@ -53,7 +53,9 @@ final class TableCounts
 
         final int entry = TableRecord.entry(record);
         final long table = EntryFlyweight.longNameHash(memory, entry, seed);
-        final int growth = valueLength(record) - valueLength(old);
+        final int length = valueLength(record);
+        final int oldLength = valueLength(old);
+        final int growth = length - oldLength;
         int slot = (int)slotByTable.get(table);
         if (slot == TableRows.OTHERS)
         {
@@ -68,8 +70,8 @@ final class TableCounts
             }
         }
 
-        final boolean isExpiry = !isValue(record) && EntryFlyweight.hasFlag(memory, entry, EntryFlyweight.EXPIRED);
-        rows.add(slot, keyCount(record) - keyCount(old), growth, isExpiry ? 0 : 1);
+        final boolean isExpiry = length == 0 && EntryFlyweight.hasFlag(memory, entry, EntryFlyweight.EXPIRED);
+        rows.add(slot, keyCount(record, length) - keyCount(old, oldLength), growth, isExpiry ? 0 : 1);
     }
 
     /** Searches in round-robin order, so that a table that is often empty keeps its slot as long as possible. */
@@ -93,18 +95,18 @@ final class TableCounts
         return TableRows.OTHERS;
     }
 
-    private int keyCount(final int record)
+    private int keyCount(final int record, final int valueLength)
     {
-        return isValue(record) && !TableRecord.isHidden(memory, record) ? 1 : 0;
+        return valueLength > 0 && !TableRecord.isHidden(memory, record) ? 1 : 0;
     }
 
+    /** Returns the space that a value occupies, or 0 for a tombstone or no record. */
     private int valueLength(final int record)
     {
-        return isValue(record) ? TableRecord.footprint(TableRecord.entryLength(memory, record)) : 0;
-    }
-
-    private boolean isValue(final int record)
-    {
-        return record != TableRecord.NONE && !EntryFlyweight.isRemoved(memory, TableRecord.entry(record));
+        if (record == TableRecord.NONE || EntryFlyweight.isRemoved(memory, TableRecord.entry(record)))
+        {
+            return 0;
+        }
+        return TableRecord.footprint(TableRecord.entryLength(memory, record));
     }
 }
