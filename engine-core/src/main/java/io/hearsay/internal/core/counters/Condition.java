@@ -39,6 +39,11 @@ public record Condition(String code, boolean isProblem, long memberId, int topic
         return !rows.isEmpty() && rows.get(0).isProblem;
     }
 
+    public String level()
+    {
+        return isProblem ? "problem" : "notice";
+    }
+
     /** Returns the text, followed by the code under which the reference lists the condition. */
     @Override
     public String toString()

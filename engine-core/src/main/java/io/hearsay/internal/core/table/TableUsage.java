@@ -8,8 +8,8 @@ import org.agrona.collections.Long2LongCounterMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Reports a store that is nearly full, and finds its largest table. Tables have no state of their own, so that takes a
- * scan of the log, which runs within the budget and only while the store is nearly full.
+ * Reports a store that is nearly full, and finds its largest table. {@link TableCounts} has no slot for some tables, so
+ * that takes a scan of the log, which runs within the budget and only while the store is nearly full.
  */
 @NullMarked
 public final class TableUsage

@@ -49,7 +49,7 @@ final class MembersCommand implements Callable<Integer>
     @Override
     public Integer call() throws IOException
     {
-        return view.show(
+        return view.withHealth().show(
             (status, isJson) -> lines(status.members(), Readiness.in(status), System.currentTimeMillis(), isJson));
     }
 

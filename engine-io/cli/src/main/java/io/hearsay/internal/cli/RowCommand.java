@@ -16,7 +16,6 @@ import java.util.function.LongFunction;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.status.Amounts;
-import io.hearsay.internal.status.Limit;
 import io.hearsay.internal.status.StatusRow;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,7 +39,7 @@ final class RowCommand
             "rtt: recent minimum round-trip time.",
             "mtu: largest UDP payload that reaches the peer, in bytes.",
             "lag: local broadcasts that the peer has not acknowledged.",
-            "The last line names the member that is slowing a topic down, if there is one.",
+            "The conditions at the top name a member that limits publishing.",
             "Use --json for all counters. This command also works after a crash."})
     static final class Peers implements Callable<Integer>
     {
@@ -50,7 +49,7 @@ final class RowCommand
         @Override
         public Integer call() throws IOException
         {
-            return show(view, CounterScope.PEER);
+            return show(view.withHealth(), CounterScope.PEER);
         }
     }
 
@@ -104,17 +103,7 @@ final class RowCommand
         {
             final Map<Long, String> names = new HashMap<>();
             status.members().forEach(member -> names.put(member.nodeId(), member.entry().name()));
-            final List<String> lines = new ArrayList<>(lines(scope, status.rows(scope), names, isJson));
-            final Limit limit = scope == CounterScope.PEER && !isJson ? Limit.of(status) : null;
-            if (limit != null)
-            {
-                lines.addAll(List.of("", SafeText.printable(limit.summary())));
-            }
-            if (scope == CounterScope.PEER && !isJson)
-            {
-                status.conditions().forEach(row -> lines.addAll(List.of("", row.toString())));
-            }
-            return lines;
+            return lines(scope, status.rows(scope), names, isJson);
         });
     }
 

@@ -1,11 +1,11 @@
 package io.hearsay.internal.cli;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
 import io.hearsay.internal.status.EngineStatus;
-import io.hearsay.internal.status.HealthLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
     name = "stat",
     mixinStandardHelpOptions = true,
     description = {
-        "Print a health summary and the nonzero counters of an engine.",
+        "Print the conditions and the nonzero counters of an engine.",
         "This command only reads shared memory and also works after a crash.",
         "Example: hearsay stat --watch 2 --changed",
         "Example: hearsay stat rejected journal"})
@@ -48,13 +48,7 @@ final class StatCommand implements Callable<Integer>, StatusView.Report
         selection =
             new StatReport.Selection(names == null ? List.of() : names, includesZero, isChanged);
         selection.validate();
-        return view.show(this);
-    }
-
-    @Override
-    public String summary(final EngineStatus status, final long nowMs)
-    {
-        return HealthLine.of(status, nowMs);
+        return view.withHealth().show(this);
     }
 
     @Override
@@ -66,7 +60,17 @@ final class StatCommand implements Callable<Integer>, StatusView.Report
             view.pause(1);
         }
         sample(status);
-        return isJson ? last.json(selection) : last.text(selection);
+        if (!isJson)
+        {
+            return last.text(selection);
+        }
+
+        final List<String> lines = new ArrayList<>(last.json(selection));
+        if (selection.names().isEmpty())
+        {
+            lines.addAll(ConditionReport.json(status.conditions(), System.currentTimeMillis()));
+        }
+        return lines;
     }
 
     private void sample(final EngineStatus status)

@@ -10,8 +10,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
+import io.hearsay.internal.core.counters.Condition;
 import io.hearsay.internal.status.EngineHeadline;
 import io.hearsay.internal.status.EngineStatus;
+import io.hearsay.internal.status.HealthLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -42,6 +44,7 @@ final class StatusView
     private Double seconds;
 
     private final CountDownLatch stopped = new CountDownLatch(1);
+    private boolean showsHealth;
 
     @FunctionalInterface
     interface Report
@@ -51,12 +54,13 @@ final class StatusView
          * text if it is false.
          */
         List<String> lines(EngineStatus status, boolean isJson) throws IOException;
+    }
 
-        /** Returns a summary to print above the text report of a running engine, or null for no summary. */
-        default String summary(final EngineStatus status, final long nowMs)
-        {
-            return null;
-        }
+    /** Makes each text report start with the summary and the conditions. */
+    StatusView withHealth()
+    {
+        showsHealth = true;
+        return this;
     }
 
     /**
@@ -154,12 +158,7 @@ final class StatusView
             final EngineHeadline headline = EngineHeadline.of(status, nowMs);
             if (!isJson)
             {
-                final String summary = headline.isRunning() ? report.summary(status, nowMs) : null;
-                final List<String> heading = new ArrayList<>();
-                Stream.concat(Stream.ofNullable(summary), headline.text().lines())
-                    .forEach(line -> heading.addAll(TextLayout.wrap(SafeText.line(line), 0)));
-                heading.addAll(lines);
-                return heading;
+                return Stream.concat(heading(status, headline, nowMs).stream(), lines.stream()).toList();
             }
             Terminal.reportUnlessRunning(spec.commandLine().getErr(), headline);
             return lines;
@@ -168,6 +167,22 @@ final class StatusView
         {
             throw EngineLocator.noEngineIn(path, ex);
         }
+    }
+
+    /** Returns the summary, the conditions and the node. A warning replaces the summary of a stopped engine. */
+    private List<String> heading(final EngineStatus status, final EngineHeadline headline, final long nowMs)
+    {
+        final List<Condition> conditions = showsHealth ? status.conditions() : List.of();
+        final List<String> headings = new ArrayList<>(headline.text().lines().toList());
+        if (showsHealth && headline.isRunning())
+        {
+            headings.add(0, HealthLine.brief(conditions, status, nowMs));
+        }
+
+        final List<String> lines = new ArrayList<>(TextLayout.wrap(SafeText.line(headings.remove(0)), 0));
+        lines.addAll(ConditionReport.text(conditions, nowMs));
+        headings.forEach(line -> lines.addAll(TextLayout.wrap(SafeText.line(line), 0)));
+        return lines;
     }
 
     private static boolean isBroken(final PrintWriter out)

@@ -70,6 +70,8 @@ class StatusFuzzer
             RowCommand.lines(scope, status.rows(scope), Map.of(), true).forEach(StatusFuzzer::checkObject);
         }
 
+        ConditionReport.text(status.conditions(), nowMs).forEach(StatusFuzzer::checkText);
+        ConditionReport.json(status.conditions(), nowMs).forEach(StatusFuzzer::checkObject);
         TopicsCommand.lines(status.topics(), nowMs, false).forEach(StatusFuzzer::checkText);
         TopicsCommand.lines(status.topics(), nowMs, true).forEach(StatusFuzzer::checkObject);
 

@@ -29,13 +29,6 @@ public record Limit(LimitCause cause, long memberId, String member, String topic
             TopicTable.labelOf(status.get(CounterDescriptor.LIMIT_TOPIC), status.topics()));
     }
 
-    /** Returns a phrase such as <code>topic "prices" limited by pricing-2 (link)</code>. */
-    public String summary()
-    {
-        return (topic.isEmpty() ? "publishing" : "topic \"" + topic + "\"") + " limited by " + member + " (" +
-            cause.label() + ")";
-    }
-
     /** Returns the cause and the remedy, without a final period. */
     public String explain()
     {

@@ -1,20 +1,25 @@
 package io.hearsay.internal.metrics;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
+import io.hearsay.internal.core.counters.Condition;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.status.Amounts;
 import io.hearsay.internal.status.EngineStatus;
+import io.hearsay.internal.status.HealthLine;
 import io.hearsay.internal.status.MemberStatus;
 import io.hearsay.internal.status.Readiness;
 
 /**
- * Lists the members, topics and tables for the status page. They are not metrics, because each name would create a time
- * series. The format is private to the page. Each line consists of tab-separated fields:
+ * Lists the conditions, members, topics and tables for the status page. They are not metrics, because each name would
+ * create a time series. The format is private to the page. Each line consists of tab-separated fields:
  * <pre>
+ * summary         text
+ * condition       level  code  start (ms)  text
  * member          id  readiness  last seen (ms)  name  zone  address  unreachable members  version  tags  endpoints
  *                 cluster
  * topic           number  messages  last seen (ms)  name
@@ -30,9 +35,12 @@ final class Inventory
     {
     }
 
-    static String of(final EngineStatus status)
+    static String of(final EngineStatus status, final long nowMs)
     {
         final StringBuilder text = new StringBuilder();
+        final List<Condition> conditions = status.conditions();
+        append(text, "summary", HealthLine.brief(conditions, status, nowMs));
+        conditions.forEach(row -> append(text, "condition", row.level(), row.code(), row.sinceMs(), row.text()));
         final Function<MemberStatus, Readiness> readiness = Readiness.in(status);
         status.members().stream().sorted(Comparator.comparing(readiness)).forEach(member -> append(
             text, "member", Amounts.nodeId(member.nodeId()), readiness.apply(member).label(), member.lastSeenMs(),

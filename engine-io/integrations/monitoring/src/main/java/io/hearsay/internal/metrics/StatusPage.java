@@ -98,12 +98,12 @@ public final class StatusPage
         }
     }
 
-    /** Returns the members, topics and tables in the format of {@link Inventory}, or nothing without an engine. */
+    /** Returns the {@link Inventory}, or an empty string if the directory contains no engine. */
     public String inventory()
     {
         try (EngineStatus status = EngineStatus.open(directory))
         {
-            return Inventory.of(status);
+            return Inventory.of(status, clock.time());
         }
         catch (final IOException ignore)
         {
@@ -127,6 +127,11 @@ public final class StatusPage
                 isReady = HealthLine.state(status) == NodeState.RUNNING;
             }
             headline.text().lines().forEach(lines::add);
+            if (!isLive)
+            {
+                // The conditions may explain why the engine has stalled or died.
+                status.conditions().forEach(row -> lines.set(0, lines.get(0) + "; " + row));
+            }
             status.errors().stream().map(ErrorEntry::summary).forEach(lines::add);
         }
         catch (final IOException ignore)

@@ -30,6 +30,11 @@ final class EngineFileFixture implements AutoCloseable
 
     EngineFileFixture(final Path directory, final long nodeId) throws IOException
     {
+        this(directory, nodeId, ROWS);
+    }
+
+    EngineFileFixture(final Path directory, final long nodeId, final int rows) throws IOException
+    {
         // The PID does not exist, so the engine is reported as dead as soon as its heartbeat is overdue.
         file = EngineFile.create(directory, new EngineInfo(
             Integer.MAX_VALUE,
@@ -38,10 +43,10 @@ final class EngineFileFixture implements AutoCloseable
             EngineOption.CLIENT_LIVENESS_TIMEOUT.defaultValue(),
             64 * 1024,
             64 * 1024,
-            ROWS,
-            ROWS));
+            rows,
+            rows));
         counters = new EngineCounters(
-            new CountersManager(file.metadata(), file.values()), file.fields(), file.status(), ROWS, ROWS);
+            new CountersManager(file.metadata(), file.values()), file.fields(), file.status(), rows, rows);
         file.address("10.0.0.1:7400");
     }
 

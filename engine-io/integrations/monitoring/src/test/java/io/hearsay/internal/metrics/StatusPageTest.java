@@ -11,13 +11,16 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 import com.sun.net.httpserver.HttpServer;
 import io.hearsay.ClearCause;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
+import io.hearsay.internal.core.counters.Condition;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.CounterScope;
+import io.hearsay.internal.core.counters.CounterTableDescriptor;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.testing.Chromium;
 import io.hearsay.internal.core.wire.MemberEntry;
@@ -78,9 +81,11 @@ class StatusPageTest
         {
             new DistinctErrorLog(engine.file.errorLog(), () -> 1).record(new IllegalStateException("injected"));
 
+            engine.file.ownerConditions().write(List.of(new Condition("ENGINE_STUCK", true, 0, 0, 2, "Stuck.")));
             final String text = new StatusPage(directory, () -> Long.MAX_VALUE / 2).status().text();
 
-            assertTrue(text.matches("pid \\d+ died .*\nnode .*\n.*injected.*\n"), text);
+            assertTrue(
+                text.matches("pid \\d+ died .*; Stuck. \\[ENGINE_STUCK]\nnode .*\n.*injected.*\n"), text);
         }
     }
 
@@ -88,7 +93,7 @@ class StatusPageTest
     void shouldShowHostileNamesWithoutClippingAtBothWidths() throws Exception
     {
         final Chromium browser = Chromium.find();
-        try (EngineFileFixture engine = new EngineFileFixture(directory, 1))
+        try (EngineFileFixture engine = new EngineFileFixture(directory, 1, 16))
         {
             engine.member(0, 1, MemberEntry.STATE_ALIVE, entry("a", "west").with(MemberEntry.UNREACHABLE, HOSTILE));
             engine.member(1, 2, MemberEntry.STATE_ALIVE, entry("slow", "east"));
@@ -97,7 +102,10 @@ class StatusPageTest
             engine.row(CounterScope.CLIENT, 0, 1, "p".repeat(60), Map.of());
             engine.counters.set(CounterDescriptor.TABLE_CAPACITY, 32 << 20);
             engine.counters.set(CounterDescriptor.TABLE_USED, 3 << 20);
+            engine.file.engineConditions().write(List.of(new Condition("MINORITY", false, 0, 0, 1, HOSTILE)));
+            engine.file.ownerConditions().write(List.of(new Condition("ENGINE_STUCK", true, 0, 0, 2, "Stuck.")));
             engine.topic(0, 7, HOSTILE, 1, 1);
+            IntStream.range(1, 12).forEach(slot -> engine.topic(slot, 100 + slot, "t" + slot, 100 - slot, 1));
             engine.table(1, HOSTILE, 2_000, 3 << 20, 1);
             new DistinctErrorLog(engine.file.errorLog(), () -> 1).record(new IllegalStateException(HOSTILE));
 
@@ -106,12 +114,16 @@ class StatusPageTest
             for (final String line : List.of(
                 "clipped: none",
                 "injected: 0",
-                "readiness: 1 failed|1 syncing|2 ready",
+                "headline: 1 problem; 1 notice; 3 of 4 members alive; " +
+                HOSTILE.substring(0, CounterTableDescriptor.MAX_LABEL_LENGTH) + " never seen; " +
+                "no messages lost; 1 error, see 'hearsay errors'; the node's state is DEGRADED",
+                "conditions: problem|Stuck.|ENGINE_STUCK|notice|" + HOSTILE + "|MINORITY",
+                "readiness: 1 failed|1 degraded|2 ready",
                 "zones: " + HOSTILE + ": 0 of 1 ready|east: 1 of 1 ready|west: 1 of 2 ready",
                 "members: " + HOSTILE + "|a (this node)|slow|fast",
                 "lag: ||1.2K|5",
                 "waited: ||100%|",
-                "topics: " + HOSTILE,
+                "topics: " + HOSTILE + "|t1|t2|t3|t4|t5|t6|t7|t8|t9|All other topics",
                 "caches: " + HOSTILE + "|0|never|75%|14|6",
                 "tables: " + HOSTILE + "|2K|3 MiB|0",
                 "capacity: Tables: 3 MiB of 32 MiB",
@@ -156,7 +168,11 @@ class StatusPageTest
         final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         serve(server, "/", StatusPage::html);
         serve(server, "/status", () -> page.status().text());
-        serve(server, "/inventory", page::inventory);
+        serve(server, "/inventory", () ->
+        {
+            engine.topic(0, 7, HOSTILE, 1, 1);
+            return page.inventory();
+        });
         serve(server, "/metrics", () ->
         {
             final long limitingNs = TimeUnit.MINUTES.toNanos(scrapeCount.incrementAndGet());
