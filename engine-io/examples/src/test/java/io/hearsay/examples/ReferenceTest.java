@@ -17,6 +17,7 @@ import io.hearsay.internal.core.counters.CounterScope;
 import io.hearsay.internal.core.counters.LatencyDescriptor;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.options.EngineProperty;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.metrics.MetricName;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +42,8 @@ class ReferenceTest
         String expected = withTable(actual, "## Options", OPTION_HEADER, options(true));
         expected = withTable(
             expected, "## Metrics", header("Prometheus name", "Counter", "Description"), supportedMetrics());
+        expected = withTable(expected, "## Conditions", header("Code", "Kind", "Log level", "Meaning", "Remedy"),
+            Arrays.stream(Warning.Code.values()).map(ReferenceTest::conditionRow).toList());
         expected = withTable(expected, "## Diagnostic options", OPTION_HEADER, options(false));
         // The command "stat NAME" describes the diagnostic counters of the engine.
         for (final CounterScope scope : EnumSet.complementOf(EnumSet.of(CounterScope.ENGINE)))
@@ -109,6 +112,12 @@ class ReferenceTest
     {
         final String defaultValue = option.unit().format(option.defaultValue());
         return row(code(option.key()), code(defaultValue), option.range(), option.explanation());
+    }
+
+    private static String conditionRow(final Warning.Code condition)
+    {
+        return row(code(condition.name()), condition.kind().name().toLowerCase(Locale.ROOT), condition.level().name(),
+            condition.meaning(), condition.remedy());
     }
 
     private static List<String> supportedMetrics()

@@ -6,6 +6,7 @@ import java.util.stream.LongStream;
 
 import io.hearsay.internal.core.agent.ComponentFixture;
 import io.hearsay.internal.core.agent.NodeComponents;
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.env.CycleClock;
 import io.hearsay.internal.core.log.LogCursor;
@@ -219,7 +220,7 @@ class StartPositionsTest
     }
 
     @Test
-    void shouldNameEachOfSixteenAdvertisersOnce()
+    void shouldNameEachOfTheFirstAdvertisersOnce()
     {
         final GapWarnings gaps = new GapWarnings(node.env, true);
 
@@ -229,7 +230,7 @@ class StartPositionsTest
         }
 
         assertEquals(
-            LongStream.range(100, 116).boxed().toList(),
+            LongStream.rangeClosed(100, 100 + Conditions.MAX_ROWS_PER_CODE).boxed().toList(),
             fixture.environment.errors.stream().map(error -> ((Warning)error).memberId()).toList());
     }
 

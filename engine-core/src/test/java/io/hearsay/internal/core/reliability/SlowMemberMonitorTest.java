@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.hearsay.internal.core.agent.ComponentFixture;
+import io.hearsay.internal.core.counters.Condition;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.LimitCause;
 import io.hearsay.internal.core.env.Env;
@@ -33,7 +34,7 @@ class SlowMemberMonitorTest
     }
 
     @Test
-    void shouldNameMemberAfterThreeSecondsAndThenOncePerMinute()
+    void shouldNameMemberOnceAfterThreeSeconds()
     {
         limit(slow, false, 2_999);
         assertEquals(0, errors.size());
@@ -41,13 +42,12 @@ class SlowMemberMonitorTest
         limit(slow, false, 1);
         assertTrue(errors.get(0).getMessage().contains("node-3. Its network link"));
 
-        limit(slow, false, 59_999);
+        limit(slow, false, 120_000);
         assertEquals(1, errors.size());
-        limit(slow, false, 1);
-        assertEquals(2, errors.size());
 
         limit(other, false, 3_000);
-        assertTrue(errors.get(2).getMessage().contains("node-4"));
+        assertTrue(errors.get(1).getMessage().contains("node-4"));
+        assertEquals(List.of(4L), env.conditions().rows().stream().map(Condition::memberId).toList());
     }
 
     @Test

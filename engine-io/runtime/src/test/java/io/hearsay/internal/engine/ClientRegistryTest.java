@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.spi.ClientPort;
@@ -184,7 +185,7 @@ class ClientRegistryTest
             registry.onMessage(CommandDescriptor.ATTACH_TYPE_ID, command, 0, CommandDescriptor.LENGTH - 1);
 
             assertEquals(3, engine.counters.get(CounterDescriptor.CLIENTS_REJECTED));
-            assertEquals(3, engine.errors.size());
+            assertEquals(2, engine.errors.size(), "The unknown commands are one episode.");
             assertEquals(ClientFileDescriptor.STATE_ATTACHED, file.state());
         }
     }
@@ -207,7 +208,8 @@ class ClientRegistryTest
         assertTrue(
             logged.stream().anyMatch(text -> text.contains("client-1000.dat")),
             "The first rejection must be logged in detail.");
-        assertEquals(3_001, engine.errors.size());
+        assertEquals(3_000, engine.counters.get(CounterDescriptor.CLIENTS_REJECTED));
+        assertEquals(Conditions.MAX_ROWS_PER_CODE + 2, engine.errors.size());
     }
 
     @Test
@@ -275,9 +277,9 @@ class ClientRegistryTest
             }
         });
 
-        assertTrue(engine.errors.size() > 100, "Too few corrupt headers were rejected: " + engine.errors.size());
-        assertEquals(engine.errors.size(), engine.counters.get(CounterDescriptor.CLIENTS_REJECTED));
-        assertTrue(engine.errors.size() < 300, "Every modified header was rejected.");
+        final long rejectedCount = engine.counters.get(CounterDescriptor.CLIENTS_REJECTED);
+        assertTrue(rejectedCount > 100, "Too few corrupt headers were rejected: " + rejectedCount);
+        assertTrue(rejectedCount < 300, "Every modified header was rejected.");
     }
 
     private void write(final long id, final int offset, final int value)

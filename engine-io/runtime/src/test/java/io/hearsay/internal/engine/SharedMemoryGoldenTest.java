@@ -122,7 +122,7 @@ class SharedMemoryGoldenTest
     {
         final byte[] bytes = GoldenFiles.read(FORMAT).get("engine.dat");
         Arrays.fill(
-            bytes, EngineFileDescriptor.CLIENT_ROWS_OFFSET + Integer.BYTES, EngineFileDescriptor.ACTIVITY_OFFSET,
+            bytes, EngineFileDescriptor.CONDITIONS_LENGTH_OFFSET + Integer.BYTES, EngineFileDescriptor.ACTIVITY_OFFSET,
             reserved);
         Files.write(directory.resolve("engine.dat"), bytes);
         try (EngineFile file = EngineFile.open(directory))

@@ -52,7 +52,7 @@ public final class JournalBuilder
             new JournalContext.Limits(segmentLength, retainedLength, retainedMs, maxOrigins),
             new JournalContext.Timing(syncPolicy, syncIntervalNs, retryIntervalNs, epochClock, nanoClock),
             Host.REAL,
-            new Conditions(errorHandler, nanoClock, epochClock),
+            new Conditions(errorHandler, Host.REAL, Host.REAL),
             disk,
             manualMaintenance);
     }

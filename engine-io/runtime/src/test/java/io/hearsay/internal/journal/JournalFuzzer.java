@@ -15,10 +15,10 @@ import java.util.zip.CRC32C;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.hearsay.internal.core.spi.MessageJournal;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.FuzzBytes;
 import io.hearsay.internal.core.testing.Seeded;
 import io.hearsay.internal.shm.FuzzedFile;
-import io.hearsay.internal.shm.InvalidFileException;
 import org.agrona.IoUtil;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -231,7 +231,8 @@ class JournalFuzzer
         {
             final List<String> before = readAll(directory);
             fixture.open(context -> context.syncPolicy(SyncPolicy.NONE));
-            fixture.errors.forEach(ex -> assertTrue(ex instanceof InvalidFileException, ex.toString()));
+            fixture.errors.forEach(ex -> assertTrue(
+                ex instanceof Warning warning && warning.code() == Warning.Code.JOURNAL_DAMAGED, ex.toString()));
             final long position = fixture.journal.position();
             final List<String> expected = new ArrayList<>(before);
             if (!isForged)

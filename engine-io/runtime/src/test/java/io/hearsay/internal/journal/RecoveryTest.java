@@ -7,9 +7,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.Posix;
 import io.hearsay.internal.core.testing.Seeded;
-import io.hearsay.internal.shm.InvalidFileException;
 import org.agrona.IoUtil;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -65,7 +65,8 @@ class RecoveryTest
         {
             assertTrue(
                 fixture.errors.stream().allMatch(
-                    ex -> ex instanceof InvalidFileException && ex.getMessage().contains(word)),
+                    ex -> ex instanceof Warning warning && warning.code() == Warning.Code.JOURNAL_DAMAGED &&
+                    ex.getMessage().contains(word)),
                 () -> word + " in " + fixture.errors);
         }
     }

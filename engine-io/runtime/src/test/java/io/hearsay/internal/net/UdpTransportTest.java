@@ -431,23 +431,6 @@ class UdpTransportTest
         assertFalse(UdpSender.isBufferFull(new IOException((String)null)));
     }
 
-    @Test
-    void shouldRateLimitErrorReports()
-    {
-        final UnsafeBuffer tooLong = NetFixture.packet(65_530);
-        try (UdpTransport transport = net.bind(NetFixture.V4))
-        {
-            final int handle = transport.resolve("127.0.0.1:7400");
-            for (int i = 0; i < 100; i++)
-            {
-                assertEquals(FAILED, transport.send(handle, tooLong, 0, 65_530));
-            }
-        }
-
-        assertEquals(7, net.errors.size());
-        net.errors.clear();
-    }
-
     private void assertBindFails(final String taken)
     {
         final String message = assertThrows(UncheckedIOException.class, () -> net.bind(taken)).getMessage();
