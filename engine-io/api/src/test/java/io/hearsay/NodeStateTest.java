@@ -121,7 +121,8 @@ class NodeStateTest extends HearsayFixture
             Await.until(() -> events.containsAll(Stream.of(
                 "the handler of endpoint \"quote\"" + sender + " in trace " + traceId,
                 "a listener for topic \"orders\"" + sender, "a listener for table \"flags\"")
-                .map(call -> "Exception in " + call + ": java.lang.NumberFormatException: For input string: \"boom\"")
+                .map(call -> "Exception in " + call +
+                ": java.lang.NumberFormatException: For input string: \"boom\" [LISTENER_FAILED]")
                 .toList()), "the log");
         }
         finally

@@ -18,7 +18,6 @@ import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.ClientInfo;
 import io.hearsay.internal.shm.CommandDescriptor;
 import io.hearsay.internal.shm.EngineFile;
-import io.hearsay.internal.shm.InvalidFileException;
 import io.hearsay.internal.shm.Mappings;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -121,7 +120,7 @@ class HostileFilesTest
         assertTrue(client.isConnected());
         for (final Throwable error : errors)
         {
-            assertTrue(error instanceof InvalidFileException ||
+            assertTrue(error.getMessage().contains("its file is unusable") ||
                 error.getMessage().contains("corrupt ring buffer"), error.toString());
         }
     }

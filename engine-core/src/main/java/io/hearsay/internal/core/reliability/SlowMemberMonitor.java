@@ -270,11 +270,11 @@ public final class SlowMemberMonitor
 
     private void show(final LimitCause cause, final long memberId, final int topicNumber)
     {
-        final LimitCause previous = LimitCause.of(counters.get(CounterDescriptor.LIMIT_CAUSE));
+        final long previous = counters.get(CounterDescriptor.LIMIT_CAUSE);
         final long previousId = counters.get(CounterDescriptor.LIMIT_MEMBER);
-        if (previous != LimitCause.NONE && (previous != cause || previousId != memberId))
+        if (previous != LimitCause.NONE.ordinal() && (previous != cause.ordinal() || previousId != memberId))
         {
-            conditions.clear(codeOf(previous), previousId);
+            conditions.clear(codeOf(LimitCause.of(previous)), previousId);
         }
         counters.set(CounterDescriptor.LIMIT_MEMBER, memberId);
         counters.set(CounterDescriptor.LIMIT_TOPIC, cause == LimitCause.NONE ? 0 : topicNumber);

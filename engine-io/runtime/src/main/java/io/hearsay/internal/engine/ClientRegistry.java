@@ -13,6 +13,7 @@ import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.EventLog;
 import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.shm.ClientEvents;
@@ -32,17 +33,8 @@ import org.agrona.concurrent.NanoClock;
  */
 final class ClientRegistry implements MessageHandler
 {
-    /**
-     * Maximum number of invalid client files that are reported individually. Later invalid files share one generic
-     * error, so that clients cannot fill the error log.
-     */
-    private static final int MAX_DETAILED = 20;
     private static final String UNKNOWN_COMMAND =
         "Received an unknown command from a local process. Use the same Hearsay version in all processes.";
-
-    private static final String MORE_REJECTED =
-        "More clients were rejected because their files are invalid. Only the first " + MAX_DETAILED +
-        " are logged individually. See the clients-rejected counter for the total.";
 
     private final ArrayList<AttachedClient> clients = new ArrayList<>();
     private final EngineDirectory directory;
@@ -57,7 +49,6 @@ final class ClientRegistry implements MessageHandler
     private final Consumer<ClientFile> adopter = this::adopt;
     private final FileTasks fileTasks;
     private final Queue<Opening> openings = new ArrayDeque<>();
-    private int detailedCount;
 
     /** Opens the file of a client that has sent an attach command. */
     private final class Opening implements Runnable
@@ -255,8 +246,9 @@ final class ClientRegistry implements MessageHandler
         counters.increment(CounterDescriptor.CLIENTS_REJECTED);
         if (opening.failure != null)
         {
-            errorHandler.onError(detailedCount < MAX_DETAILED ? opening.failure : new IOException(MORE_REJECTED));
-            detailedCount = Math.min(detailedCount + 1, MAX_DETAILED);
+            errorHandler.onError(new Warning(Warning.Code.ATTACH_FAILED,
+                "Cannot attach client " + opening.clientId + ", because its file is unusable.")
+                .withDetail(ErrorLogger.describe(opening.failure)).about(opening.clientId));
             fileTasks.execute(() -> notifyRejected(opening.clientId));
         }
     }
