@@ -33,6 +33,7 @@ public final class OptionText
 {
     private static final String LITERAL = "literal:";
     private static final Pattern PADDING = Pattern.compile("^[\\h\\v\\p{Cf}]+|[\\h\\v\\p{Cf}]+\\z");
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Z}&&[^ ]]");
     private static final Set<OptionType> ALL = EnumSet.allOf(OptionType.class);
     private static final Set<OptionType> FREE_FORM = EnumSet.of(NAME, PATH, PATHS, LIST, TAGS);
@@ -44,9 +45,8 @@ public final class OptionText
             "it contains an unresolved placeholder. Define the variable, or write its value."),
         new Mistake(ALL, "\\h(#|;|!|//|/\\*|<!--)", COMMENT),
         new Mistake(EnumSet.of(NAME, PATH, PATHS, LIST), "^(#|;|//\\h)", COMMENT),
-        new Mistake(ALL, "^[\"'`\\p{Pi}\\p{Pf}]|[\"'`\\p{Pi}\\p{Pf}]$",
+        new Mistake(ALL, "^[\"'`\u2018-\u201e]|[\"'`\u2018-\u201e]$",
             "the quotation marks would be part of the value. Remove them."),
-        new Mistake(ALL, "\\p{Cc}", "it contains a line break or another control character. Remove that character."),
         new Mistake(EnumSet.of(NAME, PATH, PATHS, LIST), "(?i)^(file:\\h*)?~",
             "only a shell replaces ~ with the home directory. Write the value in full."),
         new Mistake(EnumSet.of(PATH, PATHS, LIST), "(?i)^(true|false|yes|no|on|off|none|null|enabled|disabled)$",
@@ -99,6 +99,13 @@ public final class OptionText
             return decode(option, trimmed);
         }
 
+        if (CONTROL.matcher(trimmed).find())
+        {
+            // The text is not shown, because it may be the contents of a key file instead of its path.
+            throw new IllegalArgumentException("Invalid " + option.key() + ": it contains a line break or another " +
+                "control character. Remove that character. To keep it, percent-encode the value after \"" + LITERAL +
+                "\".");
+        }
         for (final Mistake mistake : MISTAKES)
         {
             if (mistake.types.contains(option.type()) && mistake.pattern.matcher(trimmed).find())

@@ -7,6 +7,7 @@ import io.hearsay.Discovery;
 import io.hearsay.internal.core.spi.SeedList;
 import io.hearsay.internal.discovery.AddressSource;
 import io.hearsay.internal.discovery.Discoveries;
+import io.hearsay.internal.net.AddressLiteral;
 import org.agrona.ErrorHandler;
 
 /**
@@ -42,11 +43,11 @@ final class CustomAddressSource implements AddressSource
         }
     }
 
-    /** Leaves an invalid address unchanged, because the engine counts and reports it. */
+    /** Leaves anything but an IP address unchanged, because the engine reports it as invalid. */
     private static String withPort(final String address)
     {
         final String seed = address == null ? null : Discoveries.seed(address.strip());
-        return seed == null ? address : seed;
+        return AddressLiteral.parse(seed, 1) == null ? address : seed;
     }
 
     @Override

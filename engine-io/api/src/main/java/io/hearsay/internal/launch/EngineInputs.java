@@ -389,7 +389,8 @@ public final class EngineInputs
         }
         catch (final IllegalArgumentException ex)
         {
-            throw new IllegalArgumentException("Invalid " + property.key() + "=" + text + ": " + ex.getMessage(), ex);
+            // Frameworks display the root cause, which would not name the option.
+            throw new IllegalArgumentException("Invalid " + property.key() + "=" + text + ": " + ex.getMessage());
         }
     }
 

@@ -84,7 +84,7 @@ class EngineDiscoveryTest
         final GossipEngine engine = engines.get(0);
         Await.until(() -> engine.counter("discovery-failures") > 0, "the missing file to be counted");
         final GossipEngine other = launch(context -> context);
-        Files.writeString(file, "broken\n" + other.localAddress());
+        Files.writeString(file, "not valid\n" + other.localAddress());
         engine.discover();
         awaitPeers(1);
         assertTrue(engine.counter("discovery-failures") >= 2);

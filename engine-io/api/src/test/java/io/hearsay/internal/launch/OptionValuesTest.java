@@ -89,7 +89,7 @@ class OptionValuesTest
     @ParameterizedTest
     @ValueSource(strings = {
         "my shop", "shop#2", "C:\\Program Files (x86)\\shop", "//host/c$/data", "data/~old", "ann's shop", "100%",
-        "./false", "Outer$Inner", "job@2/a", "a,b", "B\u00fccher"})
+        "./false", "Outer$Inner", "job@2/a", "a,b", "B\u00fccher", "\u00d1\u0081\u00d0\u00bb"})
     void shouldKeepOrdinaryNamesAndPaths(final String text)
     {
         assertEquals(text, set(CLUSTER, text).get(CLUSTER));
@@ -206,8 +206,9 @@ class OptionValuesTest
     }
 
     @Test
-    void shouldNotShowDatabaseUrlWithPlaceholder()
+    void shouldNotShowPossibleSecrets()
     {
+        assertFalse(refusal(() -> set(EngineProperty.KEY_FILE, "walnut\n# old")).contains("walnut"));
         assertFalse(refusal(() -> set(EngineProperty.DISCOVERY, "jdbc:h2:${DB};password=walnut")).contains("walnut"));
     }
 

@@ -16,23 +16,18 @@ import io.hearsay.internal.core.spi.SeedList;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.shm.FileFailure;
 import org.agrona.ErrorHandler;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Discovers seeds from a UTF-8 text file that is reread every second. Entries have the form
- * of a {@linkplain Discoveries#seed seed}, and are separated by line breaks or commas. A <code>#</code> starts
- * a comment. Invalid entries are reported once per change of the file. While the file is unreadable or too large, its
- * previous contents remain in use. Lookups are synchronized and may block.
+ * Discovers seeds from a UTF-8 text file that is reread every second. Each entry is a {@linkplain Discoveries#seed
+ * seed}, and entries are separated by line breaks or commas. A <code>#</code> starts a comment. Each lookup reports
+ * invalid entries as one failure. While the file is unreadable or too large, its previous contents remain in use.
+ * Lookups are synchronized and may block.
  */
 final class FileDiscovery implements AddressSource
 {
     /** Maximum length of the discovery file in bytes. */
     static final int MAX_LENGTH = 1 << 24;
-
-    /**
-     * Maximum number of invalid entries in the discovery file that are reported individually. The limit keeps a bad
-     * file from filling the error log, which holds only a few hundred entries.
-     */
-    static final int MAX_REPORTED = 16;
 
     private static final char BYTE_ORDER_MARK = '\uFEFF';
     private static final long REFRESH_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
@@ -45,6 +40,7 @@ final class FileDiscovery implements AddressSource
     private List<String> rawAddresses = List.of();
     /** The number of invalid entries. A file that has never been read counts as one. */
     private int unknownCount = 1;
+    private @Nullable Warning invalidEntries;
 
     FileDiscovery(final Path path, final NameLookup lookup)
     {
@@ -74,7 +70,11 @@ final class FileDiscovery implements AddressSource
             if (!Arrays.equals(content, next))
             {
                 content = next;
-                parse(new String(next, StandardCharsets.UTF_8), errorHandler);
+                parse(new String(next, StandardCharsets.UTF_8));
+            }
+            if (invalidEntries != null)
+            {
+                errorHandler.onError(invalidEntries);
             }
         }
         catch (final IOException ex)
@@ -108,11 +108,13 @@ final class FileDiscovery implements AddressSource
         }
     }
 
-    private void parse(final String text, final ErrorHandler errorHandler)
+    private void parse(final String text)
     {
         final List<String> found = new ArrayList<>();
         int number = 0;
         int invalidCount = 0;
+        int firstInvalidNumber = 0;
+        String firstInvalid = "";
         final int start = !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK ? 1 : 0;
         for (final String line : text.substring(start).split("\\R", -1))
         {
@@ -128,25 +130,27 @@ final class FileDiscovery implements AddressSource
                 {
                     found.add(seed);
                 }
-                else if (!rawAddress.isEmpty() && ++invalidCount <= MAX_REPORTED)
+                else if (!rawAddress.isEmpty() && invalidCount++ == 0)
                 {
-                    // The wrong file can contain secrets, and the status page shows the first line of an error.
-                    final String shown = rawAddress.substring(0, Math.min(MAX_SHOWN, rawAddress.length()));
-                    errorHandler.onError(new Warning(Warning.Code.DISCOVERY_FAILED, path + ":" + number +
-                        " has an entry that is skipped because it is not a valid host:port address. Save the file as " +
-                        "UTF-8, and separate the addresses with line breaks or commas.")
-                        .withDetail("It is: " + shown).about(path + ":" + number));
+                    firstInvalidNumber = number;
+                    firstInvalid = rawAddress;
                 }
             }
-        }
-        if (invalidCount > MAX_REPORTED)
-        {
-            errorHandler.onError(new Warning(Warning.Code.DISCOVERY_FAILED,
-                path + ": " + (invalidCount - MAX_REPORTED) + " more invalid addresses were skipped."));
         }
 
         rawAddresses = found;
         unknownCount = invalidCount;
+        invalidEntries = invalidCount == 0 ? null : describeInvalid(firstInvalidNumber, firstInvalid, invalidCount);
+    }
+
+    /** Shows the entry only in the log, because the wrong file can contain secrets. */
+    private Warning describeInvalid(final int lineNumber, final String entry, final int count)
+    {
+        final String total = count == 1 ? "" : " (" + count + " invalid entries in total)";
+        return new Warning(Warning.Code.DISCOVERY_FAILED, path + ":" + lineNumber + " has an entry that is skipped " +
+            "because it is not a valid host or host:port address" + total + ". Save the file as UTF-8, separate the " +
+            "addresses with line breaks or commas, and start comments with #.")
+            .withDetail("It is: " + entry.substring(0, Math.min(MAX_SHOWN, entry.length()))).about(toString());
     }
 
     @Override

@@ -54,30 +54,22 @@ class FileDiscoveryTest
     }
 
     @Test
-    void shouldSkipInvalidLinesAndReportThemOnce() throws IOException
+    void shouldSkipInvalidLinesAndReportThemUntilCorrected() throws IOException
     {
         Files.write(file, "10.0.0.6:7400\n10.0.0.\n\n\u00fc\n10.0.0.8:7400\n10.0.0.9:0".getBytes("ISO-8859-1"));
         assertAddresses("10.0.0.6:7400", "10.0.0.8:7400");
-        assertEquals(3, errors.size());
-        assertTrue(errors.get(0).getMessage().startsWith(file + ":2 has an entry"), errors.get(0).getMessage());
-        assertTrue(errors.get(1).getMessage().startsWith(file + ":4 has an entry"), errors.get(1).getMessage());
-        assertTrue(errors.get(2).getMessage().matches(".*:6 has an entry that is skipped .*\nIt is: 10.0.0.9:0"));
+        assertEquals(1, errors.size());
+        final String message = errors.get(0).getMessage();
+        assertTrue(message.startsWith(file + ":2 has an entry") && message.contains("3 invalid entries"), message);
+        assertTrue(message.endsWith("It is: 10.0.0."), message);
+
         assertEquals(
             new SeedList(List.of("10.0.0.6:7400", "10.0.0.8:7400"), false, 0, 3, false), discovery.lookUp(errors::add));
-        assertEquals(3, errors.size(), "An unchanged file must not be reported again.");
-    }
+        assertEquals(2, errors.size());
 
-    @Test
-    void shouldLimitReportsOfInvalidLines() throws IOException
-    {
-        final int invalidCount = 10_000;
-        Files.writeString(file, "not valid\n".repeat(invalidCount) + "10.0.0.6:7400\n");
+        Files.writeString(file, "10.0.0.6:7400\n");
         assertAddresses("10.0.0.6:7400");
-        assertEquals(FileDiscovery.MAX_REPORTED + 1, errors.size());
-        final String last = errors.get(FileDiscovery.MAX_REPORTED).getMessage();
-        assertEquals(
-            file + ": " + (invalidCount - FileDiscovery.MAX_REPORTED) +
-            " more invalid addresses were skipped.", last);
+        assertEquals(2, errors.size());
     }
 
     @Test

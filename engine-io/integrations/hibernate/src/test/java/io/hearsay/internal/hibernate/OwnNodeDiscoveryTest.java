@@ -16,7 +16,10 @@ import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 @Tag("ci")
@@ -46,5 +49,32 @@ class OwnNodeDiscoveryTest
                 assertTrue(sql.executeQuery("SELECT address FROM hearsay_discovery").next());
             }
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "hearsay.cluster, '\"shop\"', hearsay.cluster", "hearsay.journal, ~/journal, hearsay.journal",
+        "\u00ef\u00bb\u00bfhearsay.cluster, shop, Did you mean hearsay.cluster",
+        "hearsay.cache.await, 5, hearsay.cache.await"})
+    void shouldNameAmbiguousSetting(final String key, final String value, final String expected)
+    {
+        final Configuration configuration = new Configuration();
+        configuration.getProperties().putAll(Map.of(
+            "hibernate.connection.url", "jdbc:h2:mem:", "hibernate.cache.region.factory_class", "hearsay",
+            "hearsay.bind", "127.0.0.1:0", "hearsay.insecure", "true", key, value));
+
+        Throwable failure = assertThrows(RuntimeException.class, () ->
+        {
+            try (SessionFactory factory = configuration.buildSessionFactory())
+            {
+                factory.openSession().close(); // Hibernate reports a failed start at the cache's first use.
+            }
+        });
+        final StringBuilder messages = new StringBuilder();
+        for (; failure != null; failure = failure.getCause())
+        {
+            messages.append(failure.getMessage());
+        }
+        assertTrue(messages.toString().contains(expected), messages::toString);
     }
 }

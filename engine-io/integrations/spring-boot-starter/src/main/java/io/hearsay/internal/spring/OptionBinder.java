@@ -92,11 +92,7 @@ public final class OptionBinder
             {
                 return list(source, name);
             }
-            if (text == null || type == String.class)
-            {
-                return text;
-            }
-            return trimming(List.of(source)).bind(name, Bindable.of(type)).map(String::valueOf).orElse(text);
+            return text == null || type == String.class ? text : convert(source, name, type, text);
         });
     }
 
@@ -112,17 +108,24 @@ public final class OptionBinder
             {
                 return text;
             }
-
-            try
-            {
-                return trimming(List.of(source)).bind(name, Bindable.of(typeOf(option)))
-                    .map(OptionBinder::format).orElse(text);
-            }
-            catch (final BindException ignore)
-            {
-                return text; // The builder accepts its own units, such as 64m, or reports the syntax and the range.
-            }
+            return convert(source, name, typeOf(option), text);
         });
+    }
+
+    private String convert(
+        final ConfigurationPropertySource source,
+        final ConfigurationPropertyName name,
+        final Class<?> type,
+        final String text)
+    {
+        try
+        {
+            return trimming(List.of(source)).bind(name, Bindable.of(type)).map(OptionBinder::format).orElse(text);
+        }
+        catch (final BindException ignore)
+        {
+            return text; // The builder accepts its own units, such as 64m, or reports the values that it expects.
+        }
     }
 
     private static String format(final Object value)
@@ -196,7 +199,8 @@ public final class OptionBinder
 
     private @Nullable String text(final ConfigurationPropertySource source, final ConfigurationPropertyName name)
     {
-        final String text = new Binder(List.of(source), placeholders).bind(name, Bindable.of(String.class)).orElse(null);
+        final String text =
+            new Binder(List.of(source), placeholders).bind(name, Bindable.of(String.class)).orElse(null);
         return text != null && isSystem(source) ? text.trim() : text;
     }
 
