@@ -43,8 +43,8 @@ public record CertificateFiles(Path directory)
         Pattern.compile(CERTIFICATE + "|" + CRL + "|.*(PRIVATE KEY|PUBLIC KEY|PARAMETERS|CERTIFICATE REQUEST)");
 
     /**
-     * A node's certificate chain, the private key of its first certificate, the CAs that the node trusts, and the public
-     * parts of the three files, each of which may include CRLs.
+     * A node's certificate chain, the private key of its first certificate, the CAs that the node trusts, and the
+     * public parts of the three files, each of which may include CRLs.
      */
     public record Contents(List<X509Certificate> chain, PrivateKey key, CaBundle bundle, List<PublicParts> parts)
     {

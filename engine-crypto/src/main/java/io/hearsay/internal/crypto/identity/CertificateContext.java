@@ -46,8 +46,14 @@ public record CertificateContext(
         return clock.time() + maxClockSkewMs;
     }
 
-    void report(final String message)
+    /** Reports an event. {@link TrustManager#problems()} has the lasting conditions. */
+    void report(final String message, final String detail)
     {
-        errorHandler.onError(new Warning(Warning.Code.CERTIFICATE_PROBLEM, message).about(message));
+        errorHandler.onError(problem(message).withDetail(detail));
+    }
+
+    static Warning problem(final String message)
+    {
+        return new Warning(Warning.Code.CERTIFICATE_PROBLEM, message).about(message);
     }
 }

@@ -114,17 +114,16 @@ public final class CertificateCredentials implements Credentials
     }
 
     /**
-     * Reports certificates and CRLs that need to be renewed, and retries failed writes to the archive. Only the
-     * handshake thread may call this method.
+     * Drops obsolete CRLs, and retries failed writes to the archive. Only the handshake thread may call this method.
      *
-     * @return false if this node's certificate or one of its CAs has expired or is revoked.
+     * @return the {@linkplain TrustManager#problems() problems} that remain.
      */
-    public boolean checkExpiry()
+    public List<Warning> check()
     {
-        final boolean isValid = trust.checkExpiry();
+        trust.dropObsoleteCrls();
         publish(false);
         trust.archive().flush();
-        return isValid;
+        return trust.problems();
     }
 
     @Override
@@ -148,7 +147,7 @@ public final class CertificateCredentials implements Credentials
                 callback.accept(renewed.nodeId());
             };
         }, reason -> context.report(
-            "Cannot certify a new node ID. Restart the node." + Warning.KEEP_TABLES + " The reason is: " + reason));
+            "Cannot certify a new node ID. Restart the node." + Warning.KEEP_TABLES, "The reason is: " + reason));
     }
 
     @Override
@@ -158,7 +157,8 @@ public final class CertificateCredentials implements Credentials
         {
             final Initiation initiation = new PendingRequest(handshakes.initiate());
             return () -> callback.accept(initiation);
-        }, reason -> context.report("Cannot start a handshake. Restart the node." + Warning.KEEP_TABLES));
+        }, reason -> context.report(
+            "Cannot start a handshake. Restart the node." + Warning.KEEP_TABLES, "The reason is: " + reason));
     }
 
     @Override
@@ -404,8 +404,9 @@ public final class CertificateCredentials implements Credentials
         final Set<String> omitted = store.update(policy, context.clock().time());
         if (!omitted.isEmpty())
         {
-            context.report("The newest CRL omits revoked certificates of " + X509.printable(omitted) +
-                ". They remain revoked on this node, but nodes that start later accept them. Issue a complete CRL.");
+            context.errorHandler().onError(CertificateContext.problem(
+                "The newest CRL omits revoked certificates of " + X509.printable(omitted) +
+                ". They remain revoked on this node, but nodes that start later accept them. Issue a complete CRL."));
         }
         if (certified != local || expiryMs != expiryMs())
         {

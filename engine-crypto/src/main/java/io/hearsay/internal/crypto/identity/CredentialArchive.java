@@ -12,8 +12,10 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.ControlFlyweight;
 
 import static java.nio.file.StandardOpenOption.CREATE;
@@ -42,7 +44,8 @@ final class CredentialArchive
     /** The contents of the files that could not be written yet, by name, from oldest to newest. */
     private final Map<String, byte[]> unwritten = new LinkedHashMap<>();
     private int savedCount;
-    private boolean hasFailed;
+    /** Is null unless the latest write has failed. */
+    private Warning writeFailure;
 
     CredentialArchive(final CertificateContext context)
     {
@@ -85,12 +88,12 @@ final class CredentialArchive
             {
                 writeFile(name, unwritten.get(name));
                 unwritten.remove(name);
-                hasFailed = false;
+                writeFailure = null;
             }
         }
         catch (final IOException ex)
         {
-            onFailure(ex);
+            writeFailure = describe(ex);
         }
     }
 
@@ -112,7 +115,7 @@ final class CredentialArchive
         }
         catch (final IOException ex)
         {
-            onFailure(ex);
+            context.errorHandler().onError(describe(ex).about("read"));
             return null;
         }
     }
@@ -157,13 +160,15 @@ final class CredentialArchive
         }
     }
 
-    private void onFailure(final IOException ex)
+    Optional<Warning> writeFailure()
     {
-        if (!hasFailed)
-        {
-            hasFailed = true;
-            context.report("Cannot use " + context.archive() + ": " + ex +
-                ". After a restart, peers may be unable to verify the messages in this node's journal.");
-        }
+        return Optional.ofNullable(writeFailure);
+    }
+
+    private Warning describe(final IOException ex)
+    {
+        return CertificateContext.problem("Cannot use " + context.archive() + " (" + ex.getClass().getName() +
+            "). After a restart, peers may be unable to verify the messages in this node's journal.")
+            .withDetail("The reason is: " + ex.getMessage());
     }
 }

@@ -10,7 +10,6 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -47,8 +46,12 @@ public final class TrustManager
     /** Describes a valid CRL from a peer that exceeded the limit since the CAs were loaded, or is null. */
     private String overflow;
 
-    /** The problems that have been reported and still exist. */
-    private Set<String> warnings = Set.of();
+    /** The CRLs in the files that a CRL with a higher number has superseded without listing all their certificates. */
+    private final List<FileCrl> ignoredCrls = new ArrayList<>();
+
+    private record FileCrl(Path file, Crl crl)
+    {
+    }
 
     /**
      * Reads the files, and creates this node's keys and credential.
@@ -163,6 +166,7 @@ public final class TrustManager
     {
         final List<CertificateFiles.PublicParts> parts = new ArrayList<>(files.parts());
         IOException failure = null;
+        ignoredCrls.clear();
         try
         {
             parts.add(context.files().readCrls());
@@ -180,7 +184,10 @@ public final class TrustManager
                 {
                     final Crl crl = Crl.verify(unverified, issuers, policy.bundle(), context.latestStartMs());
                     adopt(crl);
-                    reportIfIgnored(crl, part.file());
+                    if (!policy.revocations().covers(crl)) // An older file is otherwise normal after a restart.
+                    {
+                        ignoredCrls.add(new FileCrl(part.file(), crl));
+                    }
                 }
                 catch (final CertificateException ex)
                 {
@@ -245,12 +252,7 @@ public final class TrustManager
         }
     }
 
-    /**
-     * Drops obsolete CRLs, and reports each problem that needs an operator once.
-     *
-     * @return true if this node's certificate is still trusted.
-     */
-    boolean checkExpiry()
+    void dropObsoleteCrls()
     {
         final long nowMs = context.clock().time();
         final Revocations revocations = policy.revocations().retain(policy.bundle(), nowMs);
@@ -258,15 +260,24 @@ public final class TrustManager
         {
             policy = new TrustPolicy(policy.bundle(), revocations);
         }
+        ignoredCrls.removeIf(each -> revocations.sameScope(each.crl) == null || revocations.covers(each.crl));
+    }
 
-        final Set<String> current = new LinkedHashSet<>();
+    /** Returns the conditions that currently need an operator. */
+    List<Warning> problems()
+    {
+        final long nowMs = context.clock().time();
+        final Revocations revocations = policy.revocations();
+        final List<Warning> problems = new ArrayList<>();
+        final List<String> current = new ArrayList<>();
         final ValidatedChain chain = local.credential().chain();
         final String rejection = policy.rejection(chain, nowMs);
         final long expiryMs = policy.bundle().expiryMs(chain);
         final long lifetimeMs = chain.expiryMs() - files.chain().get(0).getNotBefore().getTime();
         if (rejection != null)
         {
-            current.add("Other nodes no longer accept " + context.files().chainFile() + ": " + rejection);
+            problems.add(new Warning(Warning.Code.CERTIFICATE_INVALID,
+                "Other nodes no longer accept " + context.files().chainFile() + ": " + rejection));
         }
         else if (expiryMs - nowMs < Math.min(MAX_WARNING_MS, lifetimeMs / WARNING_DIVISOR))
         {
@@ -292,10 +303,13 @@ public final class TrustManager
         {
             current.add(overflow);
         }
-        current.stream().filter(warning -> !warnings.contains(warning)).forEach(context::report);
-        warnings = current;
+        ignoredCrls.forEach(each -> current.add(each.crl + " in " + each.file + " is ignored, because CRL " +
+            revocations.sameScope(each.crl).number() + " is in use, which does not list all of its certificates. " +
+            "Unless these have expired, issue a CRL with a higher number."));
+        current.forEach(text -> problems.add(CertificateContext.problem(text)));
+        archive.writeFailure().ifPresent(problems::add);
 
-        return rejection == null;
+        return problems;
     }
 
     private void adopt(final Crl crl) throws CertificateException
@@ -304,18 +318,6 @@ public final class TrustManager
         if (revocations != policy.revocations())
         {
             policy = new TrustPolicy(policy.bundle(), revocations);
-        }
-    }
-
-    /** An older file is normal after a restart, unless it revokes a certificate that the current CRL does not. */
-    private void reportIfIgnored(final Crl crl, final Path file)
-    {
-        final Crl current = policy.revocations().sameScope(crl);
-        if (!policy.revocations().covers(crl))
-        {
-            context.report(crl + " in " + file + " is ignored, because CRL " + current.number() +
-                " is in use, which does not list all of its certificates. Unless these have expired, " +
-                "issue a CRL with a higher number.");
         }
     }
 

@@ -14,6 +14,7 @@ import java.util.Random;
 
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.Credentials;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.TestCa;
 import io.hearsay.internal.crypto.certificate.CertificateFiles;
 import org.agrona.collections.MutableLong;
@@ -283,23 +284,15 @@ class CertificateValidationTest
     }
 
     @Test
-    void shouldWarnOnceBeforeAndOnceAfterExpiry()
+    void shouldWarnInLastSixthOfLifetime()
     {
         final TestNode a = node(ca.issue("Ed25519", NOW, NOW.plusSeconds(600), "a"));
-        final List<Integer> warningSeconds = new ArrayList<>();
-        for (int second = 0; second <= 700; second += 10)
-        {
-            nowMs.set(TestNode.NOW_MS + second * 1_000L);
-            a.credentials.checkExpiry();
-            while (warningSeconds.size() < a.errors.size())
-            {
-                warningSeconds.add(second);
-            }
-        }
+        nowMs.addAndGet(500_000);
+        assertEquals(List.of(), a.problems());
 
-        assertEquals(List.of(510, 610), warningSeconds);
-        assertTrue(a.errors.get(0).contains("tls.crt expires at " + NOW.plusSeconds(600)), a.errors::toString);
-        assertTrue(a.errors.get(1).contains("no longer accept"), a.errors::toString);
+        nowMs.increment();
+        assertEquals(List.of(Warning.Code.CERTIFICATE_PROBLEM), codes(a));
+        assertTrue(a.problems().get(0).contains("tls.crt expires at " + NOW.plusSeconds(600)));
     }
 
     @Test
@@ -307,14 +300,14 @@ class CertificateValidationTest
     {
         final TestNode a = node(expiring(10));
         nowMs.addAndGet(10_000);
-        assertTrue(a.credentials.checkExpiry());
+        assertEquals(List.of(Warning.Code.CERTIFICATE_PROBLEM), codes(a));
 
         nowMs.increment();
-        assertFalse(a.credentials.checkExpiry());
-        assertFalse(a.credentials.checkExpiry());
+        assertEquals(List.of(Warning.Code.CERTIFICATE_INVALID), codes(a));
+        assertTrue(a.problems().get(0).contains("no longer accept"));
 
         a.installCertificate(ca.issue("a"), ca);
-        assertTrue(a.credentials.checkExpiry());
+        assertEquals(List.of(), a.problems());
     }
 
     @Test
@@ -441,6 +434,11 @@ class CertificateValidationTest
         return new TestNode(
             issued.writeTo(directory.resolve("node-" + nodeCount++), trusted), patterns, nowMs::get,
             new Random(nodeCount++));
+    }
+
+    private static List<Warning.Code> codes(final TestNode node)
+    {
+        return node.credentials.check().stream().map(Warning::code).toList();
     }
 
     private static void assertRefused(final Path files, final String file, final String reason)

@@ -154,10 +154,10 @@ class CrlTest
         install(a, partitions(intermediate, Revocations.MAX_INTERMEDIATES + 1));
 
         send(a, b);
-        b.credentials.checkExpiry();
+        final List<String> problems = b.problems();
 
-        assertEquals(1, b.errors.size(), b.errors::toString);
-        assertTrue(b.errors.get(0).contains("Add CN=intermediate to ca.crt"), b.errors::toString);
+        assertEquals(1, problems.size(), problems::toString);
+        assertTrue(problems.get(0).contains("Add CN=intermediate to ca.crt"), problems::toString);
     }
 
     @Test
@@ -165,11 +165,11 @@ class CrlTest
     void shouldReportPartitionsThatDoNotFitIntoStatus()
     {
         install(a, partitions(ca, Revocations.MAX_SHARED + 1));
-        a.credentials.checkExpiry();
+        final List<String> problems = a.problems();
 
         assertTrue(a.credentials.crlStatus().length <= ControlFlyweight.MAX_MESSAGE_LENGTH);
-        assertEquals(1, a.errors.size(), a.errors::toString);
-        assertTrue(a.errors.get(0).contains("Install it on every node"), a.errors::toString);
+        assertEquals(1, problems.size(), problems::toString);
+        assertTrue(problems.get(0).contains("Install it on every node"), problems::toString);
     }
 
     /** This is finding 6 of the security review. */
@@ -189,10 +189,13 @@ class CrlTest
     {
         install(a, ca.crl(5));
         install(a, ca.crl(4));
-        assertEquals(List.of(), a.errors);
+        assertEquals(List.of(), a.problems());
 
         install(a, ca.crl(5, revoked));
-        assertTrue(a.errors.get(0).contains("issue a CRL with a higher number"), a.errors::toString);
+        assertTrue(a.problems().get(0).contains("issue a CRL with a higher number"));
+
+        install(a, ca.crl(6, revoked));
+        assertEquals(List.of(), a.problems());
     }
 
     @Test
@@ -253,13 +256,12 @@ class CrlTest
         install(a, TestCa.crl(
             "root", ca.certificate().keys(), 1, TestCa.START.plusSeconds(1),
             LongStream.concat(LongStream.of(revoked.serial()), LongStream.range(100, 15_000)).toArray()));
-        a.credentials.checkExpiry();
-        a.credentials.checkExpiry();
+        final List<String> problems = a.problems();
 
         assertTrue(a.credentials.isRevoked(m.id()));
         assertEquals(0, a.credentials.crlStatus().length);
-        assertEquals(2, a.errors.size(), a.errors::toString);
-        assertTrue(a.errors.get(0).contains("was due to be replaced") && a.errors.get(1).contains("on every node"));
+        assertEquals(2, problems.size(), problems::toString);
+        assertTrue(problems.get(0).contains("was due to be replaced") && problems.get(1).contains("on every node"));
     }
 
     @Test
@@ -282,11 +284,10 @@ class CrlTest
             b.directory, TestNode.ANY, "", archive, () -> TestNode.NOW_MS, random, new Settings());
         final TestNode before = start.get();
         a.connectTo(before);
-        before.credentials.checkExpiry();
-        assertEquals(1, before.errors.size());
+        assertEquals(1, before.problems().size());
 
         Files.delete(archive);
-        before.credentials.checkExpiry();
+        assertEquals(List.of(), before.problems());
 
         final TestNode after = start.get();
         for (final TestNode gone : List.of(a, before))

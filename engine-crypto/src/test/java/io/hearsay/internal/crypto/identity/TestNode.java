@@ -12,6 +12,7 @@ import java.util.random.RandomGenerator;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.Credentials;
 import io.hearsay.internal.core.spi.PairwiseProtection;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.testing.TestCa;
 import io.hearsay.internal.crypto.certificate.CertificateFiles;
 import io.hearsay.internal.crypto.protection.ClusterProtection;
@@ -86,6 +87,12 @@ final class TestNode implements CertificateCredentials.Workers, Credentials.List
     static TestNode of(final Path directory, final RandomGenerator random)
     {
         return new TestNode(directory, ANY, () -> NOW_MS, random);
+    }
+
+    /** Performs the periodic check, and returns the texts of the lasting conditions. */
+    List<String> problems()
+    {
+        return credentials.check().stream().map(Warning::text).toList();
     }
 
     long id()

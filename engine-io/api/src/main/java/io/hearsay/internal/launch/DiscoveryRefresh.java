@@ -6,10 +6,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.spi.SeedList;
 import io.hearsay.internal.discovery.AddressSource;
 import io.hearsay.internal.host.Host;
-import org.agrona.ErrorHandler;
 import org.agrona.LangUtil;
 
 /** Polls all address sources independently of each other and combines their results. Thread-safe. */
@@ -61,14 +61,17 @@ final class DiscoveryRefresh implements AutoCloseable
         final AddressSource advertisedSource,
         final Consumer<Result> listener,
         final Runnable countFailure,
-        final ErrorHandler errorHandler,
+        final Conditions conditions,
         final Host host)
     {
         this.listener = listener;
         this.host = host;
         final Runnable onResult = () -> publish(false);
-        seedSources.forEach(source -> seeds.add(new SourcePoller(source, onResult, countFailure, errorHandler, host)));
-        advertised = new SourcePoller(advertisedSource, onResult, countFailure, errorHandler, host);
+        for (final AddressSource source : seedSources)
+        {
+            seeds.add(new SourcePoller(source, seeds.size(), onResult, countFailure, conditions, host));
+        }
+        advertised = new SourcePoller(advertisedSource, seeds.size(), onResult, countFailure, conditions, host);
         pollers.add(advertised);
         pollers.addAll(seeds);
     }
@@ -114,7 +117,7 @@ final class DiscoveryRefresh implements AutoCloseable
         }
     }
 
-    /** Notifies the error handler of address lookups that are taking too long. */
+    /** Raises a condition for address lookups that are taking too long. */
     void reportStalledLookups()
     {
         pollers.forEach(SourcePoller::reportIfStalled);

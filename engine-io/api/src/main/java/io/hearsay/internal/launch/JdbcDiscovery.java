@@ -145,7 +145,7 @@ final class JdbcDiscovery implements AddressSource
                 if (row.nodeId() != nodeId && address.equals(row.address()) && row.seenS() > registeredS)
                 {
                     conflictCount++; // The other node's real address is unknown.
-                    errorHandler.onError(new Warning(Warning.Code.MEMBER_CONFLICT, "Another running node has " +
+                    errorHandler.onError(new Warning(Warning.Code.DISCOVERY_FAILED, "Another running node has " +
                         "registered this node's address " + address + " in " + TABLE + ", so the two cannot reach " +
                         "each other. Set hearsay.advertise to an address that other machines can reach."));
                 }

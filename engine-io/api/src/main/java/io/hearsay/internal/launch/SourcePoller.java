@@ -2,6 +2,7 @@ package io.hearsay.internal.launch;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -9,6 +10,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
+import io.hearsay.internal.core.counters.ConditionGroup;
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.spi.SeedList;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.discovery.AddressSource;
@@ -16,7 +19,6 @@ import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Service;
 import io.hearsay.internal.host.ServiceTask;
-import org.agrona.ErrorHandler;
 
 /**
  * Periodically looks up node addresses from one discovery source. If a lookup fails, the previous addresses remain in
@@ -35,9 +37,12 @@ final class SourcePoller implements Service
     private static final SeedList NO_RESULT = new SeedList(List.of(), false, 0, 1, false);
 
     private final AddressSource source;
+    /** Distinguishes the conditions of sources that fail with the same text. */
+    private final int index;
     private final Runnable onResult;
     private final Runnable countFailure;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
+    private final ConditionGroup failures;
     private final Host host;
     private final CountDownLatch firstLookup = new CountDownLatch(1);
     /**
@@ -46,6 +51,7 @@ final class SourcePoller implements Service
      */
     private final AtomicReference<Long> lookupStartNs = new AtomicReference<>();
     private volatile SeedList result = NO_RESULT;
+    private volatile boolean isLookingUp;
     private volatile boolean isClosed;
     private volatile Thread thread;
     private CountDownLatch released;
@@ -53,16 +59,19 @@ final class SourcePoller implements Service
 
     SourcePoller(
         final AddressSource source,
+        final int index,
         final Runnable onResult,
         final Runnable countFailure,
-        final ErrorHandler errorHandler,
+        final Conditions conditions,
         final Host host)
     {
         this.source = source;
+        this.index = index;
         this.onResult = onResult;
         this.countFailure = countFailure;
-        this.errorHandler = errorHandler;
+        this.conditions = conditions;
         this.host = host;
+        failures = new ConditionGroup(conditions);
     }
 
     SeedList result()
@@ -94,7 +103,7 @@ final class SourcePoller implements Service
             source +
             " is no longer polled: call GossipEngine.discover() when the cluster changes, or restart the node." +
             Warning.KEEP_TABLES,
-            errorHandler).start("hearsay-discovery");
+            conditions).start("hearsay-discovery");
     }
 
     @Override
@@ -161,9 +170,9 @@ final class SourcePoller implements Service
         {
             lookUp();
         }
-        catch (final RuntimeException | Error ex)
+        catch (final RuntimeException | Error ignore)
         {
-            report(describe(ex));
+            // The lookup has raised a condition.
         }
         firstLookup.countDown();
 
@@ -204,8 +213,8 @@ final class SourcePoller implements Service
     }
 
     /**
-     * Looks up the discovery source's addresses on the calling thread. If the source throws, increments the failure
-     * counter and rethrows the exception.
+     * Looks up the discovery source's addresses on the calling thread. If the source throws, rethrows the exception.
+     * Each failure is counted, and is a condition until a lookup ends without it.
      */
     synchronized void lookUp()
     {
@@ -214,10 +223,12 @@ final class SourcePoller implements Service
             return;
         }
 
+        final List<Warning> current = new ArrayList<>();
+        isLookingUp = true;
         lookupStartNs.set(host.nanoTime());
         try
         {
-            final SeedList found = source.lookUp(this::onLookupError, this::onPartialResult);
+            final SeedList found = source.lookUp(error -> onFailure(error, current), this::onPartialResult);
             final List<String> addresses =
                 found.addresses().stream().map(String::valueOf).map(SourcePoller::hideUrl).toList();
             result = new SeedList(addresses, false, found.vacantCount(), found.unknownCount(), found.isComplete());
@@ -225,12 +236,18 @@ final class SourcePoller implements Service
         catch (final RuntimeException | Error ex)
         {
             result = new SeedList(result.addresses(), false, result.vacantCount(), result.unknownCount(), false);
-            countFailure.run();
+            onFailure(describe(ex), current);
             throw ex;
         }
         finally
         {
             lookupStartNs.set(null);
+            isLookingUp = false;
+            if (!isClosed)
+            {
+                conditions.clear(Warning.Code.DISCOVERY_FAILED, stallSubject());
+                failures.replace(current);
+            }
             onResult.run();
         }
     }
@@ -245,10 +262,19 @@ final class SourcePoller implements Service
         }
     }
 
-    private void onLookupError(final Throwable error)
+    /** Raises the condition before the lookup ends, because its remaining names may block. */
+    private void onFailure(final Throwable error, final List<Warning> current)
     {
         countFailure.run();
-        report(error);
+        final Warning warning = error instanceof IOException ? new Warning(Warning.Code.DISCOVERY_FAILED,
+            Objects.requireNonNullElse(error.getMessage(), error.toString())) : describe(error);
+        current.add(warning.about(index + " " + warning.text()));
+        raise(warning);
+    }
+
+    private long stallSubject()
+    {
+        return (index + 1L) << Integer.SIZE; // No hash of a text has this value.
     }
 
     /**
@@ -262,18 +288,21 @@ final class SourcePoller implements Service
             lookupStartNs.compareAndSet(startNs, null))
         {
             countFailure.run();
-            report(new Warning(Warning.Code.DISCOVERY_FAILED, "Lookup of " + source + " has not completed after " +
+            raise(new Warning(Warning.Code.DISCOVERY_FAILED, "Lookup of " + source + " has not completed after " +
                 TimeUnit.NANOSECONDS.toSeconds(STALL_THRESHOLD_NS) + " s. " + source.stallRemedy() +
-                " The node continues with the addresses found so far."));
+                " The node continues with the addresses found so far.").about(stallSubject()));
+            if (!isLookingUp) // The lookup may have ended before the condition was raised.
+            {
+                conditions.clear(Warning.Code.DISCOVERY_FAILED, stallSubject());
+            }
         }
     }
 
-    private void report(final Throwable error)
+    private void raise(final Warning warning)
     {
         if (!isClosed) // Closing interrupts the lookup, and the resulting exception is not a real failure.
         {
-            errorHandler.onError(error instanceof IOException ? new Warning(Warning.Code.DISCOVERY_FAILED,
-                Objects.requireNonNullElse(error.getMessage(), error.toString())) : error);
+            conditions.raise(warning);
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.spi.SeedList;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.discovery.AddressSource;
@@ -52,7 +53,7 @@ class DiscoveryResultsTest
         start(source);
         advance(SourcePoller.RETRY_INTERVAL_NS);
         assertEquals(List.of(new SeedList(List.of(), false, 0, 1, false)), seedLists);
-        assertEquals(2, errors.size());
+        assertEquals(1, errors.size());
         assertEquals(2, failureCount);
 
         source.addresses = List.of();
@@ -204,7 +205,8 @@ class DiscoveryResultsTest
             updated -> entry = updated,
             seedLists::add);
         refresh = new DiscoveryRefresh(
-            List.of(sources), advertised, member::onDiscovery, () -> failureCount++, errors::add, host);
+            List.of(sources), advertised, member::onDiscovery, () -> failureCount++,
+            new Conditions(errors::add, host::nanoTime, host::time), host);
         refresh.start(new CountDownLatch(1));
     }
 

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.protection.Keyring;
-import org.agrona.ErrorHandler;
 
 /**
  * The files that list a node's cluster keys. The first key is used for sending. The methods block, and must not be
@@ -57,13 +57,17 @@ public final class KeyFiles
     }
 
     /** Reminds the operator to finish a rotation, if the last {@link #read} has found a guessable passphrase. */
-    void reportGuessable(final ErrorHandler errorHandler)
+    void reportGuessable(final Conditions conditions)
     {
         if (sources.stream().anyMatch(KeySource::hasGuessable))
         {
-            errorHandler.onError(Warning.withoutStackTrace(new IllegalStateException(
+            conditions.raise(new Warning(Warning.Code.GUESSABLE_PASSPHRASE,
                 this + " lists a passphrase that is easy to guess. Anyone who guesses it can join the cluster until " +
-                "you finish the key rotation and remove it.")));
+                "you finish the key rotation and remove it."));
+        }
+        else
+        {
+            conditions.clear(Warning.Code.GUESSABLE_PASSPHRASE);
         }
     }
 
@@ -76,7 +80,7 @@ public final class KeyFiles
      * Reads the keys if a file has changed, and passes them to a consumer that must close them. The list is empty if
      * the passphrases are the same as in the previous list.
      */
-    void poll(final long nowNs, final Consumer<List<ClusterKey>> onKeys, final ErrorHandler errorHandler)
+    void poll(final long nowNs, final Consumer<List<ClusterKey>> onKeys, final Consumer<Warning> onFailure)
     {
         watched.poll(
             nowNs,
@@ -89,16 +93,16 @@ public final class KeyFiles
                 catch (final IllegalStateException ex)
                 {
                     // Deriving keys from passphrases is too expensive to retry before the file changes again.
-                    errorHandler.onError(failure(this + ": " + ex.getMessage()));
+                    onFailure.accept(failure(this + ": " + ex.getMessage()));
                 }
             },
-            ex -> errorHandler.onError(failure(KeySource.describe(ex))));
+            ex -> onFailure.accept(failure(KeySource.describe(ex))));
     }
 
     static Warning failure(final String reason)
     {
         return new Warning(Warning.Code.KEY_FILE_REFUSED,
-            "Cannot reload the cluster keys, so the current keys remain in use. " + reason);
+            "Cannot reload the cluster keys, so the current keys remain in use. " + reason).about(reason);
     }
 
     @Override

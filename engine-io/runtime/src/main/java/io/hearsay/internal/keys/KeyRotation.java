@@ -8,13 +8,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 
+import io.hearsay.internal.core.counters.ConditionGroup;
+import io.hearsay.internal.core.counters.Conditions;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.protection.Keyring;
 import io.hearsay.internal.crypto.protection.KeyringEntry;
 import io.hearsay.internal.crypto.protection.PreparedKey;
 import io.hearsay.internal.host.Host;
 import org.agrona.CloseHelper;
-import org.agrona.ErrorHandler;
 import org.agrona.concurrent.AtomicBuffer;
 
 /**
@@ -31,22 +33,24 @@ public final class KeyRotation implements AutoCloseable
     private final Keyring keyring;
     private final KeyFiles files;
     private final KeyTable table;
-    private final ErrorHandler errorHandler;
+    private final Conditions conditions;
+    private final ConditionGroup readFailure;
+    /** The verdict on the latest keys. It outlasts a failed read, because unchanged passphrases yield no keys. */
+    private final ConditionGroup refusal;
     private final AtomicReference<List<PreparedKey>> pending = new AtomicReference<>(List.of());
     private IntConsumer keyListener = keyId -> {};
     private ScheduledExecutorService thread;
-    /** The verdict on the latest keys. It outlasts a failed read, because unchanged passphrases yield no keys. */
-    private boolean areKeysRefused;
-    private volatile boolean hasReadFailed;
     private volatile boolean isClosed;
 
     /** Writes the initial {@link KeyTable}. The caller remains responsible for closing the keyring. */
     public KeyRotation(
-        final Keyring keyring, final KeyFiles files, final AtomicBuffer tableBuffer, final ErrorHandler errorHandler)
+        final Keyring keyring, final KeyFiles files, final AtomicBuffer tableBuffer, final Conditions conditions)
     {
         this.keyring = keyring;
         this.files = files;
-        this.errorHandler = errorHandler;
+        this.conditions = conditions;
+        readFailure = new ConditionGroup(conditions);
+        refusal = new ConditionGroup(conditions);
         table = new KeyTable(tableBuffer);
         table.write(keyring);
     }
@@ -62,7 +66,7 @@ public final class KeyRotation implements AutoCloseable
     {
         if (!files.isEmpty())
         {
-            files.reportGuessable(errorHandler);
+            files.reportGuessable(conditions);
             keyring.entries(); // The first call takes milliseconds to link, which must not delay a duty cycle.
             thread = host.newScheduler("hearsay-keys");
             thread.scheduleWithFixedDelay(
@@ -87,12 +91,11 @@ public final class KeyRotation implements AutoCloseable
                     keyring.addKey(keys.get(0));
                 }
                 install(keys);
-                areKeysRefused = false;
+                refusal.clear();
             }
             catch (final IllegalArgumentException ex)
             {
-                areKeysRefused = true;
-                onError(KeyFiles.failure(files + ": " + ex.getMessage()));
+                refusal.replace(List.of(KeyFiles.failure(files + ": " + ex.getMessage())));
             }
             finally
             {
@@ -105,7 +108,7 @@ public final class KeyRotation implements AutoCloseable
     /** Returns true while the files are unreadable or their latest keys were refused. Called on the agent thread. */
     public boolean isRefused()
     {
-        return hasReadFailed || areKeysRefused;
+        return !readFailure.isEmpty() || !refusal.isEmpty();
     }
 
     /** Stops watching, and zeroes the keys that have not been installed. Idempotent. */
@@ -128,7 +131,10 @@ public final class KeyRotation implements AutoCloseable
         }
         catch (final Throwable ex)
         {
-            onReadFailed(ex); // The scheduler would cancel a task that throws.
+            // The scheduler would cancel a task that throws.
+            final Warning failure = KeyFiles.failure(files + ": " + ex.getClass().getName());
+            failure.initCause(ex);
+            onReadFailed(failure);
         }
     }
 
@@ -139,37 +145,31 @@ public final class KeyRotation implements AutoCloseable
             if (!keys.isEmpty())
             {
                 CloseHelper.closeAll(pending.getAndSet(keys.stream().map(PreparedKey::new).toList()));
-                files.reportGuessable(this::onError);
+                files.reportGuessable(conditions);
             }
         }
         finally
         {
             keys.forEach(ClusterKey::close);
         }
-        hasReadFailed = false;
+        readFailure.clear();
         if (isClosed)
         {
             discardPending();
         }
     }
 
-    private void onReadFailed(final Throwable error)
+    private void onReadFailed(final Warning failure)
     {
-        hasReadFailed = true;
-        onError(error);
+        if (!isClosed)
+        {
+            readFailure.replace(List.of(failure));
+        }
     }
 
     private void discardPending()
     {
         CloseHelper.closeAll(pending.getAndSet(List.of()));
-    }
-
-    private void onError(final Throwable error)
-    {
-        if (!isClosed)
-        {
-            errorHandler.onError(error);
-        }
     }
 
     /** Uses no lambdas or streams, because the agent thread would have to link them. */

@@ -3,7 +3,10 @@ package io.hearsay.internal.keys;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -13,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 
+import io.hearsay.internal.core.counters.ConditionGroup;
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.Credentials;
@@ -47,6 +52,7 @@ public final class NodeCredentials implements CertificateCredentials.Workers
     private final TrustManager trust;
     private final Host host;
     private final Queue<Throwable> earlyErrors = new ConcurrentLinkedQueue<>();
+    private final Map<WatchedFiles, Warning> reloadFailures = new LinkedHashMap<>();
     private final WatchedFiles certificateFiles;
     private final WatchedFiles crlFile;
 
@@ -62,6 +68,7 @@ public final class NodeCredentials implements CertificateCredentials.Workers
     private ObjLongConsumer<CounterDescriptor> gauges;
     private ObjLongConsumer<EngineField> fields;
     private EngineDirectory engineDirectory;
+    private ConditionGroup problems;
     private RulesFile rules;
     private long rulesVersion;
 
@@ -116,7 +123,7 @@ public final class NodeCredentials implements CertificateCredentials.Workers
      * @param directory the engine directory, through which clients receive the authorization rules.
      */
     public void start(
-        final ErrorHandler engineErrors,
+        final Conditions conditions,
         final ObjLongConsumer<CounterDescriptor> newGauges,
         final ObjLongConsumer<EngineField> newFields,
         final EngineDirectory directory) throws IOException
@@ -128,8 +135,9 @@ public final class NodeCredentials implements CertificateCredentials.Workers
         {
             apply(rules);
         }
-        errorHandler = engineErrors;
-        earlyErrors.forEach(engineErrors::onError);
+        problems = new ConditionGroup(conditions);
+        errorHandler = conditions;
+        earlyErrors.forEach(conditions::onError);
         credentials.start();
         handshakeThread = host.newScheduler("hearsay-handshakes");
         signatureThread = host.newExecutor("hearsay-signatures", SIGNATURE_QUEUE_CAPACITY, this::wakeAgent);
@@ -207,18 +215,41 @@ public final class NodeCredentials implements CertificateCredentials.Workers
 
     private void poll()
     {
-        final long nowNs = host.nanoTime();
-        if (certificateFiles.poll(nowNs, credentials::reloadCertificates, this::onReloadFailure))
+        if (reload(certificateFiles, "the certificates in " + files.directory(), credentials::reloadCertificates))
         {
             crlFile.invalidate(); // The new files may have a CRL, or the issuer of a CRL that was rejected.
             caListener.accept(trust.caIds());
         }
-        crlFile.poll(nowNs, credentials::reloadCrls, this::onReloadFailure);
+        reload(crlFile, "the CRLs in " + files.directory(), credentials::reloadCrls);
         if (rulesFile != null)
         {
-            rulesFile.poll(nowNs, this::reloadRules, this::onReloadFailure);
+            reload(rulesFile, "the rules in " + rulesPath, this::reloadRules);
         }
-        gauges.accept(CounterDescriptor.CERTIFICATE_INVALID, credentials.checkExpiry() ? 0 : 1);
+
+        final List<Warning> current = new ArrayList<>(credentials.check());
+        current.addAll(reloadFailures.values());
+        if (!handshakeThread.isShutdown()) // Closing interrupts the access to a file.
+        {
+            final boolean isInvalid =
+                current.stream().anyMatch(each -> each.code() == Warning.Code.CERTIFICATE_INVALID);
+            gauges.accept(CounterDescriptor.CERTIFICATE_INVALID, isInvalid ? 1 : 0);
+            problems.replace(current);
+        }
+    }
+
+    /** Returns true if the files were loaded. Only the log has the reason for a failure, which can quote a file. */
+    private boolean reload(final WatchedFiles watched, final String content, final WatchedFiles.Loader loader)
+    {
+        final boolean isLoaded = watched.poll(host.nanoTime(), loader, ex -> reloadFailures.put(watched, new Warning(
+            Warning.Code.CERTIFICATE_PROBLEM,
+            "Cannot reload " + content + ". The previous content remains in use. Correct the cause in the log.")
+            .withDetail(describe(ex)).about(describe(ex))));
+        if (isLoaded)
+        {
+            reloadFailures.remove(watched);
+        }
+
+        return isLoaded;
     }
 
     private void reloadRules() throws IOException
@@ -238,15 +269,6 @@ public final class NodeCredentials implements CertificateCredentials.Workers
         rules = read;
         credentials.rules(read.rules());
         fields.accept(EngineField.AUTHORIZATION_VERSION, ++rulesVersion);
-    }
-
-    private void onReloadFailure(final IOException ex)
-    {
-        if (!handshakeThread.isShutdown())
-        {
-            errorHandler.onError(new Warning(Warning.Code.CERTIFICATE_PROBLEM,
-                describe(ex) + " The previous content remains in use.", ex));
-        }
     }
 
     private static String describe(final IOException ex)

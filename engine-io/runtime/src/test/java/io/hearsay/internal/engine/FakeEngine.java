@@ -83,7 +83,7 @@ public final class FakeEngine implements Agent
         final EngineErrors log = new EngineErrors(file.errorLog(), counterReader, errors::add);
         final KeyRotation keys = new KeyRotation(
             new ClusterProtection().algorithm(Algorithm.NONE).build(),
-            new KeyFiles(List.of(), ""), file.keyTable(), log);
+            new KeyFiles(List.of(), ""), file.keyTable(), new Conditions(log, () -> 0, () -> 0));
         resources = new EngineResources(
             directory,
             file,

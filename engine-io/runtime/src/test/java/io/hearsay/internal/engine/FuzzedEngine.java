@@ -82,10 +82,10 @@ final class FuzzedEngine
                 counters, log), TestMembers.LOCAL);
             final KeyRotation keys = new KeyRotation(
                 new ClusterProtection().key(ClusterKey.take(new byte[ClusterKey.LENGTH])).build(),
-                new KeyFiles(List.of(), ""), file.keyTable(), log);
+                new KeyFiles(List.of(), ""), file.keyTable(), new Conditions(log, clock, clock::milliTime));
             final EngineResources resources =
                 new EngineResources(claimed, file, counters, counterReader, log,
-                new Conditions(log, clock, clock::milliTime), clock, null, null, null, 0, 1);
+                    new Conditions(log, clock, clock::milliTime), clock, null, null, null, 0, 1);
             agent = new EngineAgent(
                 resources, gossip, keys, new Wakeups(resources, null, () -> 0, Host.REAL), "fuzzed", Long.MAX_VALUE);
             honest = ClientFile.create(directory, clientInfo(HONEST_ID, ClientFileDescriptor.FLAG_LOCAL, null));

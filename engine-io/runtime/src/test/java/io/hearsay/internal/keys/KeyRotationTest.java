@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
+import io.hearsay.internal.core.counters.Condition;
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.testing.Posix;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.keys.KeyFile;
@@ -46,6 +48,7 @@ class KeyRotationTest
     private Keyring keyring;
     private KeyRotation rotation;
     private long nowNs;
+    private final Conditions conditions = new Conditions(errors::add, () -> nowNs, () -> 0);
 
     @BeforeEach
     void createFile(@TempDir final Path directory) throws IOException
@@ -68,7 +71,7 @@ class KeyRotationTest
         final List<KeyringEntry> before = keyring.entries();
 
         for (final String text : List.of(
-            "", "text", NEW.substring(0, 30), UNKNOWN, NEW + OLD.substring(0, 30), OLD.repeat(9)))
+            "", "text", UNKNOWN, NEW.substring(0, 30), NEW + OLD.substring(0, 30), OLD.repeat(9)))
         {
             change(text);
             assertEquals(before, keyring.entries());
@@ -82,6 +85,7 @@ class KeyRotationTest
         KeyFile.generate(file);
         change(NEW + OLD);
         assertEquals(List.of(false, true), sending());
+        assertEquals(List.of(), conditions.rows());
         assertEquals(List.of(), errors);
     }
 
@@ -122,6 +126,17 @@ class KeyRotationTest
         change("the new passphrase");
         assertEquals(List.of(true), sending());
         assertEquals(List.of(), errors);
+    }
+
+    @Test
+    void shouldShowGuessablePassphraseUntilItIsRemoved() throws IOException
+    {
+        start(KeySource.passphraseFile(file), "the old passphrase");
+        change("passphrase=\"the old passphrase\"\npassphrase=\"aaaaaaaaaaaa\"\n");
+        assertEquals(List.of("GUESSABLE_PASSPHRASE"), conditions.rows().stream().map(Condition::code).toList());
+
+        change("the old passphrase");
+        assertEquals(List.of(), conditions.rows());
     }
 
     @Test
@@ -189,7 +204,7 @@ class KeyRotationTest
         Files.writeString(file, text);
         final KeyFiles files = new KeyFiles(List.of(source), "prod");
         keyring = new ClusterProtection().clusterName("prod").key(files.read().get(0)).build();
-        rotation = new KeyRotation(keyring, files, table, errors::add);
+        rotation = new KeyRotation(keyring, files, table, conditions);
     }
 
     private void change(final String text) throws IOException

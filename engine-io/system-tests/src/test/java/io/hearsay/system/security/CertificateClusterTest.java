@@ -120,9 +120,10 @@ class CertificateClusterTest
 
         TestCa.write(files("a").resolve("ca.crl"), ca.crl(1, revoked));
         Await.until(() -> a.state() == Hearsay.State.DEGRADED, "the node to be degraded");
-        final String problem = "the node's certificate or its CA has expired or is revoked";
-        assertEquals(List.of(problem), a.health().problems());
-        assertTrue(page.status().text().startsWith(problem), page.status()::text);
+        final String problem = "is revoked. The node needs a new certificate. [CERTIFICATE_INVALID]";
+        assertEquals(1, a.health().problems().size());
+        assertTrue(a.health().problems().get(0).endsWith(problem));
+        assertTrue(page.status().text().contains(problem), page.status()::text);
 
         ca.issue(PREFIX + "a").writeTo(files("a"), ca);
         Await.until(() -> a.state() == Hearsay.State.RUNNING, "the node to recover");
@@ -154,7 +155,23 @@ class CertificateClusterTest
 
         assertEquals(2, a.topic("events").publish("hello").get().memberCount());
         assertEquals(1, errors.size(), errors::toString);
-        assertTrue(errors.get(0).startsWith("Cannot use " + files("a").resolve("tls.key")), errors::toString);
+        assertTrue(errors.get(0).contains("Cannot use " + files("a").resolve("tls.key")), errors::toString);
+        Await.until(() -> a.health().notices().toString().contains("CERTIFICATE_PROBLEM"), "the condition");
+
+        ca.issue(PREFIX + "a").writeTo(files("a"), ca);
+        Await.until(() -> !a.health().notices().toString().contains("CERTIFICATE_PROBLEM"), "the condition to end");
+    }
+
+    @Test
+    void shouldApplyCrlThatIsAppendedToTheBundle()
+    {
+        final TestCa.Issued revoked = ca.issue(PREFIX + "b");
+        final Hearsay a = start("a", ca.issue(PREFIX + "a"));
+        start("b", revoked);
+        awaitMembers(2);
+
+        TestCa.write(files("a").resolve("ca.crt"), ca.pem() + ca.crl(1, revoked));
+        Await.until(() -> a.members().size() == 1, "the revoked node to be removed");
     }
 
     @Test

@@ -83,7 +83,7 @@ class PassphraseUpgradeTest
             assertTogether();
         }
         rotate(STRONG, WEAK);
-        assertEquals(2 * nodes.size(), errors.size(), errors::toString);
+        assertEquals(nodes.size(), errors.size(), errors::toString);
         assertTrue(errors.stream().allMatch(error -> error.getMessage().contains("finish the key rotation")));
 
         errors.clear();
