@@ -13,8 +13,8 @@ import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.status.Amounts;
+import io.hearsay.internal.status.MemberReadiness;
 import io.hearsay.internal.status.MemberStatus;
-import io.hearsay.internal.status.Readiness;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -49,8 +49,8 @@ final class MembersCommand implements Callable<Integer>
     @Override
     public Integer call() throws IOException
     {
-        return view.withHealth().show(
-            (status, isJson) -> lines(status.members(), Readiness.in(status), System.currentTimeMillis(), isJson));
+        return view.withHealth().show((status, isJson) ->
+            lines(status.members(), MemberReadiness.in(status), System.currentTimeMillis(), isJson));
     }
 
     @Command(
@@ -92,7 +92,7 @@ final class MembersCommand implements Callable<Integer>
 
     static List<String> lines(
         final List<MemberStatus> members,
-        final Function<MemberStatus, Readiness> readiness,
+        final Function<MemberStatus, MemberReadiness> readiness,
         final long nowMs,
         final boolean isJson)
     {
@@ -157,7 +157,7 @@ final class MembersCommand implements Callable<Integer>
         };
     }
 
-    private static String json(final MemberStatus member, final Readiness readiness)
+    private static String json(final MemberStatus member, final MemberReadiness readiness)
     {
         return JsonLines.object(
             "id", Amounts.nodeId(member.nodeId()),

@@ -17,8 +17,8 @@ import io.hearsay.internal.status.EngineHeadline;
 import io.hearsay.internal.status.EngineState;
 import io.hearsay.internal.status.ErrorEntry;
 import io.hearsay.internal.status.LatencySnapshot;
+import io.hearsay.internal.status.MemberReadiness;
 import io.hearsay.internal.status.MemberStatus;
-import io.hearsay.internal.status.Readiness;
 import io.hearsay.internal.status.StatusRow;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.Test;
@@ -34,7 +34,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 class StatusReportsTest
 {
     private static final long NOW_MS = 1_700_000_000_000L;
-    private static final Function<MemberStatus, Readiness> SYNCING = member -> Readiness.SYNCING;
+    private static final Function<MemberStatus, MemberReadiness> SYNCING = member -> MemberReadiness.SYNCING;
     private static final StatReport.Selection ALL = new StatReport.Selection(List.of(), false, false);
 
     private final Map<CounterDescriptor, Long> values = new EnumMap<>(CounterDescriptor.class);

@@ -11,8 +11,8 @@ import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.status.Amounts;
 import io.hearsay.internal.status.EngineStatus;
 import io.hearsay.internal.status.HealthLine;
+import io.hearsay.internal.status.MemberReadiness;
 import io.hearsay.internal.status.MemberStatus;
-import io.hearsay.internal.status.Readiness;
 
 /**
  * Lists the conditions, members, topics and tables for the status page. They are not metrics, because each name would
@@ -41,7 +41,7 @@ final class Inventory
         final List<Condition> conditions = status.conditions();
         append(text, "summary", HealthLine.brief(conditions, status, nowMs));
         conditions.forEach(row -> append(text, "condition", row.level(), row.code(), row.sinceMs(), row.text()));
-        final Function<MemberStatus, Readiness> readiness = Readiness.in(status);
+        final Function<MemberStatus, MemberReadiness> readiness = MemberReadiness.in(status);
         status.members().stream().sorted(Comparator.comparing(readiness)).forEach(member -> append(
             text, "member", Amounts.nodeId(member.nodeId()), readiness.apply(member).label(), member.lastSeenMs(),
             member.entry().name(), member.entry().get(MemberEntry.ZONE), member.entry().get(MemberEntry.ADDRESS),

@@ -15,7 +15,7 @@ import org.jspecify.annotations.NullMarked;
  * order in which they need an operator's attention.
  */
 @NullMarked
-public enum Readiness
+public enum MemberReadiness
 {
     FAILED,
 
@@ -33,7 +33,7 @@ public enum Readiness
     LEFT;
 
     /** Returns a function that gives the readiness of each member of an engine. */
-    public static Function<MemberStatus, Readiness> in(final EngineStatus status)
+    public static Function<MemberStatus, MemberReadiness> in(final EngineStatus status)
     {
         final long localId = status.info().nodeId();
         final NodeState localState = HealthLine.state(status);
@@ -50,7 +50,7 @@ public enum Readiness
             laggingIds.contains(member.nodeId()));
     }
 
-    static Readiness of(final MemberStatus member, final String nodeState, final boolean isLagging)
+    static MemberReadiness of(final MemberStatus member, final String nodeState, final boolean isLagging)
     {
         return switch (member.state())
         {
@@ -61,7 +61,7 @@ public enum Readiness
         };
     }
 
-    private static Readiness ofAlive(final MemberEntry entry, final String nodeState, final boolean isLagging)
+    private static MemberReadiness ofAlive(final MemberEntry entry, final String nodeState, final boolean isLagging)
     {
         if (nodeState.equals(NodeState.DEGRADED.label()) || nodeState.equals(NodeState.FAILED.label()))
         {

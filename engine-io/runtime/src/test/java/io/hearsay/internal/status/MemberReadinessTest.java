@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-class ReadinessTest
+class MemberReadinessTest
 {
     @ParameterizedTest
     @CsvSource({
@@ -34,6 +34,6 @@ class ReadinessTest
             new StatusRow(1, "a", Map.of(CounterDescriptor.MEMBER_STATE, state)),
             MemberEntry.read(attribute.getBytes(StandardCharsets.UTF_8)));
 
-        assertEquals(label, Readiness.of(member, nodeState, isLagging).label());
+        assertEquals(label, MemberReadiness.of(member, nodeState, isLagging).label());
     }
 }
