@@ -200,7 +200,7 @@ class TestClusterSettingsTest
             cluster.hangDisk("c", ofSeconds(10));
             assertEquals(0, latencyMs("a", "b", 0), JITTER_MS);
             cluster.run(ofSeconds(5));
-            assertTrue(node.health().problems().toString().contains("does not respond"));
+            assertTrue(node.health().problems().toString().contains("[DISK_HUNG]"));
 
             cluster.kill("c");
             final Hearsay restarted = startWithJournal("c");

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import static io.hearsay.internal.sim.DefaultTestCluster.testSeed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -266,7 +267,7 @@ class TestClusterTest
 
             cluster.run(Duration.ofSeconds(7));
             final String notice = "a listener for topic \"x\" is slow, and more than five seconds behind";
-            assertEquals(List.of(notice), a.health().notices());
+            assertLinesMatch(List.of(".*" + notice + ".*"), a.health().notices());
             assertEquals(Hearsay.State.RUNNING, a.state());
 
             cluster.run(Duration.ofSeconds(7));

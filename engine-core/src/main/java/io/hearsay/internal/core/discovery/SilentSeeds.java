@@ -130,7 +130,7 @@ public final class SilentSeeds
             if (state(address) != State.UNLISTED)
             {
                 update(address);
-                }
+            }
             if (contains(address))
             {
                 silentCount++;

@@ -271,7 +271,7 @@ final class MissingMembers
         {
             majorityNs = isMinority ? CycleClock.NEVER : clock.nowNs();
             announcer.isMinority(isMinority);
-            }
+        }
         report(isMinority);
     }
 

@@ -15,6 +15,10 @@ import io.hearsay.internal.core.peer.PeerTable;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.table.TableReplica;
 
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
 /**
  * Decides whether this node is alone or excluded, and publishes both in the engine file.
  * <ul>
@@ -33,6 +37,7 @@ public final class Isolation
     private static final long MIN_REJECTING_NS = 1_500 * CycleClock.MS_NS;
     private static final long USUAL_CONTACT_NS = 1_000 * CycleClock.MS_NS;
     private static final long INTERVAL_NS = 100 * CycleClock.MS_NS;
+    private static final int MAX_LISTED = 16;
     private static final String NO_CONTACT_REMEDY = " in the first 10 s. Check that other nodes are running, that " +
         "hearsay.discovery lists their addresses, and that they can reach this node's port too, or the address in " +
         "hearsay.advertise. All nodes need the same key, cluster name and transport, which is hearsay.transport=tcp " +
@@ -142,7 +147,7 @@ public final class Isolation
             unlistedNs = clock.nowNs(); // Discovery reports its own failures.
         }
         final boolean isStarting = isAlone || counters.get(EngineField.SYNCED) == 0;
-        final int silentCount = isStarting ? peers.discovery().silentSeedCount() : 0;
+        final int silentCount = isStarting ? peers.discovery().silentSeedCount() + absentCount() : 0;
         final boolean isOverdue = isAlone && timer.await(Math.max(unlistedNs, clock.firstCycleNs()) + FIRST_CONTACT_NS);
         final boolean isWaiting =
             !isOverdue && (isAlone || silentCount > 0) && timer.await(clock.firstCycleNs() + USUAL_CONTACT_NS);
@@ -163,9 +168,28 @@ public final class Isolation
         }
     }
 
+    private int absentCount()
+    {
+        int count = 0;
+        for (int address = 0; address < peers.addressLimit(); address++)
+        {
+            count += isAbsent(address) ? 1 : 0;
+        }
+        return count;
+    }
+
+    private boolean isAbsent(final int address)
+    {
+        final Peer peer = peers.at(address);
+        return peer != null && !peers.isLive(peer);
+    }
+
     private String describeContact(final boolean isAlone, final boolean isOverdue)
     {
-        final String silent = peers.describeSilentSeeds();
+        final Stream<String> absent =
+            IntStream.range(0, peers.addressLimit()).filter(this::isAbsent).limit(MAX_LISTED).mapToObj(peers::describe);
+        final String silent = Stream.concat(Stream.of(peers.describeSilentSeeds()), absent)
+            .filter(text -> !text.isEmpty()).collect(Collectors.joining(", "));
         if (isAlone && silent.isEmpty())
         {
             return "This node is alone and bypasses its caches, because discovery has returned no address of another " +

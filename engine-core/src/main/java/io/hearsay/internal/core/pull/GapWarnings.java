@@ -49,7 +49,7 @@ public final class GapWarnings
                 "Catching up is waiting for member " + conditions.nameOf(sourceId) + ", which is unreachable. No " +
                 "other member has supplied the next messages of " + conditions.nameOf(origin.publisher()) + ", so " +
                 "that publisher's later messages are held back. Restart or reconnect the member with its journal. " +
-                "Otherwise, the missing messages are reported as a gap in " +
+                "Otherwise, the missing messages are reported as a gap within " +
                 TimeUnit.NANOSECONDS.toSeconds(remainingNs) + " s."));
         }
     }

@@ -67,9 +67,11 @@ public final class MeasuredNode implements PacketTransport
             new SplittableRandom(1),
             settings.conclude(),
             counters,
-            new Conditions((throwable) -> assertTrue(
-            throwable.getMessage().matches("(This node is alone|Receipts fail) .*"), throwable::toString),
-            () -> nowNs, () -> 0),
+            new Conditions(
+                (error) -> assertTrue(
+                    error.getMessage().matches("(This node is alone|Receipts fail) .*"), error::toString),
+                () -> nowNs,
+                () -> 0),
             log,
             null,
             null,

@@ -36,7 +36,8 @@ final class RuleSyntax
 
     /** These words can be names, but would change the meaning of the words after them. */
     private static final Mistake BEFORE_NAME = new Mistake(
-        "(?i)^(publish|serve|invalidate|rem|and|[\\p{P}\\p{Sm}\\p{Punct}&&[^*]]+)$|^/\\*|(?<!:)//|[#:]$",
+        "(?i)^(publish|serve|invalidate|rem|and|[\\p{P}\\p{Sm}\\p{Punct}&&[^*]]+)$|^/\\*|(?<!:)//|[#:]$" +
+        "|(?<!#)#(?!#)",
         "could start a comment or a second rule. " + COMMENT_REMEDY + " If it is a name, give it a separate line.");
 
     /** These words can be names, but would change the meaning of the whole line. */

@@ -55,14 +55,7 @@ public final class ErrorLogger implements EventLog
     /** Returns the text of an application's exception, or its class name if its <code>toString</code> throws. */
     public static String describe(final Throwable failure)
     {
-        try
-        {
-            return failure.toString();
-        }
-        catch (final Throwable ignore)
-        {
-            return failure.getClass().getName();
-        }
+        return EscapedException.describe(failure);
     }
 
     /** Logs a normal event at level INFO. */

@@ -18,7 +18,7 @@ final class EscapedException extends Exception
 
     private EscapedException(final Throwable original)
     {
-        super(Printable.of(ErrorLogger.describe(original)));
+        super(Printable.of(describe(original)));
         setStackTrace(original.getStackTrace());
     }
 
@@ -51,8 +51,21 @@ final class EscapedException extends Exception
 
     private static boolean isPrintable(final Throwable error)
     {
-        final String text = ErrorLogger.describe(error);
+        final String text = describe(error);
         return error instanceof Warning || Printable.of(text).equals(text);
+    }
+
+    /** Returns the text of an application's exception, or its class name if its <code>toString</code> throws. */
+    static String describe(final Throwable failure)
+    {
+        try
+        {
+            return failure.toString();
+        }
+        catch (final Throwable ignore)
+        {
+            return failure.getClass().getName();
+        }
     }
 
     @Override

@@ -45,6 +45,7 @@ class RulesTest
         "quote // see audit", "quote //audit", "quote// audit", "quote//see audit", "quote# audit", "quote ; audit",
         "quote ;audit", "quote; audit", "quote;audit", "quote;", "quote -- audit", "quote - audit", "quote % audit",
         "quote /* audit */", "quote /*audit*/", "quote <!-- audit -->", "quote REM audit", "quote (see audit)",
+        "quote#see audit",
         "quote note: audit", "quote \u2013 audit", "quote\u00a0# audit", "quote\u00a0", "quote\u200b", "\"quote\"",
         "'quote'", "`quote`", "\u201cquote\u201d", "\"my audit log\"", "[quote]", "[ quote audit ]", "quote, audit",
         "quote | audit", "= quote", "* !audit", "* -audit", "* ^audit", "* except audit", "* but NOT audit",
@@ -66,7 +67,7 @@ class RulesTest
 
     @ParameterizedTest
     @ValueSource(strings = {
-        "7 -5 *", "/orders/* /fills orders/* a", "/*", "shop.Order##NaturalId shop.Order$Line a#b c", "EUR|USD a=b a:b",
+        "7 -5 *", "/orders/* /fills orders/* a", "/*", "shop.Order##NaturalId shop.Order$Line c a#b", "EUR|USD a=b a:b",
         "https://example.org/a b", "o'brien {tenant}.events size(large) $SYS", "se no dk", "orders invalidate",
         "b\u00f6rse \u4fa1\u683c \ud83d\udcc8 a", "not", "publish", "C#", "_", "write-tables"})
     void shouldGrantNamesWithPunctuation(final String names)

@@ -72,7 +72,7 @@ class BlockedCallbackTest extends SimulatedFixture
         awaitError("endpoint \"slow\" has been blocked");
         assertFalse(b.health().isHealthy());
         assertFalse(page.status().isReady());
-        assertTrue(page.status().text().startsWith("delivery to the application is impaired"));
+        assertTrue(page.status().text().startsWith(b.health().problems().get(0)));
 
         release();
         assertEquals(List.of("released 1", "released 2"), List.of(take(events), take(events)));

@@ -54,8 +54,8 @@ class CallbackHealthTest extends SimulatedFixture
         assertEquals(
             List.of("a listener for table \"t\"", "a listener for topic \"async\"", "a listener for topic \"x\"",
                 "a member listener", "a state listener"),
-            node.health().notices().stream().map(notice -> notice.replace(BLOCKED, "")).sorted().toList());
-        assertTrue(hasWarning(Warning.Code.SLOW_LISTENER));
+            blocked(node.health().notices()));
+        assertTrue(hasWarning(Warning.Code.CALLBACK_DELAYED));
         assertFalse(hasWarning(Warning.Code.CALLBACK_STALLED));
 
         release();
@@ -75,8 +75,8 @@ class CallbackHealthTest extends SimulatedFixture
 
         assertEquals(List.of("RUNNING"), List.copyOf(events));
         assertEquals(
-            List.of("a gap listener" + BLOCKED, "a listener for topic \"x\"" + BLOCKED),
-            node.health().notices().stream().sorted().toList());
+            List.of("a gap listener", "a listener for topic \"x\""),
+            blocked(node.health().notices()));
     }
 
     @ParameterizedTest
@@ -97,7 +97,7 @@ class CallbackHealthTest extends SimulatedFixture
         awaitError("SLOW_CONSUMER");
         simulation.run(BEYOND_STALL);
         assertEquals(List.of(), List.copyOf(events));
-        assertEquals(List.of("a listener for topic \"x\"" + BLOCKED), node.health().problems());
+        assertEquals(List.of("a listener for topic \"x\""), blocked(node.health().problems()));
         assertTrue(hasWarning(Warning.Code.CALLBACK_STALLED));
 
         if (unsubscribes)
@@ -119,7 +119,7 @@ class CallbackHealthTest extends SimulatedFixture
 
         node.endpoint("x").requestAny("", NEVER);
 
-        awaitProblem(node, "the handler of endpoint \"x\"" + BLOCKED);
+        awaitProblem(node, "the handler of endpoint \"x\"");
     }
 
     /** Together, the backlogs exceed the budget. With the large messages, one message for each listener does. */
@@ -141,7 +141,7 @@ class CallbackHealthTest extends SimulatedFixture
 
         assertEquals(count, blockedCount());
         assertEquals(Hearsay.State.RUNNING, node.state());
-        assertEquals(List.of("a listener for topic \"room\"" + BLOCKED), node.health().notices());
+        assertEquals(List.of("a listener for topic \"room\""), blocked(node.health().notices()));
     }
 
     @Tag("ci")
@@ -167,5 +167,11 @@ class CallbackHealthTest extends SimulatedFixture
         topic.publish(value);
         take(events);
         return TimeUnit.NANOSECONDS.toMillis(simulation.network().nowNs() - startNs);
+    }
+
+    /** Reduces each row that reports a blocked callback to the description of that callback. */
+    private static List<String> blocked(final List<String> rows)
+    {
+        return rows.stream().map(row -> row.replaceFirst("^[^:]*: (.*)" + BLOCKED + ".*", "$1")).sorted().toList();
     }
 }

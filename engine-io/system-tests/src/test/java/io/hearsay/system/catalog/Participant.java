@@ -2,6 +2,7 @@ package io.hearsay.system.catalog;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +24,7 @@ import io.hearsay.Message;
 import io.hearsay.Receipt;
 import io.hearsay.SubscriptionOptions;
 import io.hearsay.Table;
+import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.system.catalog.Findings.Criterion;
 
 import static io.hearsay.system.catalog.Findings.format;
@@ -30,6 +32,12 @@ import static io.hearsay.system.catalog.Findings.format;
 /** The application on one node, which generates load and records its observations across restarts. */
 final class Participant
 {
+    private static final Set<Warning.Code> PAST_EVENTS = EnumSet.of(
+        Warning.Code.NEW_CLUSTER, Warning.Code.OLDER_CLUSTER, Warning.Code.REJECTED_PACKET,
+        Warning.Code.REJECTED_HANDSHAKE, Warning.Code.LOW_PATH_MTU, Warning.Code.MEMBER_NEVER_REACHED,
+        Warning.Code.NODE_ID_CHANGED, Warning.Code.SOURCE_ABSENT, Warning.Code.TABLE_FULL,
+        Warning.Code.FUTURE_DATED_ENTRY, Warning.Code.UNVERIFIED_GAP);
+
     private static final String NAME = "catalog";
     private static final int SHORT_LENGTH = 200;
     /** Every fourth message needs several datagrams of full length, which a low MTU affects. */
@@ -126,11 +134,12 @@ final class Participant
         return value == null ? 0 : Integer.parseInt(value);
     }
 
-    /** Returns the current problems and notices. */
+    /** Returns the current problems and notices, without the events that stay listed after their cause has gone. */
     List<String> health()
     {
         final Health health = node.health();
-        return Stream.concat(health.problems().stream(), health.notices().stream()).toList();
+        return Stream.concat(health.problems().stream(), health.notices().stream())
+            .filter(row -> PAST_EVENTS.stream().noneMatch(code -> row.endsWith("[" + code + "]"))).toList();
     }
 
     /** Returns true if another member's name appears in the health, or in the log since the start of the fault. */

@@ -45,6 +45,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -572,7 +573,8 @@ class DurableSubscriptionTest extends SimulatedFixture
         publish(publisher, 1_000, 2_000);
         simulation.run(ofSeconds(60));
         assertEquals(Hearsay.State.RUNNING, node.state());
-        assertTrue(node.health().notices().get(0).matches(".*billing.*orders.*from publisher.*: java\\S+Exception"));
+        assertLinesMatch(List.of(".*billing.*orders.*from publisher.*: java\\S+Exception\\. Fix the listener.*"),
+            node.health().notices());
         assertEquals(13, node.durableSubscriptions().get(0).retryCount());
         assertEquals(60, node.durableSubscriptions().get(0).lag().toSeconds());
         awaitError("database is down. It retries the message");

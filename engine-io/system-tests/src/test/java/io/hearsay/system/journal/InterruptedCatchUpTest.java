@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,7 +41,7 @@ class InterruptedCatchUpTest extends SimulatedFixture
 {
     private static final String TOPIC = "orders";
     private static final int COUNT = 500;
-    private static final String CATCHING_UP = "the node is catching up on missed messages";
+    private static final String CATCHING_UP = "[CATCHING_UP]";
 
     private final Machine source = new Machine("source");
     private final Machine reader = new Machine("reader");
@@ -248,7 +247,7 @@ class InterruptedCatchUpTest extends SimulatedFixture
     }
 
     @Test
-    void shouldNameTheAbsentSourceEveryMinuteUntilTheGap()
+    void shouldNameTheAbsentSourceUntilTheGap()
     {
         beginCatchingUp();
         final long sourceId = source.node.self().nodeId();
@@ -259,7 +258,8 @@ class InterruptedCatchUpTest extends SimulatedFixture
 
         simulation.run(ofSeconds(280));
         assertEquals(List.of(), gaps);
-        assertEquals(Collections.nCopies(5, sourceId), errors.stream()
+        assertTrue(reader.node.health().notices().toString().contains("[SOURCE_ABSENT]"));
+        assertEquals(List.of(sourceId), errors.stream()
             .filter(error -> error instanceof Warning warning && warning.code() == Warning.Code.SOURCE_ABSENT)
             .map(error -> ((Warning)error).memberId()).toList());
         simulation.run(ofSeconds(30));

@@ -58,7 +58,7 @@ class JournalOutageTest extends SimulatedFixture
         await(() -> node.state() == Hearsay.State.DEGRADED, "the node to be degraded");
 
         final String problem = node.health().problems().get(0);
-        assertTrue(problem.matches("the journal cannot be written: .*No space left on device"), problem);
+        assertTrue(problem.matches(".* cannot be written .*No space left on device.*"), problem);
         try (EngineStatus status = EngineStatus.open(GossipEngine.of(node).directory()))
         {
             assertTrue(HealthLine.of(status, 0).contains(problem));

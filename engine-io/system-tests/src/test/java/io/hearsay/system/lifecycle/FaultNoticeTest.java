@@ -91,7 +91,7 @@ class FaultNoticeTest extends SimulatedFixture
         simulation.run(ofSeconds(2));
 
         final String notice = caller.health().notices().get(0);
-        assertTrue(notice.startsWith("requests to server "), notice);
+        assertTrue(notice.startsWith("Requests to server "), notice);
         assertTrue(statusText(caller, "caller").contains(notice));
         simulation.run(ofSeconds(10));
         assertEquals(List.of(), caller.health().notices());
@@ -142,8 +142,8 @@ class FaultNoticeTest extends SimulatedFixture
         for (int second = 0; second < 60; second++)
         {
             simulation.run(ofSeconds(1));
-            assertTrue(nodes.get(1).health().toString().contains("cannot reach c although"));
-            assertTrue(nodes.get(2).health().toString().contains("cannot reach b although"));
+            assertTrue(nodes.get(1).health().toString().contains("cannot reach c "));
+            assertTrue(nodes.get(2).health().toString().contains("cannot reach b "));
             assertEquals(List.of(), nodes.get(3).health().notices());
         }
         simulation.network().heal();

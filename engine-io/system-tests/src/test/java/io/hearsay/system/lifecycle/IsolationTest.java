@@ -107,7 +107,7 @@ class IsolationTest extends SimulatedFixture
 
         assertFalse(isCaching(cache));
         assertState(Hearsay.State.RUNNING, b);
-        assertTrue(b.health().notices().get(0).contains("at " + addressA + " (check"), b.health()::toString);
+        assertTrue(b.health().notices().get(0).contains("at " + addressA + " "), b.health()::toString);
         assertTrue(status(b).text().contains(b.health().notices().get(0)));
         assertEquals(1, GossipEngine.of(b).counter("silent-seeds"));
 

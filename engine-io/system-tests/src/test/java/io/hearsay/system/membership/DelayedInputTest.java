@@ -26,10 +26,10 @@ class DelayedInputTest extends HostsFixture
         for (int i = 0; i < 400; i++)
         {
             simulation.run(ofMillis(250));
-            assertContains(node(0).health().notices(), "the node");
+            assertContains(node(0).health().notices(), "may be outdated");
         }
 
-        assertContains(node(0).health().notices(), "may be outdated", "take 12 s");
+        assertContains(node(0).health().notices(), "may be outdated", "take at least 12 s");
         cache.get("key", key -> "old");
         assertEquals("new", cache.get("key", key -> "new"));
         delayInput(null);

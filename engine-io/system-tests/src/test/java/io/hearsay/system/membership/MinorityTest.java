@@ -245,7 +245,7 @@ class MinorityTest extends HostsFixture
         vanish(1, 2);
         assertFails(NotConfirmedException.class, write(0));
 
-        Files.write(file, List.of(addresses.get(0), "mistyped"));
+        Files.write(file, List.of(addresses.get(0), "10.0.0.2:port"));
         simulation.run(ofSeconds(3));
         assertFails(NotConfirmedException.class, write(0));
 

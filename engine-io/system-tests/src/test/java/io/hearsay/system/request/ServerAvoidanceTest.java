@@ -1,5 +1,6 @@
 package io.hearsay.system.request;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -76,6 +77,8 @@ class ServerAvoidanceTest extends SimulatedFixture
         avoidForLong();
 
         assertEquals("faulty", get(request(caller, "faulty", "name", "", LONG)));
+        simulation.run(Duration.ofMillis(100));
+
         assertFalse(isNamed());
     }
 

@@ -747,9 +747,9 @@ final class Application
     private List<String> findings()
     {
         final Health health = hearsay.health();
-        final Predicate<String> isDurable = finding -> finding.contains("durable subscription");
+        final Predicate<String> isDurable = finding -> finding.contains("[DURABLE_");
         assertTrue(health.problems().stream().noneMatch(isDurable), health::toString);
-        final Predicate<String> isListener = finding -> finding.matches("a (\\w+ )?listener .*(second|behind)");
+        final Predicate<String> isListener = finding -> finding.matches(".*: a (\\w+ )?listener .*_DELAYED]");
         return Stream.concat(health.problems().stream(), health.notices().stream().filter(isDurable.or(isListener)))
             .toList();
     }

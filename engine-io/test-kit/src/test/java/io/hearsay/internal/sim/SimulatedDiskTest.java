@@ -22,6 +22,7 @@ import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -153,7 +154,7 @@ class SimulatedDiskTest
         simulation.run(ofSeconds(3));
 
         assertTrue(disk.isHung());
-        assertEquals(List.of("the journal's disk does not respond"), node.health().problems());
+        assertLinesMatch(List.of(".*waiting for its disk.*DISK_HUNG]"), node.health().problems());
         assertTrue(errors.toString().contains("has been waiting for its disk"), errors.toString());
 
         simulation.run(ofSeconds(12));
