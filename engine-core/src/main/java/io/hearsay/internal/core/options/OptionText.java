@@ -1,14 +1,14 @@
 package io.hearsay.internal.core.options;
 
-import java.net.URLDecoder;
-import java.net.URLEncoder;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -33,6 +33,9 @@ public final class OptionText
 {
     private static final String LITERAL = "literal:";
     private static final Pattern PADDING = Pattern.compile("^[\\h\\v\\p{Cf}]+|[\\h\\v\\p{Cf}]+\\z");
+    private static final HexFormat PERCENT = HexFormat.of().withPrefix("%").withUpperCase();
+    private static final Pattern UNSAFE = Pattern.compile("[^\\w./*-]+");
+    private static final Pattern ESCAPES = Pattern.compile("(?:%\\p{XDigit}{2})++");
     private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
     private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Z}&&[^ ]]");
     private static final Set<OptionType> ALL = EnumSet.allOf(OptionType.class);
@@ -155,19 +158,17 @@ public final class OptionText
 
     private static String literal(final String value)
     {
-        return LITERAL + URLEncoder.encode(value, UTF_8).replace("+", "%20").replace("%2F", "/");
+        return LITERAL + UNSAFE.matcher(value).replaceAll(match -> PERCENT.formatHex(match.group().getBytes(UTF_8)));
     }
 
     private static String decode(final EngineProperty option, final String text)
     {
-        try
-        {
-            return URLDecoder.decode(text.substring(LITERAL.length()).replace("+", "%2B"), UTF_8);
-        }
-        catch (final IllegalArgumentException ex)
+        if (ESCAPES.matcher(text).replaceAll("").contains("%"))
         {
             throw new IllegalArgumentException("Invalid " + option.key() + "=" + text +
-                ": each % must be followed by two hexadecimal digits. Write a percent sign as %25.", ex);
+                ": each % must be followed by two hexadecimal digits. Write a percent sign as %25.");
         }
+        return ESCAPES.matcher(text.substring(LITERAL.length()))
+            .replaceAll(match -> Matcher.quoteReplacement(new String(PERCENT.parseHex(match.group()), UTF_8)));
     }
 }
