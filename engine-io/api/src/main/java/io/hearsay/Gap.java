@@ -33,7 +33,8 @@ public interface Gap
     GapCause cause();
 
     /**
-     * Returns the topics of the lost messages. They are known only if the messages have reached this node.
+     * Returns the topics of the lost messages. They are known only if the messages have reached this node, and
+     * belong to at most 64 topics.
      *
      * @return an unmodifiable set of names, which is empty if any topic may be affected.
      */

@@ -144,6 +144,7 @@ public interface Hearsay extends AutoCloseable
      * @param name the name, 1 to 200 bytes in UTF-8. It is not a pattern, so <code>*</code> has no special meaning.
      * @return the topic.
      * @throws IllegalArgumentException if the name is empty or too long.
+     * @see #topicsWithPrefix(String, Codec)
      */
     default Topic<String> topic(final String name)
     {
@@ -158,8 +159,34 @@ public interface Hearsay extends AutoCloseable
      * @param codec converts the values.
      * @return the topic.
      * @throws IllegalArgumentException if the name is empty or too long.
+     * @see #topicsWithPrefix(String, Codec)
      */
     <T> Topic<T> topic(String name, Codec<T> codec);
+
+    /**
+     * Works like {@link #topicsWithPrefix(String, Codec)} for text messages.
+     *
+     * @param prefix the start of the names.
+     * @return the topics.
+     * @throws IllegalArgumentException if the prefix is too long, or starts with <code>hearsay.</code>.
+     */
+    default TopicSet<String> topicsWithPrefix(final String prefix)
+    {
+        return topicsWithPrefix(prefix, Codec.text());
+    }
+
+    /**
+     * Returns all topics whose names start with a prefix, so that one listener can subscribe to them.
+     *
+     * @param <T>    the type of the values.
+     * @param prefix the start of the names, up to 200 bytes in UTF-8. It is compared literally, so <code>book.</code>
+     *     matches <code>book.eur.usd</code>, and <code>*</code> has no special meaning. An empty prefix selects all
+     *     topics of the application.
+     * @param codec  converts the values of all these topics.
+     * @return the topics.
+     * @throws IllegalArgumentException if the prefix is too long, or starts with <code>hearsay.</code>.
+     */
+    <T> TopicSet<T> topicsWithPrefix(String prefix, Codec<T> codec);
 
     /**
      * Returns a replicated table of text values.

@@ -52,8 +52,9 @@ public interface GossipClient extends AutoCloseable
     long NOT_CONNECTED = -1;
 
     /**
-     * Result code: the message was not accepted because of back pressure, and may be offered again. The value equals
-     * Aeron's {@code Publication.BACK_PRESSURED}.
+     * Result code: the message was not accepted because of back pressure, and may be offered again. Either the
+     * publication ring is full, or a slow listener limits the message's {@linkplain TopicName named topic}. The value
+     * equals Aeron's {@code Publication.BACK_PRESSURED}.
      */
     long BACK_PRESSURED = -2;
 
@@ -351,7 +352,8 @@ public interface GossipClient extends AutoCloseable
 
     /**
      * Waits until the engine has read from the publication ring, after an offer has returned {@link #BACK_PRESSURED}.
-     * The next offer can still fail, for example because another thread has used the space.
+     * The next offer can still fail, for example because another thread has used the space. If a slow listener has
+     * caused the back pressure, this method first pauses for a millisecond.
      *
      * @param timeout the maximum time to wait.
      * @param unit the unit of the timeout.

@@ -18,6 +18,7 @@ import io.hearsay.internal.host.EventSource;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.host.Wait;
+import io.hearsay.internal.pacing.RateLimits;
 import io.hearsay.internal.shm.ClientEvents;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.LocalEngine;
@@ -38,6 +39,7 @@ public final class Attachment implements AutoCloseable
     private final Reconnector reconnector;
     private final Connector connector;
     final TableRecovery tables;
+    final RateLimits rateLimits = new RateLimits();
     private final boolean isPublishOnly;
     /**
      * The connection through which messages are published. Writing this field or {@link #polled} requires this object's
@@ -416,6 +418,8 @@ public final class Attachment implements AutoCloseable
         final ClientConnection connection = current;
         connection.heartbeat(nowNs);
         connector.gapReporter.reportIfDue();
+        rateLimits.expire(nowNs);
+        connection.pacing(rateLimits.awaited());
         final State observed = stateOf(connection);
         // Whether the close of an embedded engine is an error depends on the backlog that remains at its end.
         if (observed != State.FAILED || connection.handle.local() == null || !connection.isDraining())

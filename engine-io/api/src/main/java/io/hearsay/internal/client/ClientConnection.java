@@ -10,6 +10,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.Permissions;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.pacing.RateLimits;
 import io.hearsay.internal.shm.ClientEvents;
 import io.hearsay.internal.shm.ClientFile;
 import io.hearsay.internal.shm.ClientFileDescriptor;
@@ -251,11 +252,12 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
         }
     }
 
-    void pacing(final long memberId, final int topic)
+    /** Reports the member whose listener has been delaying this client's messages, or null, to the engine. */
+    void pacing(final RateLimits.Awaited awaited)
     {
         if (enter())
         {
-            file.pacing(memberId, topic);
+            file.pacing(awaited == null ? 0 : awaited.nodeId(), awaited == null ? 0 : awaited.topic());
             exit();
         }
     }

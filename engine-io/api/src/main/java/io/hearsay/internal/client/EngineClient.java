@@ -20,6 +20,7 @@ import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.Permissions;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.core.wire.BatchFlyweight;
+import io.hearsay.internal.core.wire.TopicPrefix;
 import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
@@ -31,12 +32,25 @@ import io.hearsay.internal.shm.LocalEngine;
 import io.hearsay.internal.shm.ReceiptOutcome;
 import org.agrona.DirectBuffer;
 
+import static io.hearsay.internal.pacing.RateLimits.NO_NODE;
 import static io.hearsay.internal.shm.ClientFileDescriptor.MAIN_RING;
 
 /** Implements {@link GossipClient} on an {@link Attachment}. The typed API uses a {@link NodeClient}. */
 public final class EngineClient implements GossipClient
 {
+    /** A client that no listener limits looks for new rates after each 64 KiB of its publication ring. */
+    private static final int RATE_CHECK_SHIFT = 16;
+    private static final long PACED_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
     private final Attachment attachment;
+    final TopicPacer pacer;
+
+    /** Is false for a node, which paces its messages before it queues them. */
+    private final boolean pacesOffers;
+
+    /** Is true if a slow listener has caused back pressure since the last wait, whose end no event will signal. */
+    private volatile boolean wasPaced;
+    private final Wait pacedWait;
     final Wait spaceWait;
     private final Wait receiptWait;
     private final Wait deliveryWait;
@@ -49,10 +63,13 @@ public final class EngineClient implements GossipClient
     private final ControlledMessageHandler controlled =
         acceptAll((buffer, offset, length, header) -> uncontrolled.onMessage(buffer, offset, length, header));
 
-    EngineClient(final Attachment attachment)
+    EngineClient(final Attachment attachment, final boolean pacesOffers)
     {
         this.attachment = attachment;
+        this.pacesOffers = pacesOffers;
         spaceWait = attachment.newWait(ClientEvents.SPACE);
+        pacedWait = spaceWait.polling();
+        pacer = new TopicPacer(this, spaceWait.host(), attachment.rateLimits);
         receiptWait = attachment.newWait(ClientEvents.RECEIPT);
         deliveryWait = attachment.newWait(ClientEvents.DELIVERY);
         memberWait = attachment.newWait(ClientEvents.MEMBERS);
@@ -68,7 +85,7 @@ public final class EngineClient implements GossipClient
         AttachOptions.validate(context);
         final Attachment attachment =
             new Attachment(directory, engine, context, new MemberMap(context.memberHandler()), host, false);
-        final EngineClient client = new EngineClient(attachment);
+        final EngineClient client = new EngineClient(attachment, true);
         if (!context.manualKeepAlive())
         {
             ClientHeartbeat.add(host, attachment);
@@ -105,7 +122,62 @@ public final class EngineClient implements GossipClient
     {
         requireDeliveryMode(flags);
         attachment().current().requirePublish(topic, buffer, offset, length);
-        return attachment().offer(MAIN_RING, buffer, offset, length, topic, flags);
+        if (isPaced(NO_NODE, topic, buffer, offset, length))
+        {
+            return attachment().current().main.onPaced(flags);
+        }
+
+        final long position = attachment().offer(MAIN_RING, buffer, offset, length, topic, flags);
+        return onOffered(position, NO_NODE, topic, buffer, offset, length);
+    }
+
+    /** Returns true if a message must wait for a slow listener. The buffer is null for a claim. */
+    private boolean isPaced(
+        final long destination, final int topic, final DirectBuffer buffer, final int offset, final int length)
+    {
+        if (topic < TopicPrefix.FIRST_NUMBER || !pacesOffers || !attachment.rateLimits.hasLimits())
+        {
+            return false;
+        }
+
+        if (buffer != null)
+        {
+            buffer.boundsCheck(offset, length);
+        }
+        final boolean mustWait = pacer.awaitedMember(destination, topic, buffer, offset, length) != NO_NODE;
+        if (mustWait)
+        {
+            wasPaced = true;
+        }
+        return mustWait;
+    }
+
+    private long onOffered(
+        final long position,
+        final long destination,
+        final int topic,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length)
+    {
+        if (concernsRates(position, topic, length))
+        {
+            pacer.onAccepted(destination, topic, buffer, offset, length);
+            pacer.poll();
+        }
+        return position;
+    }
+
+    /** The position serves as a clock here, because reading the real one would double the time of an offer. */
+    private boolean concernsRates(final long position, final int topic, final int length)
+    {
+        if (topic < TopicPrefix.FIRST_NUMBER || position <= 0 || !pacesOffers)
+        {
+            return false;
+        }
+
+        final long start = position - length - Publication.MAX_RECORD_OVERHEAD;
+        return start >> RATE_CHECK_SHIFT != position >> RATE_CHECK_SHIFT || attachment.rateLimits.hasLimits();
     }
 
     @Override
@@ -124,7 +196,7 @@ public final class EngineClient implements GossipClient
         long result = offer(buffer, offset, length, topic, flags);
         while (mayRetry(result) && token != Wait.EXPIRED)
         {
-            token = spaceWait.pause(token, startNs, timeoutNs);
+            token = (attachment.rateLimits.hasLimits() ? pacedWait : spaceWait).pause(token, startNs, timeoutNs);
             attachment().keepAlive();
             result = offer(buffer, offset, length, topic, flags);
         }
@@ -158,7 +230,19 @@ public final class EngineClient implements GossipClient
         }
 
         requireDeliveryMode(flags);
-        return attachment().tryClaim(length, topic, flags, (RingClaim)claim);
+        final RingClaim ringClaim = (RingClaim)claim;
+        if (length <= MAX_CLAIM_LENGTH && isPaced(NO_NODE, topic, null, 0, length))
+        {
+            ringClaim.prepareReuse();
+            return attachment().current().main.onPaced(flags);
+        }
+
+        final long position = attachment().tryClaim(length, topic, flags, ringClaim);
+        if (concernsRates(position, topic, length))
+        {
+            ringClaim.chargeTo(pacer, topic);
+        }
+        return position;
     }
 
     /** The other bits of a record's flags determine its layout, so an application must not set them. */
@@ -262,7 +346,13 @@ public final class EngineClient implements GossipClient
         final long nodeId, final DirectBuffer buffer, final int offset, final int length, final int topic)
     {
         attachment().current().requirePublish(topic, buffer, offset, length);
-        return attachment().offerTo(nodeId, Requests.EMPTY, buffer, offset, length, topic);
+        if (isPaced(nodeId, topic, buffer, offset, length))
+        {
+            return attachment().current().main.onPaced(RELIABLE);
+        }
+
+        final long position = attachment().offerTo(nodeId, Requests.EMPTY, buffer, offset, length, topic);
+        return onOffered(position, nodeId, topic, buffer, offset, length);
     }
 
     @Override
@@ -271,6 +361,11 @@ public final class EngineClient implements GossipClient
         final long timeoutNs = unit.toNanos(timeout);
         final long startNs = spaceWait.host().nanoTime();
         final long position = attachment().current().main.publishedPosition();
+        if (wasPaced)
+        {
+            wasPaced = false;
+            pacedWait.await(1, Math.min(timeoutNs, PACED_WAIT_NS), () -> 0); // The ring may well be empty.
+        }
         for (long token = Wait.FIRST; token != Wait.EXPIRED && !attachment().isTerminated();)
         {
             if (attachment().current().main.hasFreedSpaceSince(position))

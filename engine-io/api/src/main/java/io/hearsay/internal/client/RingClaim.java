@@ -1,6 +1,7 @@
 package io.hearsay.internal.client;
 
 import io.hearsay.engine.MessageClaim;
+import io.hearsay.internal.pacing.RateLimits;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -9,6 +10,10 @@ final class RingClaim implements MessageClaim
 {
     private final UnsafeBuffer buffer = new UnsafeBuffer(0, 0);
     private OpenClaims.Slot slot;
+
+    /** Is null unless the commit of the open claim has to consult the rates of slow listeners. */
+    private TopicPacer pacer;
+    private int topic;
 
     /** Aborts a claim that the application has left open. */
     void prepareReuse()
@@ -29,8 +34,16 @@ final class RingClaim implements MessageClaim
             slot = connection.claims.newSlot();
         }
         slot.open(index, position);
+        pacer = null;
         connection.main.wrapPayload(buffer, index, length);
         return position;
+    }
+
+    /** Charges the open claim at its commit, because the name of its topic is in the payload. */
+    void chargeTo(final TopicPacer newPacer, final int newTopic)
+    {
+        pacer = newPacer;
+        topic = newTopic;
     }
 
     @Override
@@ -47,7 +60,15 @@ final class RingClaim implements MessageClaim
     public boolean commit()
     {
         final int length = buffer.capacity();
-        return release().commit(length);
+        if (pacer == null || length == 0)
+        {
+            return release().commit(length);
+        }
+
+        pacer.onAccepted(RateLimits.NO_NODE, topic, buffer(), 0, length);
+        final boolean isPublished = release().commit(length);
+        pacer.poll();
+        return isPublished;
     }
 
     @Override

@@ -16,6 +16,11 @@ public final class RingClient extends ClientView
         super(client);
     }
 
+    public TopicPacer pacer()
+    {
+        return client.pacer();
+    }
+
     /** Returns a way to wait for space in a publication ring. */
     public Wait spaceWait()
     {

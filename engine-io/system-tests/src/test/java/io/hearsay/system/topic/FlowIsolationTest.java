@@ -182,7 +182,7 @@ class FlowIsolationTest extends SimulatedFixture
         IntStream.range(0, 10).forEach(i -> topic.tryPublish(KILOBYTE));
         assertFails("is slowed down by member b ", topic.publish(KILOBYTE));
         final String status = new StatusPage(GossipEngine.of(a).directory(), host("a")).status().text();
-        assertTrue(status.startsWith("topic \"bulk\" limited by b (listener)"), status);
+        assertTrue(status.contains("by member b at " + host("b").address() + " on topic \"bulk\""), status);
     }
 
     @Test

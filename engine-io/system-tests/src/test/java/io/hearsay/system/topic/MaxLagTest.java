@@ -83,8 +83,8 @@ class MaxLagTest extends SimulatedFixture
         assertTrue(writer.awaitInvalidations(ofMillis(50)), errors::toString);
         assertNull(reader.getIfPresent("key"));
         assertEquals(2, get(a.table("t").put("key", "value")).memberCount());
-        assertEquals(List.of("c out of sync (too far behind)"), a.health().notices());
-        assertTrue(c.health().notices().toString().contains("the node is out of sync"), c.health()::toString);
+        assertTrue(a.health().notices().toString().contains(host("c").address() + " is out of sync"));
+        assertTrue(c.health().notices().toString().contains("This node is out of sync"), c.health()::toString);
         nodes.forEach(node -> assertEquals(Hearsay.State.RUNNING, node.state()));
         assertFullSpeed(6);
 
@@ -219,8 +219,9 @@ class MaxLagTest extends SimulatedFixture
         c.topic("bulk").subscribe(message -> host("c").pause(ofMillis(20).toNanos()));
         publish(8);
 
-        final String notice = "a listener for topic \"bulk\" has exceeded maxLag and skipped messages";
-        assertEquals(List.of(notice), c.health().notices());
+        final String notice = "A listener for topic \"bulk\" has exceeded hearsay.maxLag";
+        assertEquals(1, c.health().notices().size());
+        assertTrue(c.health().notices().get(0).startsWith(notice), c.health()::toString);
         try (EngineStatus status = EngineStatus.open(GossipEngine.of(c).directory()))
         {
             assertTrue(HealthLine.of(status, 0).contains(notice), HealthLine.of(status, 0));

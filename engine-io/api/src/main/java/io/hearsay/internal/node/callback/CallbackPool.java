@@ -28,6 +28,7 @@ public final class CallbackPool implements Executor
 
     /** Protects the process from exhausting its memory or its thread quota. */
     private static final int MAX_THREADS = 1_024;
+    private static final int CONGESTED_COUNT = 32;
     private static final long KEEP_ALIVE_NS = TimeUnit.SECONDS.toNanos(60);
 
     private final String threadName;
@@ -36,6 +37,10 @@ public final class CallbackPool implements Executor
     private final BooleanSupplier isEngineThread;
     private final Runnable onWaiting;
     private final Queue<Runnable> tasks = new ArrayDeque<>();
+
+    /** The quick tasks that were submitted during congestion. They alternate with the others. */
+    private final Queue<Runnable> quickTasks = new ArrayDeque<>();
+    private boolean wasQuick;
     private final List<Worker> workers = new ArrayList<>();
 
     /** The workers without a task. The one that finished most recently is the first. */
@@ -114,10 +119,27 @@ public final class CallbackPool implements Executor
     }
 
     /** Queues a task that may not start before the next {@link #doWork}, which saves a wake-up for each task. */
-    public synchronized void submit(final Runnable task)
+    public void submit(final Runnable task)
     {
-        tasks.add(task);
-        waitingCount = tasks.size();
+        submit(task, false);
+    }
+
+    /** Works like {@link #submit(Runnable)}, but lets a quick task overtake thousands of waiting slow ones. */
+    synchronized void submit(final Runnable task, final boolean isQuick)
+    {
+        (isQuick && isCongested() ? quickTasks : tasks).add(task);
+        waitingCount = tasks.size() + quickTasks.size();
+    }
+
+    /** Returns true if many tasks are waiting for a thread. */
+    boolean isCongested()
+    {
+        return waitingCount >= CONGESTED_COUNT;
+    }
+
+    long nanoTime()
+    {
+        return host.nanoTime();
     }
 
     /**
@@ -180,12 +202,12 @@ public final class CallbackPool implements Executor
     public synchronized boolean isIdleOrBlocked()
     {
         detectBlockedWorkers(host.nanoTime());
-        return tasks.isEmpty() && activeCount == 0;
+        return waitingCount == 0 && activeCount == 0;
     }
 
     public synchronized boolean isIdle()
     {
-        return tasks.isEmpty() && idle.size() == workers.size();
+        return waitingCount == 0 && idle.size() == workers.size();
     }
 
     /** Ends the threads that have had no task for a minute, except for one. */
@@ -231,7 +253,7 @@ public final class CallbackPool implements Executor
 
     private synchronized Worker assignNext()
     {
-        if (tasks.isEmpty() || activeCount >= activeLimit || isSaturated())
+        if (waitingCount == 0 || activeCount >= activeLimit || isSaturated())
         {
             return null;
         }
@@ -248,12 +270,13 @@ public final class CallbackPool implements Executor
 
     private void assignTo(final Worker worker)
     {
-        worker.task = tasks.remove();
+        wasQuick = !quickTasks.isEmpty() && (!wasQuick || tasks.isEmpty());
+        worker.task = (wasQuick ? quickTasks : tasks).remove();
         worker.wasChecked = false;
         worker.isBlocked = false;
-        waitingCount = tasks.size();
+        waitingCount = tasks.size() + quickTasks.size();
         activeCount++;
-        if (tasks.isEmpty())
+        if (waitingCount == 0)
         {
             activeLimit = parallelism;
         }
@@ -277,7 +300,7 @@ public final class CallbackPool implements Executor
     private synchronized void onFinished(final Worker worker)
     {
         activeCount -= worker.isBlocked ? 0 : 1;
-        if (!tasks.isEmpty() && activeCount < activeLimit)
+        if (waitingCount > 0 && activeCount < activeLimit)
         {
             assignTo(worker);
             return;

@@ -198,11 +198,11 @@ public final class GapListeners implements MessageGapHandler
     }
 
     /** Reports that a listener skips its backlog because of <code>maxLag</code>. */
-    public void onOverrun(final String topic)
+    public void onOverrun(final int topic, final String topics)
     {
-        conditions.onError(new Warning(Warning.Code.LISTENER_OVERRUN, 0, TopicName.of(topic).number(),
-            "A listener for topic \"" + topic + "\" has exceeded hearsay.maxLag, so it skips messages instead of " +
-            "slowing the publishers down. Speed it up, publish less, or use a durable subscription.").about(topic));
+        conditions.onError(new Warning(Warning.Code.LISTENER_OVERRUN, 0, topic,
+            "A listener for " + topics + " has exceeded hearsay.maxLag, so it skips messages instead of " +
+            "slowing the publishers down. Speed it up, publish less, or use a durable subscription.").about(topics));
     }
 
     public long count()

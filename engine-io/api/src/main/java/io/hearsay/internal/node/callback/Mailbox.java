@@ -25,6 +25,10 @@ public final class Mailbox
     public static final int CALL_OVERHEAD = 128;
 
     private static final int CALLS_PER_TURN = 256;
+
+    /** A listener loses its priority after this many turns in a row whose calls took longer than this on average. */
+    private static final int MAX_SLOW_TURNS = 3;
+    private static final long QUICK_CALL_NS = TimeUnit.MICROSECONDS.toNanos(50);
     private static final long NEVER = Long.MAX_VALUE;
     private static final long BLOCKED_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long LAG_NS = TimeUnit.SECONDS.toNanos(5);
@@ -61,6 +65,10 @@ public final class Mailbox
     private long lagStartNs;
     private long processedLength;
     private long progressNs;
+    private long maxLatencyNs;
+
+    /** Is positive if the listener has been quick while the pool was congested. */
+    private volatile int quickCredit;
     private long sampleNs;
     private long sampleLength;
 
@@ -254,6 +262,28 @@ public final class Mailbox
         return (double)queuedLength / owner.threshold();
     }
 
+    /** Returns the bytes of the queued calls, including their overhead. */
+    public long queuedLength()
+    {
+        return queuedLength;
+    }
+
+    /**
+     * Returns the longest time from the submission of a call to its return since this method was last called. That
+     * includes the calls that have yet to return.
+     */
+    public synchronized long pollLatencyNs()
+    {
+        final long latencyNs = Math.max(maxLatencyNs, running == null ? delayNs() : latencyNs(running));
+        maxLatencyNs = 0;
+        return latencyNs;
+    }
+
+    private long latencyNs(final Call call)
+    {
+        return owner.clockNs() - call.submittedNs;
+    }
+
     public boolean isFull()
     {
         return load() >= 1;
@@ -433,7 +463,7 @@ public final class Mailbox
     {
         if (direct == null)
         {
-            owner.pool.submit(() -> beginTurn(true));
+            owner.pool.submit(() -> beginTurn(true), executor != null || quickCredit > 0);
         }
         else
         {
@@ -527,11 +557,18 @@ public final class Mailbox
     private void runTurn()
     {
         final int timerCount = owner.timerCount();
+        final boolean isTimed = executor == null && owner.pool.isCongested();
+        final long startNs = isTimed ? owner.pool.nanoTime() : 0;
         int count = 0;
         for (Call call = next(true); call != null; call = next(++count < CALLS_PER_TURN &&
             timerCount == owner.timerCount()))
         {
             invoke(call.callback);
+        }
+        if (isTimed && count > 0)
+        {
+            final boolean isQuick = owner.pool.nanoTime() - startNs < count * QUICK_CALL_NS;
+            quickCredit = isQuick ? MAX_SLOW_TURNS : Math.max(0, quickCredit - 1);
         }
         if (owner.pool.waitingCount() > 0 && executor != null)
         {
@@ -572,6 +609,7 @@ public final class Mailbox
         }
         if (running != null)
         {
+            maxLatencyNs = Math.max(maxLatencyNs, latencyNs(running));
             onReturned(running.length);
         }
         else

@@ -1,8 +1,5 @@
 package io.hearsay.internal.node.callback;
 
-import io.hearsay.internal.core.counters.Conditions;
-import io.hearsay.internal.core.spi.Warning;
-
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -14,6 +11,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+
+import io.hearsay.internal.core.spi.Warning;
 
 /**
  * Creates {@link Mailbox}es, and tracks the memory that they share. Thread-safe, except that only the
@@ -27,7 +26,12 @@ public final class Mailboxes
 {
     private static final int MIN_SHARE_DIVISOR = 256;
     private static final int MIN_THRESHOLD_DIVISOR = 16_384;
-    private static final int MAX_PROBLEMS = 2 * Conditions.MAX_ROWS_PER_CODE;
+
+    /** Lets the threshold of a small mailbox fall to its minimum within an eighth of the budget. */
+    private static final int SMALL_LENGTH_SLOPE = MIN_SHARE_DIVISOR / 8;
+
+    /** More delayed callbacks than this probably have a common cause, so they share one row. */
+    private static final int MAX_NAMED_CALLBACKS = 8;
 
     /** A longer interval between two duty cycles is a pause of the whole process. */
     private static final long MAX_STEP_NS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -90,11 +94,32 @@ public final class Mailboxes
         return Math.max(-excess() / 3, budget / MIN_SHARE_DIVISOR);
     }
 
+    /** Returns the bytes below which a mailbox is too small to have a rate of its own. */
+    public long smallLength()
+    {
+        return budget / MIN_SHARE_DIVISOR;
+    }
+
     /**
-     * Returns the bytes from which a mailbox limits its publishers. For one mailbox this is its share. Any number of
+     * Returns the bytes from which a single mailbox limits its publishers. Small mailboxes are limited as a group. If
+     * that does not stop their growth, they get their own rates before three quarters of the budget are used.
+     */
+    public long limitThreshold()
+    {
+        return Math.max(threshold(), Math.min(smallLength(), (budget / 4 * 3 - length.get()) / SMALL_LENGTH_SLOPE));
+    }
+
+    /** Returns the estimated bytes of all queued calls. */
+    public long length()
+    {
+        return length.get();
+    }
+
+    /**
+     * Returns the bytes from which a backlog is too long. For one mailbox this is its share. Any number of
      * them settle at half of the budget, which leaves space for the messages that are already on their way.
      */
-    long threshold()
+    public long threshold()
     {
         return Math.max(1, Math.max(budget / 2 - length.get(), budget / MIN_THRESHOLD_DIVISOR));
     }
@@ -129,21 +154,44 @@ public final class Mailboxes
     }
 
     /**
-     * Describes the first callbacks that are blocked or far behind.
+     * Describes the callbacks that are blocked or far behind.
      *
      * @param isHarmful selects those that thereby delay others or lose messages, or else those that harm nothing.
      */
     public List<Warning> describeDelayed(final boolean isHarmful)
     {
         // Every timer calls this, so it avoids the garbage of a stream.
-        final List<Warning> warnings = new ArrayList<>();
+        final List<Warning> blocked = new ArrayList<>();
+        final List<Warning> behind = new ArrayList<>();
         for (final Mailbox mailbox : active)
         {
-            final String problem = warnings.size() < MAX_PROBLEMS && mailbox.affectsHealth() ? mailbox.problem() : null;
-            if (problem != null && mailbox.isHarmful() == isHarmful)
+            final List<Warning> warnings = mailbox.isBlocked() ? blocked : behind;
+            final String problem =
+                warnings.size() <= MAX_NAMED_CALLBACKS && mailbox.affectsHealth() ? mailbox.problem() : null;
+            if (problem != null && mailbox.isHarmful() == isHarmful && !isListed(mailbox, warnings))
             {
-                warnings.add(describe(problem, isHarmful).about(mailbox.toString()));
+                warnings.add(warnings.size() < MAX_NAMED_CALLBACKS ?
+                    describe(problem, isHarmful).about(mailbox.toString()) :
+                    describe(problem + ", like several other callbacks", isHarmful).about(warnings == blocked ? 1 : 2));
             }
+        }
+
+        final List<Warning> warnings = summarize(blocked);
+        warnings.addAll(summarize(behind));
+        return warnings;
+    }
+
+    /** The listeners of one topic have the same description. */
+    private static boolean isListed(final Mailbox mailbox, final List<Warning> warnings)
+    {
+        return warnings.stream().anyMatch(warning -> warning.subject() == mailbox.toString().hashCode());
+    }
+
+    private static List<Warning> summarize(final List<Warning> warnings)
+    {
+        if (warnings.size() > MAX_NAMED_CALLBACKS)
+        {
+            warnings.subList(0, MAX_NAMED_CALLBACKS).clear();
         }
         return warnings;
     }
@@ -185,7 +233,7 @@ public final class Mailboxes
     }
 
     /** Returns true if the pool had no thread for a task at the last timer, and could not grow. */
-    boolean isPoolSaturated()
+    public boolean isPoolSaturated()
     {
         return isPoolSaturated;
     }

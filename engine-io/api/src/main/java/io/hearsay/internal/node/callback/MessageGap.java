@@ -15,7 +15,8 @@ import io.hearsay.GapCause;
 public record MessageGap(long nodeId, long count, GapCause cause, Set<String> topics, boolean isReplayable)
     implements Gap
 {
-    private static final int MAX_TOPICS = 64;
+    /** A gap that affects more topics names none. */
+    public static final int MAX_TOPICS = 64;
 
     /**
      * Returns the count for an inclusive range. It is unknown if the publisher has gone, because that publisher may

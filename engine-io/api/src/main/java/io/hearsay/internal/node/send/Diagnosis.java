@@ -20,18 +20,12 @@ import io.hearsay.internal.shm.ReceiptOutcome;
 import io.hearsay.internal.status.Amounts;
 import io.hearsay.internal.status.Limit;
 
-/**
- * Explains what limits or fails a node's operations. Only the {@code Conductor} thread may call {@link #onTimer}, and
- * any thread the other methods.
- */
+/** Explains what limits or fails a node's operations. Thread-safe. */
 public final class Diagnosis
 {
-    private static final long REPORT_AFTER_NS = TimeUnit.SECONDS.toNanos(3);
-
     private final NodeClient client;
     private final ToLongFunction<CounterDescriptor> counters;
     private final MemberMap members;
-    private final TopicRates rates;
     private volatile Map.Entry<Long, String> lastAbsent;
 
     private record ExplainedGap(long nodeId, long count, GapCause cause, Set<String> topics, String text) implements Gap
@@ -46,27 +40,11 @@ public final class Diagnosis
     public Diagnosis(
         final NodeClient client,
         final ToLongFunction<CounterDescriptor> counters,
-        final MemberMap members,
-        final TopicRates rates)
+        final MemberMap members)
     {
         this.client = client;
         this.counters = counters;
         this.members = members;
-        this.rates = rates;
-    }
-
-    /** Tells the engine about a topic that has been waiting for a listener for several seconds. */
-    public void onTimer(final long nowNs)
-    {
-        for (final TopicPacer pacer : rates.pacers())
-        {
-            if (pacer.hasDelayedFor(REPORT_AFTER_NS, nowNs))
-            {
-                client.pacing(pacer.nodeId(), TopicName.of(pacer.topic).number());
-                return;
-            }
-        }
-        client.pacing(0, 0);
     }
 
     /** Returns a gap whose text names the publisher, and says whether this node is out of sync. */
@@ -81,9 +59,9 @@ public final class Diagnosis
             describe(gap.nodeId())) + (isLagging ? ". The node is out of sync, so publishers do not wait for it" : ""));
     }
 
-    String explainPacing(final TopicPacer pacer)
+    String explainPacing(final TopicName topic, final long memberId)
     {
-        return "the topic is at its rate limit. " + LimitCause.LISTENER.explain(pacer.topic, describe(pacer.nodeId())) +
+        return "the topic is at its rate limit. " + LimitCause.LISTENER.explain(topic.toString(), describe(memberId)) +
             ".";
     }
 

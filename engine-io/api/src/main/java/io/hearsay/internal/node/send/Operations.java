@@ -25,6 +25,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.OfferResult;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.RingClient;
+import io.hearsay.internal.client.TopicPacer;
 import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.DirectCall;
@@ -38,6 +39,7 @@ import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 
+import static io.hearsay.internal.pacing.RateLimits.NO_NODE;
 import static io.hearsay.internal.shm.ClientFileDescriptor.MAIN_RING;
 import static io.hearsay.internal.shm.ClientFileDescriptor.POINT_TO_POINT_RING;
 import static io.hearsay.internal.shm.ClientFileDescriptor.TOPIC_RING;
@@ -81,7 +83,6 @@ public final class Operations implements Component
     private final Host host;
     private final RingClient client;
     private final CallbackPool completions;
-    private final TopicRates rates;
     private final Diagnosis diagnosis;
     private final ErrorHandler errors;
     private final FairQueue topics;
@@ -224,7 +225,6 @@ public final class Operations implements Component
         final RingClient client,
         final CallbackPool completions,
         final FutureLimit futureLimit,
-        final TopicRates rates,
         final Diagnosis diagnosis,
         final ErrorHandler errors,
         final boolean isAttached)
@@ -232,7 +232,6 @@ public final class Operations implements Component
         this.client = client;
         this.completions = completions;
         this.futureLimit = futureLimit;
-        this.rates = rates;
         this.diagnosis = diagnosis;
         this.errors = errors;
         this.host = host;
@@ -361,7 +360,14 @@ public final class Operations implements Component
         if (DirectCall.isActive())
         {
             holdWhile(name, () -> topics.exceeds(name, FairQueue.DEFAULT_LANE, 0, HOLD_FRACTION) ||
-                isPaced(name, TopicRates.ALL_NODES) || hasNoPermit(name));
+                isPaced(NO_NODE, name, payload) || hasNoPermit(name));
+        }
+        if (result == PACED)
+        {
+            final TopicPacer pacer = client.pacer();
+            final long memberId = pacer.awaitedMember(NO_NODE, name.number(), payload, 0, payload.capacity());
+            throw backPressure(
+                diagnosis.explainPacing(name, memberId == NO_NODE ? pacer.limits().latestAwaitedId() : memberId));
         }
         if (result < 0)
         {
@@ -377,10 +383,9 @@ public final class Operations implements Component
             flow, heldNs -> heldNs < maxBlockNs && isAccepting && (!client.isConnected() || isBackedUp.getAsBoolean()));
     }
 
-    private boolean isPaced(final TopicName name, final long nodeId)
+    private boolean isPaced(final long nodeId, final TopicName name, final DirectBuffer payload)
     {
-        final TopicPacer pacer = rates.pacer(name, nodeId);
-        return pacer != null && !pacer.isOpen(host.nanoTime());
+        return client.pacer().awaitedMember(nodeId, name.number(), payload, 0, payload.capacity()) != NO_NODE;
     }
 
     private boolean hasNoPermit(final Object flow)
@@ -405,26 +410,21 @@ public final class Operations implements Component
         client.requirePublish(message.name.number(), message.payload);
         message.engineGeneration = client.engineGeneration();
         return length > client.maxMessageLength() ? GossipClient.TOO_LONG : paced(
-            message.name, TopicRates.ALL_NODES, length,
+            NO_NODE, message.name, message.payload,
             () -> topics.offer(message.name, FairQueue.DEFAULT_LANE, length, deadlineNs, false, message));
     }
 
-    private long paced(final TopicName name, final long nodeId, final int length, final LongSupplier attempt)
+    private long paced(final long nodeId, final TopicName name, final DirectBuffer payload, final LongSupplier attempt)
     {
-        final TopicPacer pacer = rates.pacer(name, nodeId);
-        if (pacer != null && !pacer.isOpen(host.nanoTime()))
+        if (isPaced(nodeId, name, payload))
         {
             return PACED;
         }
 
         final long result = attempt.getAsLong();
-        if (pacer != null && result >= 0)
+        if (result >= 0)
         {
-            pacer.onAccepted(length);
-        }
-        else if (nodeId == TopicRates.ALL_NODES && result >= 0)
-        {
-            rates.onBroadcast(name);
+            client.pacer().onAccepted(nodeId, name.number(), payload, 0, payload.capacity());
         }
         return result;
     }
@@ -447,21 +447,20 @@ public final class Operations implements Component
             }
         };
         client.requirePublish(name.number(), payload);
-        rates.refresh();
+        client.pacer().poll(); // The conductor of a node that only sends one-way messages is asleep.
         final int length = payload.capacity();
         final LongSupplier attempt = () -> offerTo(nodeId, name.number(), length, noDeadlineNs(), false, message);
         final long result = length > client.maxMessageLength() ? GossipClient.TOO_LONG : offer(
-            () -> paced(name, nodeId, length, attempt),
+            () -> paced(nodeId, name, payload, attempt),
             Long.MAX_VALUE);
         if (DirectCall.isActive())
         {
             holdWhile(List.of(nodeId, name), () ->
-                destinations.exceeds(nodeId, name.number(), length, HOLD_FRACTION) || isPaced(name, nodeId));
+                destinations.exceeds(nodeId, name.number(), length, HOLD_FRACTION) || isPaced(nodeId, name, payload));
         }
-        final TopicPacer pacer = result == PACED ? rates.pacer(name, nodeId) : null;
-        if (pacer != null)
+        if (result == PACED)
         {
-            throw backPressure(diagnosis.explainPacing(pacer));
+            throw backPressure(diagnosis.explainPacing(name, nodeId));
         }
         if (result < 0)
         {
@@ -658,12 +657,6 @@ public final class Operations implements Component
 
     private String explainBackPressure(final long result, final Object flow)
     {
-        final TopicPacer pacer =
-            result == PACED && flow instanceof TopicName name ? rates.pacer(name, TopicRates.ALL_NODES) : null;
-        if (pacer != null)
-        {
-            return diagnosis.explainPacing(pacer);
-        }
         if (result == DETACHED)
         {
             return "the node is not attached to its engine. Check that the engine is running.";
@@ -731,7 +724,6 @@ public final class Operations implements Component
     @Override
     public boolean onTimer(final long nowNs)
     {
-        diagnosis.onTimer(nowNs);
         topics.flush(!isAccepting || client.isEngineClosing());
         if (unreportedCount.get() > 0 && (nowNs - reportDeadlineNs >= 0 || !isAccepting))
         {

@@ -110,7 +110,7 @@ public final class DurableSubscriptions
         {
             if (options.maxAttempts() != Integer.MAX_VALUE)
             {
-                throw new IllegalArgumentException("Cannot subscribe to topic \"" + subscription.name + "\" with " +
+                throw new IllegalArgumentException("Cannot subscribe to " + subscription.selector + " with " +
                     "maxAttempts, because only a durable subscription retries. Give it a name with durable(...).");
             }
             return;
@@ -185,7 +185,7 @@ public final class DurableSubscriptions
         if (!source.exists())
         {
             throw new IllegalStateException("Cannot " +
-                (key == null ? "replay topic \"" + subscription.name + "\"" : "create the " + key) +
+                (key == null ? "replay " + subscription.selector : "create the " + key) +
                 ", because the engine has no journal. Set hearsay.journal, or subscribe without " +
                 (key == null ? "historySince." : "a name."));
         }
@@ -225,7 +225,7 @@ public final class DurableSubscriptions
     private void reportLostPosition(final TopicSubscription subscription)
     {
         final MessageGap gap =
-            new MessageGap(0, 0, GapCause.NOT_IN_JOURNAL, Set.of(subscription.name.toString()), false);
+            new MessageGap(0, 0, GapCause.NOT_IN_JOURNAL, subscription.topics(), false);
         subscription.onGap(gap);
         source.report(gap);
     }

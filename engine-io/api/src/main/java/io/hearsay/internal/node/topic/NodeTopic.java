@@ -20,8 +20,8 @@ import io.hearsay.engine.TopicName;
 import io.hearsay.internal.node.callback.GapListeners;
 import io.hearsay.internal.node.message.Encoding;
 import io.hearsay.internal.node.message.Interceptor;
-import io.hearsay.internal.node.message.ReceivedMessage;
 import io.hearsay.internal.node.send.Operations;
+import io.hearsay.internal.pacing.TopicSelector;
 import org.agrona.DirectBuffer;
 
 /** Implements {@link Topic}. */
@@ -47,7 +47,7 @@ public final class NodeTopic<T> implements Topic<T>
         this.subscriptions = subscriptions;
         this.gaps = gaps;
         this.interceptors = interceptors;
-        encoding = new Encoding<>(codec, () -> "a message on topic \"" + name + "\"");
+        encoding = NodeTopicSet.encodingOf(name.toString(), codec);
     }
 
     @Override
@@ -94,33 +94,26 @@ public final class NodeTopic<T> implements Topic<T>
     @Override
     public Subscription subscribe(final Consumer<? super Message<T>> listener)
     {
-        return subscribe(listener, SubscriptionOptions.defaults());
+        return asSet().subscribe(listener);
     }
 
     @Override
     public Subscription subscribe(final Consumer<? super Message<T>> listener, final Executor executor)
     {
-        return subscribe(listener, SubscriptionOptions.defaults().executor(executor));
+        return asSet().subscribe(listener, executor);
     }
 
     @Override
     public Subscription subscribe(final Consumer<? super Message<T>> listener, final SubscriptionOptions options)
     {
-        Objects.requireNonNull(listener, "listener");
-        return add(options, message ->
-        {
-            listener.accept(message);
-            return null;
-        });
+        return asSet().subscribe(listener, options);
     }
 
     @Override
     public Subscription subscribeAsync(
         final Function<? super Message<T>, ? extends CompletionStage<?>> listener, final SubscriptionOptions options)
     {
-        Objects.requireNonNull(listener, "listener");
-        return add(options, message ->
-            Objects.requireNonNull(listener.apply(message), "The listener has returned null instead of a stage"));
+        return asSet().subscribeAsync(listener, options);
     }
 
     @Override
@@ -129,18 +122,9 @@ public final class NodeTopic<T> implements Topic<T>
         return subscriptions.deleteDurable(name, Objects.requireNonNull(subscriptionName, "name"));
     }
 
-    private Subscription add(final SubscriptionOptions options, final Function<Message<T>, CompletionStage<?>> listener)
+    private NodeTopicSet<T> asSet()
     {
-        return subscriptions.subscribe(name, Objects.requireNonNull(options, "options"), encoded ->
-        {
-            final Message<T> message = ReceivedMessage.decode(encoded, encoding);
-            final Interceptor interceptor = interceptors.get();
-            if (interceptor == null)
-            {
-                return () -> listener.apply(message);
-            }
-            return () -> interceptor.receive(false, message, () -> listener.apply(message));
-        });
+        return new NodeTopicSet<>(TopicSelector.of(name), encoding.codec(), subscriptions, interceptors);
     }
 
     private <R> R intercept(final T value, final Map<String, String> headers, final Function<DirectBuffer, R> action)

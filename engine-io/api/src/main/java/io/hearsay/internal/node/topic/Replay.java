@@ -3,13 +3,13 @@ package io.hearsay.internal.node.topic;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.GapCause;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.History;
 import io.hearsay.engine.MessageHeader;
+import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.DeliveredHeader;
 import io.hearsay.internal.client.JournalMark;
 import io.hearsay.internal.client.JournalReplay;
@@ -171,9 +171,9 @@ final class Replay implements Mailbox.BlockingCall, AutoCloseable
         {
             final History start = startsAtTime ? History.inJournalSince(subscription.options.historySince()) :
                 History.inJournalFrom(cursor.position());
-            reader = source.open(
-                new ClientContext().history(start).topics(subscription.name.number()).gapHandler(this::onGap),
-                readerEnd);
+            final ClientContext options = new ClientContext().history(start).gapHandler(this::onGap);
+            final TopicName name = subscription.selector.name();
+            reader = source.open(name == null ? options : options.topics(name.number()), readerEnd);
         }
         return reader != null;
     }
@@ -208,11 +208,12 @@ final class Replay implements Mailbox.BlockingCall, AutoCloseable
 
     private void onMessage(final DirectBuffer buffer, final int offset, final int size, final MessageHeader header)
     {
-        if (subscription.name.matches(header.topic(), buffer, offset, size))
+        if (subscription.selector.matches(header.topic(), buffer, offset, size))
         {
+            final TopicName name = subscription.selector.nameOf(header.topic(), buffer, offset, size);
             length = size;
             final Broadcast broadcast = new Broadcast(
-                ReceivedMessage.copyOf(subscription.name, buffer, offset, size, header), header.nodeId(),
+                ReceivedMessage.copyOf(name, buffer, offset, size, header), header.nodeId(),
                 ((DeliveredHeader)header).lastSequence(), reader.recordPosition(), false);
             calls.add(() -> subscription.deliver(broadcast));
         }
@@ -221,7 +222,7 @@ final class Replay implements Mailbox.BlockingCall, AutoCloseable
     private void onGap(final long publisherId, final long first, final long last, final GapCause cause)
     {
         final long count = MessageGap.countOf(first, last, cause, source.senderOf(publisherId).isPresent());
-        final MessageGap gap = new MessageGap(publisherId, count, cause, Set.of(subscription.name.toString()), true);
+        final MessageGap gap = new MessageGap(publisherId, count, cause, subscription.topics(), true);
         // The node has reported a loss of this process when it occurred.
         final boolean isNew = cause != GapCause.LOST || reader.recordPosition() < source.openedPosition();
         calls.add(() ->

@@ -2,12 +2,9 @@ package io.hearsay.internal.node.topic;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 import io.hearsay.Subscription;
 import io.hearsay.SubscriptionOptions;
@@ -21,6 +18,7 @@ import io.hearsay.internal.node.callback.MessageGap;
 import io.hearsay.internal.node.callback.Registrations;
 import io.hearsay.internal.node.callback.Registrations.Registration;
 import io.hearsay.internal.node.message.ReceivedMessage;
+import io.hearsay.internal.pacing.TopicSelector;
 import org.agrona.DirectBuffer;
 
 /**
@@ -31,16 +29,27 @@ public final class Subscriptions implements MessageHandler
 {
     /** The wildcards of Redis, NATS, AMQP and MQTT. */
     private static final Pattern WILDCARD = Pattern.compile("\\*|(^|[./])[>#+]($|[./])");
+    private static final long REPORT_AFTER_NS = TimeUnit.SECONDS.toNanos(3);
 
-    private final AtomicBoolean hasWarnedOfWildcard = new AtomicBoolean();
+    /** Listeners that share a thread limit their publishers in turn, so a shorter break does not end the report. */
+    private static final long MAX_BREAK_NS = TimeUnit.SECONDS.toNanos(1);
+
     private final Registrations registrations;
     private final TopicSubscription.Context context;
     private final DurableSubscriptions journal;
 
-    /** The subscribers by topic number. The lists are immutable, and can contain subscribers to different names. */
-    private final Map<Integer, List<TopicSubscription>> subscribers = new ConcurrentHashMap<>();
+    private final SubscriptionIndex subscribers = new SubscriptionIndex();
+    private final SlowGroup group;
     private final List<TopicSubscription> backlogged = new ArrayList<>();
     private final List<Runnable> durableObservers = new CopyOnWriteArrayList<>();
+
+    /** The total bytes that listeners have processed while they had a backlog. */
+    private long freedLength;
+
+    /** The period in which listeners have slowed their publishers down, if {@link #isSlow}. */
+    private boolean isSlow;
+    private long slowSinceNs;
+    private long slowUntilNs;
 
     public Subscriptions(
         final Registrations registrations, final TopicSubscription.Context context, final DurableSubscriptions journal)
@@ -48,27 +57,33 @@ public final class Subscriptions implements MessageHandler
         this.journal = journal;
         this.registrations = registrations;
         this.context = context;
+        group = new SlowGroup(context, subscribers);
     }
 
     Subscription subscribe(
-        final TopicName name, final SubscriptionOptions options, final TopicSubscription.Handler handler)
+        final TopicSelector selector, final SubscriptionOptions options, final TopicSubscription.Handler handler)
     {
-        final String description = options.durable() == null ? "a listener for topic \"" + name + "\"" :
-            "the " + new StoredPosition.Key(name.toString(), options.durable());
+        if (options.durable() != null && selector.name() == null)
+        {
+            throw new IllegalArgumentException("Cannot create a durable subscription to " + selector + ", because a " +
+                "stored position belongs to one topic. Subscribe to each topic, or use historySince instead.");
+        }
+
+        final String description = options.durable() == null ? "a listener for " + selector :
+            "the " + new StoredPosition.Key(selector.text(), options.durable());
         final Registration registration = registrations.create(description, options.executor());
-        final TopicSubscription subscriber = new TopicSubscription(name, registration, options, handler, context);
-        journal.add(subscriber, () -> subscribers.merge(
-            name.number(), List.of(subscriber), (old, added) -> Stream.concat(old.stream(), added.stream()).toList()));
+        final TopicSubscription subscriber = new TopicSubscription(selector, registration, options, handler, context);
+        journal.add(subscriber, () -> subscribers.add(subscriber));
         if (options.durable() != null)
         {
             onDurablesChanged();
         }
-        // Such a name is valid, and may come from the application's users, so it is neither rejected nor logged often.
-        if (WILDCARD.matcher(name.toString()).find() && hasWarnedOfWildcard.compareAndSet(false, true))
+        // Such names are valid, and may come from the application's users, so they are accepted and share one row.
+        if (WILDCARD.matcher(selector.text()).find())
         {
-            context.errors().onError(new Warning(Warning.Code.TOPIC_PATTERN, "Topic names are not patterns, so " +
-                description + " receives only the messages that are published under exactly that name. Subscribe to " +
-                "each topic, or publish to one topic and filter the messages by a header."));
+            context.conditions().onError(new Warning(Warning.Code.TOPIC_PATTERN, "Topic names are not patterns, so " +
+                description + " takes every character literally. To receive many topics, subscribe to " +
+                "Hearsay.topicsWithPrefix with the start of their names, without a wildcard."));
         }
         return registration.onClose(() -> remove(subscriber));
     }
@@ -76,45 +91,47 @@ public final class Subscriptions implements MessageHandler
     private void remove(final TopicSubscription subscriber)
     {
         subscriber.mailbox.harmsOthersIf(() -> false); // Its last call may still be blocked.
-        subscribers.computeIfPresent(subscriber.name.number(), (number, old) ->
-            old.equals(List.of(subscriber)) ? null : old.stream().filter(other -> other != subscriber).toList());
+        subscribers.remove(subscriber);
     }
 
     @Override
     public void onMessage(final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
     {
-        final List<TopicSubscription> candidates = subscribers.getOrDefault(header.topic(), List.of());
+        final List<TopicSubscription> candidates = subscribers.find(header.topic(), buffer, offset, length);
         final DeliveredHeader delivered = (DeliveredHeader)header;
+        TopicName topic = null;
         ReceivedMessage<byte[]> message = null;
         DiscardedMessages.Queued oneWay = null;
         for (int i = 0; i < candidates.size(); i++)
         {
             final TopicSubscription subscriber = candidates.get(i);
-            if (!subscriber.name.matches(header.topic(), buffer, offset, length))
+            if (!subscriber.selector.matches(header.topic(), buffer, offset, length))
             {
                 continue;
             }
 
             if (message == null)
             {
-                message = ReceivedMessage.copyOf(subscriber.name, buffer, offset, length, header);
+                topic = subscriber.selector.nameOf(header.topic(), buffer, offset, length);
+                message = ReceivedMessage.copyOf(topic, buffer, offset, length, header);
                 if (candidates.size() > 1)
                 {
                     message = message.shared();
                 }
                 if (header.isPointToPoint())
                 {
-                    oneWay = context.discards().onQueued(header.nodeId(), subscriber.name, delivered.lastSequence());
+                    oneWay = context.discards().onQueued(header.nodeId(), topic, delivered.lastSequence());
                 }
             }
             if (oneWay != null)
             {
                 oneWay.hold();
             }
-            if (subscriber.onMessage(message, delivered, length, oneWay))
+            if (subscriber.onMessage(topic, message, delivered, length, oneWay))
             {
                 backlogged.add(subscriber);
             }
+            group.onMessage(subscriber, delivered, length);
         }
 
         if (oneWay != null)
@@ -131,7 +148,7 @@ public final class Subscriptions implements MessageHandler
     /** Passes a gap whose topics are unknown to every subscription. */
     public void onGap(final MessageGap gap)
     {
-        subscribers.values().forEach(list -> list.forEach(subscriber -> subscriber.onGap(gap)));
+        subscribers.forEach(subscriber -> subscriber.onGap(gap));
     }
 
     boolean deleteDurable(final TopicName topic, final String name)
@@ -156,7 +173,7 @@ public final class Subscriptions implements MessageHandler
 
     public boolean hasBacklog()
     {
-        return !backlogged.isEmpty();
+        return !backlogged.isEmpty() || group.isActive() || isSlow;
     }
 
     /**
@@ -164,12 +181,55 @@ public final class Subscriptions implements MessageHandler
      *
      * @param isNodeBlocked true if the mailboxes have closed the node's receive window.
      */
-    public void onTimer(final boolean isNodeBlocked)
+    public void onTimer(final long nowNs, final boolean isNodeBlocked)
     {
-        backlogged.removeIf(subscriber -> !subscriber.onTimer(isNodeBlocked));
+        for (int i = 0; i < backlogged.size(); i++)
+        {
+            freedLength += backlogged.get(i).pollProcessedLength();
+        }
+        backlogged.removeIf(subscriber -> !subscriber.onTimer(isNodeBlocked, freedLength));
+        group.onTimer();
+        reportSlowListeners(nowNs);
         if (context.mailboxes().excess() >= 0) // The next message, which would make the listeners skip, may not arrive.
         {
-            subscribers.values().forEach(list -> list.forEach(TopicSubscription::skipIfBlocked));
+            subscribers.forEach(TopicSubscription::skipIfBlocked);
+        }
+    }
+
+    /** Maintains one condition for all listeners that slow their publishers down. */
+    private void reportSlowListeners(final long nowNs)
+    {
+        TopicSubscription example = group.slowMember();
+        boolean hasOthers = example != null;
+        for (int i = 0; i < backlogged.size() && !hasOthers; i++)
+        {
+            if (backlogged.get(i).slowsPublishers())
+            {
+                hasOthers = example != null;
+                example = hasOthers ? example : backlogged.get(i);
+            }
+        }
+
+        if (example != null)
+        {
+            if (!isSlow)
+            {
+                isSlow = true;
+                slowSinceNs = nowNs;
+            }
+            slowUntilNs = nowNs;
+            if (nowNs - slowSinceNs >= REPORT_AFTER_NS)
+            {
+                context.conditions().raise(new Warning(Warning.Code.SLOW_LISTENER,
+                    "This node is asking the publishers to slow down, because " + example.mailbox + (hasOthers ?
+                    " and other listeners cannot keep up. Speed them up, or let them skip messages." :
+                    " cannot keep up. Speed it up, or let it skip messages.")));
+            }
+        }
+        else if (isSlow && nowNs - slowUntilNs >= MAX_BREAK_NS)
+        {
+            isSlow = false;
+            context.conditions().clear(Warning.Code.SLOW_LISTENER, 0);
         }
     }
 
@@ -177,5 +237,6 @@ public final class Subscriptions implements MessageHandler
     {
         subscribers.clear();
         backlogged.clear();
+        group.clear();
     }
 }

@@ -5,14 +5,17 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.engine.TopicName;
-import io.hearsay.internal.node.callback.Mailbox;
+import io.hearsay.internal.node.callback.Mailboxes;
 import io.hearsay.internal.node.send.TopicRates;
+import io.hearsay.internal.pacing.RateLimits;
+
+import static io.hearsay.internal.pacing.RateLimits.MESSAGE_OVERHEAD;
 
 /**
- * Limits the publishers of a topic while one listener has a backlog. Only the {@code Conductor} thread uses it.
+ * Limits the publishers while one listener or a {@link SlowGroup} has a backlog. Only the {@code Conductor} thread
+ * uses it.
  * <p>
- * The limit begins when the mailbox reaches its threshold, and ends at half of it. The total rate is inversely
+ * The limit begins when the backlog reaches its threshold, and ends at half of it. The total rate is inversely
  * proportional to the backlog, and equals the listener's measured rate at 80% of the threshold. It is divided by the
  * effective number of publishers, which is the total traffic divided by that of the busiest one. Publishers that need
  * less than the limit thus leave the rest to the others, so the rates converge to a max-min fair allocation.
@@ -24,7 +27,10 @@ final class Throttle
 
     private static final double RELEASE_LOAD = 0.5;
     private static final double TARGET_LOAD = 0.8;
-    private static final double MIN_FRACTION = 0.5;
+
+    /** The lowest fraction of the listener's rate, and that fraction while the node is short of space. */
+    private static final double MIN_FRACTION = 0.8;
+    private static final double URGENT_FRACTION = 0.5;
 
     /** A smaller relative change is advertised only with the next refresh. */
     private static final double MIN_CHANGE = 0.2;
@@ -33,7 +39,8 @@ final class Throttle
     private static final long AGING_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int AGING_MESSAGES = 16;
 
-    private final Mailbox mailbox;
+    private final Backlog backlog;
+    private final Mailboxes mailboxes;
     private final TopicRates rates;
     private final String key;
     private final Map<Long, long[]> lengthByPublisher = new HashMap<>();
@@ -45,17 +52,30 @@ final class Throttle
     private double advertisedRate;
     private long advertisedNs;
 
-    Throttle(final Mailbox mailbox, final TopicRates rates, final TopicName topic, final long nowNs)
+    /** The queued calls that a throttle keeps near their threshold. */
+    interface Backlog
     {
-        this.mailbox = mailbox;
-        this.rates = rates;
-        key = rates.newKey(topic);
-        agedNs = nowNs;
+        /** Returns the bytes of the calls as a fraction of the threshold. */
+        double load();
+
+        /** Returns the bytes of messages per second that are processed. */
+        double rate();
+
+        boolean isBusy();
+    }
+
+    Throttle(final Backlog backlog, final TopicSubscription.Context context, final String key)
+    {
+        this.backlog = backlog;
+        mailboxes = context.mailboxes();
+        rates = context.rates();
+        this.key = key;
+        agedNs = mailboxes.clockNs();
     }
 
     void onMessage(final long publisherId, final int length)
     {
-        lengthByPublisher.computeIfAbsent(publisherId, ignore -> new long[1])[0] += Mailbox.CALL_OVERHEAD + length;
+        lengthByPublisher.computeIfAbsent(publisherId, ignore -> new long[1])[0] += MESSAGE_OVERHEAD + length;
         messageCount++;
     }
 
@@ -78,15 +98,16 @@ final class Throttle
      */
     boolean update(final boolean mayLimit, final long nowNs)
     {
-        isOverrun &= mayLimit && mailbox.isBusy();
-        final double load = Math.max(mailbox.pressure(), isOverrun ? RELEASE_LOAD : 0);
+        isOverrun &= mayLimit && backlog.isBusy();
+        final double load = Math.max(backlog.load(), isOverrun ? RELEASE_LOAD : 0);
         isLimiting = mayLimit && load >= (isLimiting ? RELEASE_LOAD : 1);
         if (isLimiting)
         {
-            final double rate = mailbox.rate() * Math.max(MIN_FRACTION, TARGET_LOAD / load) / publisherCount();
-            final boolean isDue = !isAdvertised || nowNs - advertisedNs >= TopicRates.REFRESH_NS ||
+            final double minFraction = mailboxes.length() < mailboxes.budget() / 8 * 5 ? MIN_FRACTION : URGENT_FRACTION;
+            final double rate = backlog.rate() * Math.max(minFraction, TARGET_LOAD / load) / publisherCount();
+            final boolean isDue = !isAdvertised || nowNs - advertisedNs >= RateLimits.REFRESH_NS ||
                 Math.abs(rate - advertisedRate) > MIN_CHANGE * advertisedRate;
-            if (isDue && rates.advertise(key, (long)Math.ceil(rate)))
+            if (isDue && rates.advertise(rates.withNodeId(key), (long)Math.ceil(rate)))
             {
                 isAdvertised = true;
                 advertisedRate = rate;
@@ -95,7 +116,7 @@ final class Throttle
         }
         else
         {
-            isAdvertised = isAdvertised && !rates.withdraw(key);
+            isAdvertised = isAdvertised && !rates.withdraw(rates.withNodeId(key));
         }
 
         age(nowNs);
@@ -116,7 +137,7 @@ final class Throttle
             agedNs = nowNs;
             messageCount /= 2;
             lengthByPublisher.values().forEach(length -> length[0] /= 2);
-            lengthByPublisher.values().removeIf(length -> length[0] < Mailbox.CALL_OVERHEAD);
+            lengthByPublisher.values().removeIf(length -> length[0] < MESSAGE_OVERHEAD);
         }
     }
 }

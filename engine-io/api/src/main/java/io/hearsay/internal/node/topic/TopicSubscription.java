@@ -1,13 +1,17 @@
 package io.hearsay.internal.node.topic;
 
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 import io.hearsay.CodecException;
 import io.hearsay.GapCause;
@@ -15,7 +19,7 @@ import io.hearsay.SubscriptionOptions;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.DeliveredHeader;
 import io.hearsay.internal.client.JournalMark;
-import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.journal.StoredPosition;
 import io.hearsay.internal.node.callback.GapListeners;
 import io.hearsay.internal.node.callback.Mailbox;
@@ -24,15 +28,16 @@ import io.hearsay.internal.node.callback.MessageGap;
 import io.hearsay.internal.node.callback.Registrations.Registration;
 import io.hearsay.internal.node.message.ReceivedMessage;
 import io.hearsay.internal.node.send.TopicRates;
-import org.agrona.ErrorHandler;
+import io.hearsay.internal.pacing.TopicSelector;
 
 /**
- * Queues the messages and gaps of one topic for one listener, and applies the stall rule. Once it is in use, only
- * the {@code Conductor} thread may call it, except for the methods that a {@link Replay} needs.
+ * Queues the messages and gaps of a topic or a prefix for one listener, and applies the stall rule. Once it is in use,
+ * only the {@code Conductor} thread may call it, except for the methods that a {@link Replay} needs.
  * <p>
  * A full mailbox slows the topic's publishers down. The listener <em>stalls</em> if it does so for five seconds without
- * returning, or if the node cannot receive for five seconds in which the listener frees too little space. Until its
- * next return, a stalled listener slows no publisher, and skips its backlog whenever the mailbox is full.
+ * returning, or if the node cannot receive for five seconds in which the slow listeners free too little space. Until
+ * its next return, a stalled listener slows no publisher, and skips its backlog whenever the mailbox is full. A
+ * {@link SlowGroup} limits the publishers on behalf of the listeners whose backlogs are large only in total.
  * <p>
  * A subscription with a {@link Cursor} is either <em>live</em> or <em>behind</em>, like a watcher of etcd. A durable
  * one falls behind instead of skipping or blocking the node: a {@link Replay} replaces its queued broadcasts.
@@ -42,15 +47,13 @@ import org.agrona.ErrorHandler;
  */
 public final class TopicSubscription
 {
-    private static final long STALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
-    private static final long REPORT_AFTER_NS = TimeUnit.SECONDS.toNanos(3);
-    private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(60);
+    static final long STALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long NONE = -1;
 
     /** The space above a full mailbox lets equally slow listeners on other members form a majority first. */
-    private static final double OVERRUN_LOAD = 2;
+    static final double OVERRUN_LOAD = 2;
 
-    final TopicName name;
+    final TopicSelector selector;
     final Mailbox mailbox;
     final SubscriptionOptions options;
     private final Registration registration;
@@ -70,14 +73,20 @@ public final class TopicSubscription
     /** Is true if a durable subscription has queued a broadcast since it last fell behind. */
     private boolean hasQueuedBroadcast;
 
+    /** The topic of the latest message, which changes only if the selector is a prefix. */
+    private TopicName latestTopic;
+
+    /** Is null until the listener receives a message while its node has a considerable backlog. */
+    volatile SlowGroup.Candidate candidate;
+
     /** Is null unless the listener has a considerable backlog. */
     private Throttle throttle;
 
     /** The times at which the listener began to hold back its topic and the whole node, or {@link #NONE}. */
     private volatile long limitingSinceNs = NONE;
     private long blockingSinceNs = NONE;
-    private long nextReportNs;
-    private long processedWhenBlocking;
+    private long freedWhenBlocking;
+    private long polledLength;
     private volatile long processedWhenStalled = NONE;
 
     private final Runnable tablesWait = this::awaitTables;
@@ -90,7 +99,7 @@ public final class TopicSubscription
      */
     public record Context(
         Mailboxes mailboxes, TopicRates rates, GapListeners gaps, OneWayCalls oneWayCalls, DiscardedMessages discards,
-        ErrorHandler errors, BooleanSupplier readsOldTables)
+        Conditions conditions, BooleanSupplier readsOldTables)
     {
     }
 
@@ -102,6 +111,39 @@ public final class TopicSubscription
          * asynchronous listener, or null if it is complete.
          */
         Supplier<CompletionStage<?>> decode(ReceivedMessage<byte[]> message);
+    }
+
+    private record MessageCall(TopicSubscription subscription, ReceivedMessage<byte[]> message) implements Runnable
+    {
+        @Override
+        public void run()
+        {
+            if (!subscription.registration.isEnded())
+            {
+                subscription.call(message);
+            }
+        }
+    }
+
+    private record MailboxBacklog(Mailbox mailbox, Mailboxes mailboxes) implements Throttle.Backlog
+    {
+        @Override
+        public double load()
+        {
+            return (double)mailbox.queuedLength() / mailboxes.limitThreshold();
+        }
+
+        @Override
+        public double rate()
+        {
+            return mailbox.rate();
+        }
+
+        @Override
+        public boolean isBusy()
+        {
+            return mailbox.isBusy();
+        }
     }
 
     private record BroadcastCall(TopicSubscription subscription, Broadcast broadcast) implements Runnable
@@ -128,13 +170,14 @@ public final class TopicSubscription
     }
 
     TopicSubscription(
-        final TopicName name,
+        final TopicSelector selector,
         final Registration registration,
         final SubscriptionOptions options,
         final Handler handler,
         final Context context)
     {
-        this.name = name;
+        this.selector = selector;
+        latestTopic = selector.name();
         this.registration = registration;
         this.options = options;
         this.handler = handler;
@@ -150,13 +193,21 @@ public final class TopicSubscription
         {
             return false;
         }
-        return limitingSinceNs != NONE || mailbox.processedLength() == processedWhenStalled;
+        final SlowGroup.Candidate grouped = candidate;
+        return limitingSinceNs != NONE || grouped != null && grouped.isLimiting() ||
+            mailbox.processedLength() == processedWhenStalled;
+    }
+
+    /** Returns the topics of a gap whose messages are unknown. The set is empty if any topic may be affected. */
+    Set<String> topics()
+    {
+        return selector.name() == null ? Set.of() : Set.of(selector.text());
     }
 
     /** Returns the topic and the name, or null if the subscription is not durable. */
     StoredPosition.Key key()
     {
-        return options.durable() == null ? null : new StoredPosition.Key(name.toString(), options.durable());
+        return options.durable() == null ? null : new StoredPosition.Key(selector.text(), options.durable());
     }
 
     /** Connects the subscription to the journal, before it receives any message. */
@@ -263,7 +314,7 @@ public final class TopicSubscription
         {
             reportFailure(message, ex);
             final MessageGap gap =
-                new MessageGap(message.sender().nodeId(), 1, GapCause.UNDECODABLE, Set.of(name.toString()), false);
+                new MessageGap(message.sender().nodeId(), 1, GapCause.UNDECODABLE, Set.of(message.topic()), false);
             context.gaps.submit(gap, false);
             registration.wakePoller();
             callGapHandler(gap);
@@ -298,13 +349,16 @@ public final class TopicSubscription
      * @param oneWay is null if the message is a broadcast.
      */
     boolean onMessage(
+        final TopicName topic,
         final ReceivedMessage<byte[]> message,
         final DeliveredHeader header,
         final int length,
         final DiscardedMessages.Queued oneWay)
     {
         final long publisherId = header.nodeId();
-        final double load = mailbox.pressure();
+        final long queuedLength = mailbox.queuedLength();
+        final double load = queuedLength == 0 ? 0 : (double)queuedLength / context.mailboxes.limitThreshold();
+        latestTopic = topic;
         if (!admit(header.isPointToPoint()))
         {
             return false;
@@ -317,7 +371,7 @@ public final class TopicSubscription
 
         if (header.isPointToPoint())
         {
-            context.oneWayCalls.submit(registration, oneWay, length, () -> call(message));
+            context.oneWayCalls.submit(registration, oneWay, length, new MessageCall(this, message));
         }
         else if (cursor != null)
         {
@@ -327,7 +381,7 @@ public final class TopicSubscription
         }
         else
         {
-            registration.submit(length, () -> call(message));
+            mailbox.submit(length, new MessageCall(this, message));
         }
 
         if (throttle == null && (load < Throttle.MEASURED_LOAD || options.skipWhenSlow()))
@@ -338,7 +392,9 @@ public final class TopicSubscription
         final boolean isNew = throttle == null;
         if (isNew)
         {
-            throttle = new Throttle(mailbox, context.rates, name, context.mailboxes.clockNs());
+            throttle = new Throttle(
+                new MailboxBacklog(mailbox, context.mailboxes), context, context.rates.newKey(selector));
+            polledLength = mailbox.processedLength();
         }
         throttle.onMessage(publisherId, length);
         if (load >= 1 && !throttle.isLimiting())
@@ -378,18 +434,14 @@ public final class TopicSubscription
             final boolean isSkipped = mailbox.isFull() && !mayLimit();
             if (isSkipped)
             {
-                onSkipped(1, List.of()); // The journal does not have one-way messages.
+                onSkipped(1, topics(), List.of()); // The journal does not have one-way messages.
             }
             return !isSkipped;
         }
         if (!isOneWay && isOverrun())
         {
             throttle.onOverrun();
-            if (!options.skipWhenSlow())
-            {
-                context.gaps.onOverrun(name.toString());
-            }
-            skip();
+            overrun();
         }
         else if (mailbox.isFull() && !mayLimit())
         {
@@ -467,8 +519,21 @@ public final class TopicSubscription
         }
     }
 
-    /** Applies the stall rule and adjusts the rate. Returns false once the backlog has gone. */
-    boolean onTimer(final boolean isNodeBlocked)
+    /** Returns the bytes that a listener with a backlog has processed since the previous call. */
+    long pollProcessedLength()
+    {
+        final long previous = polledLength;
+        polledLength = mailbox.processedLength();
+        return polledLength - previous;
+    }
+
+    /**
+     * Applies the stall rule and adjusts the rate. Returns false once the backlog has gone.
+     *
+     * @param freedLength the total bytes that all listeners with a backlog have processed. They may share a thread, so
+     *     none of them needs to be fast on its own.
+     */
+    boolean onTimer(final boolean isNodeBlocked, final long freedLength)
     {
         final long nowNs = context.mailboxes.clockNs();
         final long processed = mailbox.processedLength();
@@ -480,21 +545,13 @@ public final class TopicSubscription
         {
             limitingSinceNs = nowNs;
         }
-        if (limitingSinceNs != NONE && nowNs - limitingSinceNs >= REPORT_AFTER_NS && nowNs >= nextReportNs &&
-            !context.rates.isIgnored(name))
-        {
-            nextReportNs = nowNs + REPORT_INTERVAL_NS;
-            context.errors.onError(new Warning(Warning.Code.SLOW_LISTENER,
-                "This node is asking the publishers to slow down, because " +
-                mailbox + " cannot keep up. Speed it up, or let it skip messages."));
-        }
 
         // With the default sizes, an eighth of the budget is a quarter of the log.
         if (!isNodeBlocked || !mailbox.isFull() || blockingSinceNs == NONE ||
-            processed - processedWhenBlocking >= context.mailboxes.budget() / 8)
+            freedLength - freedWhenBlocking >= context.mailboxes.budget() / 8)
         {
             blockingSinceNs = isNodeBlocked ? nowNs : NONE;
-            processedWhenBlocking = processed;
+            freedWhenBlocking = freedLength;
         }
 
         final boolean stallsTopic =
@@ -519,13 +576,58 @@ public final class TopicSubscription
         return throttle != null;
     }
 
-    private boolean isOverrun()
+    /** Stops the listener from limiting any publisher until its next return. */
+    void stall()
     {
-        return throttle != null && mailbox.load() >= OVERRUN_LOAD && context.rates.isIgnored(name) &&
-            mailbox.delayNs() >= context.rates.maxLagNs();
+        processedWhenStalled = mailbox.processedLength();
     }
 
-    private boolean mayLimit()
+    private boolean isOverrun()
+    {
+        return throttle != null && mailbox.load() >= OVERRUN_LOAD && exceedsMaxLag();
+    }
+
+    /** Returns true if the listener is <code>maxLag</code> behind, and its publishers do not slow down. */
+    boolean exceedsMaxLag()
+    {
+        return mailbox.delayNs() >= context.rates.maxLagNs() && isIgnored();
+    }
+
+    /** Returns true if the publishers slow down for the rate of this listener alone. */
+    boolean slowsPublishers()
+    {
+        return limitingSinceNs != NONE && !isIgnored();
+    }
+
+    /** Returns true if the publishers ignore this listener's rate, because of <code>maxLag</code>. */
+    boolean isIgnored()
+    {
+        return context.rates.isIgnored(latestTopic);
+    }
+
+    /** Gives up the backlog of a listener that {@linkplain #exceedsMaxLag() exceeds maxLag}. */
+    void overrun()
+    {
+        if (durable != null)
+        {
+            if (hasQueuedBroadcast)
+            {
+                fallBehind();
+            }
+            return;
+        }
+
+        if (!options.skipWhenSlow())
+        {
+            final boolean isGrouped = candidate != null && candidate.isLimiting();
+            context.gaps.onOverrun(
+                isGrouped || selector.name() == null ? 0 : latestTopic.number(),
+                isGrouped ? "one of many slow topics" : selector.toString());
+        }
+        skip();
+    }
+
+    boolean mayLimit()
     {
         return !options.skipWhenSlow() && !isBehind() && mailbox.processedLength() != processedWhenStalled;
     }
@@ -538,7 +640,7 @@ public final class TopicSubscription
             skipped.stream().filter(GapCall.class::isInstance).map(call -> ((GapCall)call).gap).toList();
         if (skipped.size() > earlier.size())
         {
-            onSkipped(skipped.size() - earlier.size(), earlier);
+            onSkipped(skipped.size() - earlier.size(), topicsOf(skipped), earlier);
         }
         else
         {
@@ -546,9 +648,35 @@ public final class TopicSubscription
         }
     }
 
-    private void onSkipped(final int count, final List<MessageGap> earlier)
+    private Set<String> topicsOf(final List<Runnable> calls)
     {
-        final MessageGap gap = new MessageGap(0, count, GapCause.SLOW_CONSUMER, Set.of(name.toString()), false);
+        if (selector.name() != null)
+        {
+            return topics();
+        }
+
+        final Set<String> names = calls.stream().map(TopicSubscription::topicOf).filter(Objects::nonNull).distinct()
+            .limit(MessageGap.MAX_TOPICS + 1).collect(Collectors.toCollection(TreeSet::new));
+        return names.size() > MessageGap.MAX_TOPICS ? Set.of() : Collections.unmodifiableSet(names);
+    }
+
+    /** Returns null unless the call delivers a message. */
+    private static String topicOf(final Runnable call)
+    {
+        if (call instanceof OneWayCalls.Call oneWay)
+        {
+            return topicOf(oneWay.listener());
+        }
+        if (call instanceof BroadcastCall broadcast)
+        {
+            return broadcast.broadcast.message().topic();
+        }
+        return call instanceof MessageCall live ? live.message.topic() : null;
+    }
+
+    private void onSkipped(final int count, final Set<String> topics, final List<MessageGap> earlier)
+    {
+        final MessageGap gap = new MessageGap(0, count, GapCause.SLOW_CONSUMER, topics, false);
         context.gaps.onGap(gap, !options.skipWhenSlow());
         onGap(earlier.stream().reduce(gap, MessageGap::merge));
     }

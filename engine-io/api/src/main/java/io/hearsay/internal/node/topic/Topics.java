@@ -49,7 +49,7 @@ public final class Topics implements Component
     @Override
     public boolean onTimer(final long nowNs)
     {
-        subscriptions.onTimer(context.mailboxes().excess() >= context.mailboxes().budget() / 4);
+        subscriptions.onTimer(nowNs, context.mailboxes().excess() >= context.mailboxes().budget() / 4);
         return !lifecycle.phase().isClosing() &&
             durables.onTimer(nowNs, isSynced.getAsBoolean() && isCaughtUp.getAsBoolean()) ||
             subscriptions.hasBacklog() || context.discards().hasUnsent();
@@ -66,7 +66,7 @@ public final class Topics implements Component
         }
         else if (phase == Phase.COMPLETING && isAttached && !context.oneWayCalls().notifySenders())
         {
-            context.errors().onError(new Warning(Warning.Code.CLOSED_UNDELIVERED,
+            context.conditions().onError(new Warning(Warning.Code.CLOSED_UNDELIVERED,
                 "The node is closing before its listeners have received all one-way messages, and cannot notify the " +
                 "senders. Avoid blocking in those listeners."));
         }
@@ -74,7 +74,7 @@ public final class Topics implements Component
         {
             if (durables.isJournalUnused() && !context.mailboxes().isEmpty())
             {
-                context.errors().onError(new Warning(Warning.Code.CLOSED_UNDELIVERED,
+                context.conditions().onError(new Warning(Warning.Code.CLOSED_UNDELIVERED,
                     "The node closed before its listeners had received all messages. To receive them from the " +
                     "journal after a restart, name the subscription with durable(...)."));
             }
