@@ -57,6 +57,7 @@ import static io.hearsay.internal.core.testing.TimeUnits.SECOND_NS;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -320,7 +321,7 @@ class AttackScenarioTest
         assertEquals(
             List.of("Admitted id-0 with the certificate serial number 02 as node " +
                 HexFormat.of().toHexDigits(id(0)) + " at " + honest + "."),
-            restarted.events());
+            admissions(restarted));
     }
 
     @Test
@@ -335,8 +336,7 @@ class AttackScenarioTest
         cluster.node(0).pause(SECOND_NS);
         cluster.nodes.run(3 * SECOND_NS);
 
-        assertEquals(1, restarted.events().size(), restarted.events()::toString);
-        assertTrue(restarted.events().get(0).startsWith("Admitted id-0"));
+        assertLinesMatch(List.of("Admitted id-0.*"), admissions(restarted));
     }
 
     @Test
@@ -611,7 +611,7 @@ class AttackScenarioTest
     @Tag("ci")
     @ParameterizedTest
     @CsvSource({"1, 0", "1001, 0", "1, 3600"})
-    void shouldNameMemberThatCausesFalseGapsOncePerMinute(final long first, final long streamAgeSeconds)
+    void shouldNameMemberThatCausesFalseGapsOncePerEpisode(final long first, final long streamAgeSeconds)
     {
         cluster.nodes.run(15 * SECOND_NS);
         final UnsafeBuffer sync = new UnsafeBuffer(new byte[1 + StatusFlyweight.LENGTH]);
@@ -625,7 +625,7 @@ class AttackScenarioTest
 
         final List<Warning> warnings = gapWarnings(cluster.node(0));
         assertTrue(cluster.node(0).client().gaps().size() > 2);
-        assertEquals(List.of(id(M), id(M)), warnings.stream().map(Warning::memberId).toList());
+        assertEquals(List.of(id(M)), warnings.stream().map(Warning::memberId).toList());
         assertTrue(warnings.get(0).getMessage().startsWith("Member node-2@id-2 at "), warnings::toString);
     }
 
@@ -781,5 +781,10 @@ class AttackScenarioTest
         final byte[] bytes = new byte[length];
         random.nextBytes(bytes);
         return bytes;
+    }
+
+    private static List<String> admissions(final SimulatedNode node)
+    {
+        return node.events().stream().filter(event -> event.startsWith("Admitted")).toList();
     }
 }

@@ -23,6 +23,7 @@ import io.hearsay.Hearsay;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.host.Host;
 import io.hearsay.internal.metrics.MetricsServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,7 +55,7 @@ class ViewsOfHealthTest
             Hearsay other = TestEngines.builder(directory.resolve("b")).discovery(GossipEngine.of(node).localAddress())
                 .option("hearsay.tableLength", "1m").errorHandler(error -> {}).build().start();
             MetricsServer server = MetricsServer.start(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), a, System::currentTimeMillis, error -> {}))
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), a, Host.REAL, error -> {}))
         {
             try
             {

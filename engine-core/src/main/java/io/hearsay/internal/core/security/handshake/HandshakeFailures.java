@@ -67,11 +67,16 @@ final class HandshakeFailures
         // A node that is alone tries its seeds from ever new ports.
         final boolean isListed = peers.isDiscovered(address);
         final String source = transport.describe(address);
-        final String failure = (isListed ? source : source.substring(0, source.lastIndexOf(':') + 1)) + reason;
-        conditions.onError(
-            new Warning(Warning.Code.REJECTED_HANDSHAKE, "Rejected the node at " + source + ": " + reason)
-            .about(isListed ? failure.hashCode() : Math.floorMod(failure.hashCode(), UNLISTED_ROWS)));
+        final String failureOfHost = source.substring(0, source.lastIndexOf(':') + 1) + reason;
+        final int subject = failureOfHost.hashCode();
+        if (!conditions.tryRepeat(Warning.Code.REJECTED_HANDSHAKE, subject))
+        {
+            conditions.onError(
+                new Warning(Warning.Code.REJECTED_HANDSHAKE, "Rejected the node at " + source + ": " + reason)
+                .about(isListed ? subject : Math.floorMod(subject, UNLISTED_ROWS)));
+        }
 
+        final String failure = isListed ? source + reason : failureOfHost;
         if (!countByFailure.containsKey(failure))
         {
             if (countByFailure.size() >= MAX_COUNTS || !isListed && unlistedCount >= MAX_UNLISTED_COUNTS)

@@ -100,16 +100,19 @@ public final class OptionBinder
     @Nullable String text(final EngineOption option)
     {
         final ConfigurationPropertyName name = HearsayOptions.name(option.key());
-        return prevailing(name, source ->
+        return prevailing(name, source -> typedText(source, name, typeOf(option)));
+    }
+
+    private @Nullable String typedText(
+        final ConfigurationPropertySource source, final ConfigurationPropertyName name, final Class<?> type)
+    {
+        final String text = text(source, name);
+        // Spring would read a number without a unit as milliseconds, so journal-age=7 would empty the journal.
+        if (text == null || OptionText.trim(text).matches("[+-]?[0-9]+"))
         {
-            final String text = text(source, name);
-            // Spring would read a number without a unit as milliseconds, so journal-age=7 would empty the journal.
-            if (text == null || OptionText.trim(text).matches("[+-]?[0-9]+"))
-            {
-                return text;
-            }
-            return convert(source, name, typeOf(option), text);
-        });
+            return text;
+        }
+        return convert(source, name, type, text);
     }
 
     private String convert(
