@@ -90,6 +90,12 @@
             <groupId>com.fasterxml.jackson.jr</groupId>
             <artifactId>jackson-jr-objects</artifactId>
         </dependency>
+        <!-- Every system uses it for the flood of JSON. -->
+        <dependency>
+            <groupId>tools.jackson.core</groupId>
+            <artifactId>jackson-databind</artifactId>
+            <version>${jackson3.version}</version>
+        </dependency>
         <!-- For engines with a journal. -->
         <dependency>
             <groupId>net.openhft</groupId>

@@ -1,18 +1,7 @@
 package io.hearsay.perf;
 
-import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.file.Path;
-import java.util.Collection;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
-
 import io.hearsay.perf.cycles.CycleTimesRig;
 import io.hearsay.perf.defaults.DefaultsRig;
-import io.hearsay.perf.defaults.EchoRig;
-import io.hearsay.perf.defaults.FirstSecondsRig;
 import io.hearsay.perf.defaults.RegressionRig;
 import io.hearsay.perf.defaults.TransportRig;
 import io.hearsay.perf.link.FaultyMemberRig;
@@ -35,6 +24,15 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
 /**
  * Runs the JMH benchmarks and {@link Rig}s whose class names match a regular expression, and prints the results as
  * Markdown tables. Accepts the JMH command-line options; <code>-p name=value</code> also configures rigs. <code>-p
@@ -46,9 +44,9 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 public final class Benchmarks
 {
     private static final List<Rig> RIGS = List.of(
-        new CycleTimesRig(), new DefaultsRig(), new EchoRig(), new ExchangeRig(), new FaultyMemberRig(),
-        new FirstSecondsRig(), new GrowthRig(), new HeadToHeadRig(), new MemoryRig(), new OneWayRig(),
-        new RegressionRig(), new ScaleRig(), new ShapedClusterRig(), new ShapedLinkRig(), new TransportRig());
+        new CycleTimesRig(), new DefaultsRig(), new ExchangeRig(), new FaultyMemberRig(), new GrowthRig(),
+        new HeadToHeadRig(), new MemoryRig(), new OneWayRig(), new RegressionRig(), new ScaleRig(),
+        new ShapedClusterRig(), new ShapedLinkRig(), new TransportRig());
     private static final String SHORT = "short";
     private static final Map<String, String[]> SHORT_PARAMETERS = Map.of(
         "algorithm", new String[]{"AES_256_OCB"},

@@ -1,12 +1,12 @@
 package io.hearsay.perf.baselines;
 
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
-
 import io.hearsay.Hearsay;
 import io.hearsay.engine.GossipEngine;
 import org.agrona.concurrent.AgentInvoker;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Creates the messaging systems that the benchmarks compare.
@@ -84,12 +84,14 @@ public final class Baselines
             case "aeron-min" -> new AeronProduct(spec, AeronProduct.Profile.MIN, handler);
             case "aeron-max" -> new AeronProduct(spec, AeronProduct.Profile.MAX, handler);
             case "hazelcast" -> new HazelcastProduct(spec, handler);
-            case "jgroups" -> new JGroupsProduct(spec, handler);
+            case "jgroups" -> new JGroupsProduct(spec, JGroupsProduct.Profile.THROUGHPUT, handler);
+            case "jgroups-low-latency" -> new JGroupsProduct(spec, JGroupsProduct.Profile.LOW_LATENCY, handler);
+            case "jgroups-nagle" -> new JGroupsProduct(spec, JGroupsProduct.Profile.NAGLE, handler);
             case "nats" -> new NatsProduct(spec, handler);
             case NIO -> new BlockingNioProduct(spec, handler);
             default -> throw new IllegalArgumentException(
-                "Unknown system " + system +
-                ". Use hearsay, hearsay-direct, hearsay-no-warm-up, hearsay-tcp, hazelcast, jgroups, nats or nio.");
+                "Unknown system " + system + ". Use hearsay, hearsay-direct, hearsay-no-warm-up, hearsay-tcp, " +
+                "hazelcast, jgroups, jgroups-low-latency, jgroups-nagle, nats or nio.");
         };
     }
 }

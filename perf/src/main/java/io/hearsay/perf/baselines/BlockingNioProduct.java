@@ -1,5 +1,7 @@
 package io.hearsay.perf.baselines;
 
+import org.agrona.CloseHelper;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -8,9 +10,8 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.DatagramChannel;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-
-import org.agrona.CloseHelper;
 
 /** A blocking <code>DatagramChannel</code> without reliability, which shows the lowest latency that sleeping allows. */
 final class BlockingNioProduct implements Product
@@ -79,12 +80,7 @@ final class BlockingNioProduct implements Product
     }
 
     @Override
-    public Channel openChannel()
-    {
-        return this::publish;
-    }
-
-    private void publish(final byte[] message) throws IOException
+    public synchronized void publish(final byte[] message) throws IOException
     {
         for (int i = 1; i < addresses.size(); i++)
         {
@@ -105,11 +101,11 @@ final class BlockingNioProduct implements Product
     }
 
     @Override
-    public byte[] request(final byte[] request) throws IOException
+    public CompletableFuture<byte[]> request(final byte[] request) throws IOException
     {
         requests.send(buffer.clear().put(REQUEST).put(request).flip(), addresses.get(1));
         requests.receive(buffer.clear());
-        return payload(buffer.flip());
+        return CompletableFuture.completedFuture(payload(buffer.flip()));
     }
 
     @Override

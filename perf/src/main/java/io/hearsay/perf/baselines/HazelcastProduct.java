@@ -1,10 +1,5 @@
 package io.hearsay.perf.baselines;
 
-import java.io.Serializable;
-import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-
 import com.hazelcast.cluster.Member;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.EntryAdapter;
@@ -12,12 +7,27 @@ import com.hazelcast.core.EntryEvent;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.core.IExecutorService;
+import com.hazelcast.nio.ObjectDataInput;
+import com.hazelcast.nio.ObjectDataOutput;
+import com.hazelcast.nio.serialization.IdentifiedDataSerializable;
 import com.hazelcast.replicatedmap.ReplicatedMap;
 import com.hazelcast.topic.ITopic;
 
-/** Hazelcast with a topic, a replicated map and an executor service. It joins through TCP. */
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+/**
+ * Hazelcast with topics, a replicated map and an executor service. It joins through TCP, keeps no statistics, and
+ * serializes requests as <code>IdentifiedDataSerializable</code>, which needs no reflection.
+ */
 final class HazelcastProduct implements Product
 {
+    private static final int ECHO_ID = 1;
+
+    private final boolean isReceiver;
     private final HazelcastInstance node;
     private final ITopic<byte[]> topic;
     private final ITopic<byte[]> echoes;
@@ -25,12 +35,43 @@ final class HazelcastProduct implements Product
     private final IExecutorService executor;
     private Member server;
 
-    private record Echo(byte[] request) implements Callable<byte[]>, Serializable
+    private static final class Echo implements Callable<byte[]>, IdentifiedDataSerializable
     {
+        private byte[] request;
+
+        Echo(final byte[] request)
+        {
+            this.request = request;
+        }
+
         @Override
         public byte[] call()
         {
             return request;
+        }
+
+        @Override
+        public int getFactoryId()
+        {
+            return ECHO_ID;
+        }
+
+        @Override
+        public int getClassId()
+        {
+            return ECHO_ID;
+        }
+
+        @Override
+        public void writeData(final ObjectDataOutput out) throws IOException
+        {
+            out.writeByteArray(request);
+        }
+
+        @Override
+        public void readData(final ObjectDataInput in) throws IOException
+        {
+            request = in.readByteArray();
         }
     }
 
@@ -41,12 +82,17 @@ final class HazelcastProduct implements Product
         config.getNetworkConfig().setPort(spec.address().getPort()).setPortAutoIncrement(false)
             .getJoin().getTcpIpConfig().setEnabled(true).addMember(NodeSpec.text(spec.seed()));
         config.getNetworkConfig().getInterfaces().setEnabled(true).addInterface("127.0.0.1");
+        config.getSerializationConfig().addDataSerializableFactory(ECHO_ID, classId -> new Echo(null));
+        config.getTopicConfig("default").setStatisticsEnabled(false);
+        config.getReplicatedMapConfig("default").setStatisticsEnabled(false);
+        config.getExecutorConfig("default").setStatisticsEnabled(false);
+        isReceiver = spec.isReceiver();
         node = Hazelcast.newHazelcastInstance(config);
         topic = node.getTopic("events");
         echoes = node.getTopic("echoes");
         map = node.getReplicatedMap("values");
         executor = node.getExecutorService("echo");
-        if (spec.isReceiver())
+        if (isReceiver)
         {
             topic.addMessageListener(message -> handler.onMessage(spec.index(), message.getMessageObject()));
             map.addEntryListener(new EntryAdapter<>()
@@ -71,9 +117,20 @@ final class HazelcastProduct implements Product
     }
 
     @Override
-    public Channel openChannel()
+    public void publish(final byte[] message)
     {
-        return topic::publish;
+        topic.publish(message);
+    }
+
+    @Override
+    public Consumer<byte[]> openTopic(final String name, final Consumer<byte[]> listener)
+    {
+        final ITopic<byte[]> opened = node.getTopic(name);
+        if (isReceiver)
+        {
+            opened.addMessageListener(message -> listener.accept(message.getMessageObject()));
+        }
+        return opened::publish;
     }
 
     @Override
@@ -89,13 +146,14 @@ final class HazelcastProduct implements Product
     }
 
     @Override
-    public byte[] request(final byte[] request) throws InterruptedException, ExecutionException
+    public CompletableFuture<byte[]> request(final byte[] request)
     {
         if (server == null)
         {
             server = List.copyOf(node.getCluster().getMembers()).get(1);
         }
-        return executor.submitToMember(new Echo(request), server).get();
+        // The future is a CompletableFuture, although the interface does not declare that.
+        return (CompletableFuture<byte[]>)executor.submitToMember(new Echo(request), server);
     }
 
     @Override

@@ -1,31 +1,106 @@
 package io.hearsay.perf.baselines;
 
-import java.util.Arrays;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
-
 import org.agrona.concurrent.UnsafeBuffer;
 import org.jgroups.BytesMessage;
+import org.jgroups.Header;
 import org.jgroups.JChannel;
 import org.jgroups.Message;
 import org.jgroups.Receiver;
+import org.jgroups.conf.ClassConfigurator;
+import org.jgroups.conf.ConfiguratorFactory;
+import org.jgroups.conf.ProtocolStackConfigurator;
 import org.jgroups.util.MessageBatch;
+
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Runs JGroups, which uses internal threads and blocks the sender when the receivers cannot keep up.
- * It has the <code>tcp.xml</code> stack that JGroups ships, which needs no multicast, with a longer send queue.
+ * It has the <code>tcp.xml</code> stack that JGroups ships, which needs no multicast, with a longer send queue, without
+ * diagnostics, and with the settings of a {@link Profile}.
  * <p>
  * A put is a broadcast, as in <code>ReplicatedHashMap</code>, and a request is a pair of unicast messages. The building
- * blocks of JGroups would add overhead.
+ * blocks of JGroups would add overhead. JGroups has no topics, so a header carries the name of a topic.
  */
 final class JGroupsProduct implements Product
 {
     private static final String CLUSTER = "load";
+    private static final short TOPIC_HEADER_ID = 1_900;
 
     private final JChannel channel;
-    private final BlockingQueue<byte[]> responses = new LinkedBlockingQueue<>();
+    private final Map<String, Consumer<byte[]>> listeners = new ConcurrentHashMap<>();
 
-    JGroupsProduct(final NodeSpec spec, final DeliveryHandler deliveryHandler) throws Exception
+    /** The responses arrive in the order of the requests. */
+    private final Queue<CompletableFuture<byte[]>> responses = new ConcurrentLinkedQueue<>();
+
+    enum Profile
+    {
+        /** Leaves <code>tcp_nodelay</code> off, as <code>tcp.xml</code> does. */
+        NAGLE,
+
+        /** Turns <code>tcp_nodelay</code> on. */
+        THROUGHPUT,
+
+        /** Also sends and delivers without changing threads, as <code>tcp-low-latency.xml</code> does. */
+        LOW_LATENCY
+    }
+
+    /** Is public, and has a constructor without parameters, because JGroups instantiates it by reflection. */
+    public static final class TopicHeader extends Header
+    {
+        private String name;
+
+        public TopicHeader()
+        {
+            this("");
+        }
+
+        TopicHeader(final String name)
+        {
+            this.name = name;
+        }
+
+        @Override
+        public short getMagicId()
+        {
+            return TOPIC_HEADER_ID;
+        }
+
+        @Override
+        public Supplier<? extends Header> create()
+        {
+            return TopicHeader::new;
+        }
+
+        @Override
+        public int serializedSize()
+        {
+            return Short.BYTES + name.length();
+        }
+
+        @Override
+        public void writeTo(final DataOutput out) throws IOException
+        {
+            out.writeUTF(name);
+        }
+
+        @Override
+        public void readFrom(final DataInput in) throws IOException
+        {
+            name = in.readUTF();
+        }
+    }
+
+    JGroupsProduct(final NodeSpec spec, final Profile profile, final DeliveryHandler deliveryHandler) throws Exception
     {
         System.setProperty("jgroups.bind_addr", spec.address().getHostString());
         System.setProperty(
@@ -33,9 +108,21 @@ final class JGroupsProduct implements Product
         // Flow control admits 32,000 short messages, but the default queue drops all beyond 16,000. Their
         // retransmission waits for a timer, which stalls a flood for a second at a time.
         System.setProperty("jgroups.bundler.capacity", "128k");
-        channel = new JChannel("tcp.xml");
+        System.setProperty("tcp-nodelay", Boolean.toString(profile != Profile.NAGLE));
+        if (profile == Profile.LOW_LATENCY)
+        {
+            System.setProperty("jgroups.bundler.type", "no-bundler");
+            System.setProperty("mpp", "all-direct");
+        }
+        ClassConfigurator.addIfAbsent(TOPIC_HEADER_ID, TopicHeader.class);
+        final ProtocolStackConfigurator stack = ConfiguratorFactory.getStackConfigurator("tcp.xml");
+        final Map<String, String> transport = stack.getProtocolStack().get(0).getProperties();
+        transport.put("bind_addr", spec.address().getHostString());
+        transport.put("bind_port", Integer.toString(spec.address().getPort()));
+        transport.put("diag.enabled", "false");
+        transport.put("stats", "false");
+        channel = new JChannel(stack);
         channel.setReceiver(new Node(spec.index(), deliveryHandler));
-        channel.getProtocolStack().getTransport().setBindPort(spec.address().getPort());
         channel.connect(CLUSTER);
     }
 
@@ -55,23 +142,31 @@ final class JGroupsProduct implements Product
         @Override
         public synchronized void receive(final Message message)
         {
-            if (message.getDest() == null)
+            final TopicHeader topic = message.getHeader(TOPIC_HEADER_ID);
+            if (topic != null)
+            {
+                listeners.get(topic.name).accept(payload(message));
+            }
+            else if (message.getDest() == null)
             {
                 buffer.wrap(message.getArray(), message.getOffset(), message.getLength());
                 deliveryHandler.onMessage(number, buffer, 0, message.getLength());
-                return;
             }
-
-            final byte[] bytes =
-                Arrays.copyOfRange(message.getArray(), message.getOffset(), message.getOffset() + message.getLength());
-            if (number == 0)
+            else if (number == 0)
             {
-                responses.add(bytes);
+                responses.remove().complete(payload(message));
             }
             else
             {
-                send(new BytesMessage(message.getSrc(), bytes));
+                send(new BytesMessage(message.getSrc(), payload(message)));
             }
+        }
+
+        private static byte[] payload(final Message message)
+        {
+            final byte[] array = message.getArray();
+            return array.length == message.getLength() ?
+                array : Arrays.copyOfRange(array, message.getOffset(), message.getOffset() + message.getLength());
         }
 
         @Override
@@ -93,32 +188,48 @@ final class JGroupsProduct implements Product
     @Override
     public Channel openChannel()
     {
-        return (message) -> broadcast(message.clone());
+        return (message) -> publish(message.clone());
+    }
+
+    @Override
+    public void publish(final byte[] message)
+    {
+        send(broadcast(message));
+    }
+
+    @Override
+    public Consumer<byte[]> openTopic(final String name, final Consumer<byte[]> listener)
+    {
+        listeners.put(name, listener);
+        final TopicHeader header = new TopicHeader(name);
+        return (message) -> send(broadcast(message).putHeader(TOPIC_HEADER_ID, header));
     }
 
     @Override
     public void put(final String key, final byte[] value)
     {
-        broadcast(value);
+        publish(value);
     }
 
     @Override
     public void echo(final byte[] message)
     {
-        broadcast(message);
+        publish(message);
     }
 
     @Override
-    public byte[] request(final byte[] request) throws InterruptedException
+    public CompletableFuture<byte[]> request(final byte[] request)
     {
-        send(new BytesMessage(channel.getView().getMembers().get(1), request));
-        return responses.take();
+        final CompletableFuture<byte[]> response = new CompletableFuture<>();
+        responses.add(response);
+        send(new BytesMessage(channel.getView().getMembersRaw()[1], request));
+        return response;
     }
 
-    /** Sends an array that must not be reused, because JGroups retains it until all members have received it. */
-    private void broadcast(final byte[] payload)
+    /** Wraps an array that must not be reused, because JGroups retains it until all members have received it. */
+    private static Message broadcast(final byte[] payload)
     {
-        send(new BytesMessage(null, payload).setFlag(Message.TransientFlag.DONT_LOOPBACK));
+        return new BytesMessage(null, payload).setFlag(Message.TransientFlag.DONT_LOOPBACK);
     }
 
     private void send(final Message message)

@@ -1,18 +1,22 @@
 package io.hearsay.perf.baselines;
 
-import java.io.IOException;
-import java.time.Duration;
-
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.ErrorListener;
+import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
 /**
  * Core NATS with its Java client. The first node starts the <code>nats-server</code> that is on the path. Delivery is
- * at most once, because the server and the client drop the messages of a slow consumer. A put is a publication, which
- * does less than the key-value store of JetStream.
+ * at most once, because the server drops the messages of a slow consumer. The client's own limits are removed. A put is
+ * a publication, which does less than the key-value store of JetStream.
  */
 final class NatsProduct implements Product
 {
@@ -21,6 +25,8 @@ final class NatsProduct implements Product
     private final int nodeCount;
     private final Process server;
     private final Connection connection;
+    private final Dispatcher dispatcher;
+    private final boolean isReceiver;
 
     NatsProduct(final NodeSpec spec, final DeliveryHandler handler) throws IOException, InterruptedException
     {
@@ -32,9 +38,10 @@ final class NatsProduct implements Product
         connection = Nats.connectReconnectOnConnect(new Options.Builder().server("nats://" + NodeSpec.text(spec.seed()))
             .reconnectWait(Duration.ofMillis(10)).maxReconnects(-1).errorListener(new ErrorListener() {}).build());
 
-        final Dispatcher dispatcher =
-            connection.createDispatcher(message -> handler.onMessage(spec.index(), message.getData()));
-        dispatcher.subscribe(spec.isReceiver() ? "events" : "echoes");
+        isReceiver = spec.isReceiver();
+        dispatcher = connection.createDispatcher(message -> handler.onMessage(spec.index(), message.getData()));
+        dispatcher.setPendingLimits(0, 0);
+        dispatcher.subscribe(isReceiver ? "events" : "echoes");
         if (spec.index() == 1)
         {
             dispatcher.subscribe("requests", message -> connection.publish(message.getReplyTo(), message.getData()));
@@ -54,9 +61,27 @@ final class NatsProduct implements Product
     }
 
     @Override
-    public Channel openChannel()
+    public void publish(final byte[] message)
     {
-        return message -> connection.publish("events", message.clone());
+        connection.publish("events", message);
+    }
+
+    @Override
+    public Consumer<byte[]> openTopic(final String name, final Consumer<byte[]> listener)
+    {
+        if (isReceiver)
+        {
+            dispatcher.subscribe(name, message -> listener.accept(message.getData()));
+            try
+            {
+                connection.flush(TIMEOUT);
+            }
+            catch (final TimeoutException | InterruptedException ex)
+            {
+                throw new IllegalStateException("The server has not confirmed the subscription to " + name + ".", ex);
+            }
+        }
+        return message -> connection.publish(name, message);
     }
 
     @Override
@@ -72,9 +97,9 @@ final class NatsProduct implements Product
     }
 
     @Override
-    public byte[] request(final byte[] request) throws InterruptedException
+    public CompletableFuture<byte[]> request(final byte[] request)
     {
-        return connection.request("requests", request, TIMEOUT).getData();
+        return connection.requestWithTimeout("requests", request, TIMEOUT).thenApply(Message::getData);
     }
 
     @Override

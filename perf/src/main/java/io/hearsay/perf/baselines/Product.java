@@ -1,9 +1,14 @@
 package io.hearsay.perf.baselines;
 
-import java.io.IOException;
-
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.Agent;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
+import tools.jackson.databind.json.JsonMapper;
+
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * Adapts a messaging product to the benchmarks. An instance manages the nodes in this process. Publishers broadcast to
@@ -11,7 +16,7 @@ import org.agrona.concurrent.Agent;
  * <p>
  * A product that is started from a {@link LoadSpec} is driven by the benchmark's threads through {@link #engine},
  * {@link #offer} and {@link #poll}. A product that is started from a {@link NodeSpec} is a single node with its own
- * threads, which sends through a {@link Channel}. An adapter implements the operations on which it is compared.
+ * threads, which sends through the other methods. An adapter implements the operations on which it is compared.
  */
 public interface Product extends AutoCloseable
 {
@@ -87,6 +92,28 @@ public interface Product extends AutoCloseable
         throw new UnsupportedOperationException();
     }
 
+    /** Broadcasts a message, which the caller does not modify afterward. Blocks during back pressure. Thread-safe. */
+    default void publish(final byte[] message) throws IOException
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Returns a function that works like {@link #publish} on a named topic. A receiver also subscribes to it. */
+    default Consumer<byte[]> openTopic(final String name, final Consumer<byte[]> listener)
+    {
+        throw new UnsupportedOperationException();
+    }
+
+    /** Works like {@link #openTopic} for values that Jackson encodes and decodes. */
+    default <T> Consumer<T> openJsonTopic(final String name, final Class<T> type, final Consumer<T> listener)
+    {
+        final JsonMapper mapper = new JsonMapper();
+        final ObjectReader reader = mapper.readerFor(type);
+        final ObjectWriter writer = mapper.writerFor(type);
+        final Consumer<byte[]> topic = openTopic(name, json -> listener.accept(reader.readValue(json)));
+        return value -> topic.accept(writer.writeValueAsBytes(value));
+    }
+
     /** Writes a value to a replicated map that the other nodes listen to. */
     default void put(final String key, final byte[] value) throws IOException
     {
@@ -99,8 +126,8 @@ public interface Product extends AutoCloseable
         throw new UnsupportedOperationException();
     }
 
-    /** Sends a request from node 0 to node 1, which echoes it, and returns the response. */
-    default byte[] request(final byte[] request) throws Exception
+    /** Sends a request from node 0 to node 1, which echoes it, and returns the response. Not thread-safe. */
+    default CompletableFuture<byte[]> request(final byte[] request) throws IOException
     {
         throw new UnsupportedOperationException();
     }

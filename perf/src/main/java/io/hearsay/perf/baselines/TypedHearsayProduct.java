@@ -1,11 +1,5 @@
 package io.hearsay.perf.baselines;
 
-import java.io.IOException;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.concurrent.Executor;
-import java.util.function.Consumer;
-
 import io.hearsay.Codec;
 import io.hearsay.Endpoint;
 import io.hearsay.Hearsay;
@@ -17,11 +11,20 @@ import io.hearsay.Topic;
 import io.hearsay.engine.GossipEngine;
 import io.hearsay.internal.crypto.keys.KeyFile;
 
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
 /** The typed API of Hearsay with a cluster key, which makes it the only product that encrypts. */
 final class TypedHearsayProduct implements Product
 {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
+    private final boolean isReceiver;
+    private final Executor executor;
     private final Hearsay node;
     private final Topic<byte[]> topic;
     private final Topic<byte[]> echoes;
@@ -37,6 +40,8 @@ final class TypedHearsayProduct implements Product
         final DeliveryHandler handler)
         throws IOException
     {
+        this.executor = executor;
+        isReceiver = spec.isReceiver();
         final Path keyFile = spec.directory().resolve("cluster.key");
         if (spec.index() == 0)
         {
@@ -49,15 +54,15 @@ final class TypedHearsayProduct implements Product
         echoes = node.topic("echoes", Codec.bytes());
         table = node.table("values", Codec.bytes());
         echo = node.endpoint("echo", Codec.bytes(), Codec.bytes());
-        if (spec.isReceiver())
+        if (isReceiver)
         {
-            subscribe(topic, message -> handler.onMessage(spec.index(), message.value()), executor);
+            subscribe(topic, message -> handler.onMessage(spec.index(), message.value()));
             table.watch(change -> handler.onMessage(spec.index(), change.newValue()));
             echo.serveSync(Message::value);
         }
         else
         {
-            subscribe(echoes, message -> handler.onMessage(spec.index(), message.value()), executor);
+            subscribe(echoes, message -> handler.onMessage(spec.index(), message.value()));
         }
         if (!node.start().awaitMembers(spec.index() + 1, TIMEOUT))
         {
@@ -66,16 +71,15 @@ final class TypedHearsayProduct implements Product
     }
 
     /** Uses only methods that earlier releases have too, so that those releases can serve as baselines. */
-    private static void subscribe(
-        final Topic<byte[]> topic, final Consumer<Message<byte[]>> listener, final Executor executor)
+    private <T> void subscribe(final Topic<T> source, final Consumer<Message<T>> listener)
     {
         if (executor == null)
         {
-            topic.subscribe(listener);
+            source.subscribe(listener);
         }
         else
         {
-            topic.subscribe(listener, executor);
+            source.subscribe(listener, executor);
         }
     }
 
@@ -86,9 +90,30 @@ final class TypedHearsayProduct implements Product
     }
 
     @Override
-    public Channel openChannel()
+    public void publish(final byte[] message)
     {
-        return topic::publish;
+        topic.publish(message);
+    }
+
+    @Override
+    public Consumer<byte[]> openTopic(final String name, final Consumer<byte[]> listener)
+    {
+        return open(node.topic(name, Codec.bytes()), listener);
+    }
+
+    @Override
+    public <T> Consumer<T> openJsonTopic(final String name, final Class<T> type, final Consumer<T> listener)
+    {
+        return open(node.topic(name, Codec.json(type)), listener);
+    }
+
+    private <T> Consumer<T> open(final Topic<T> opened, final Consumer<T> listener)
+    {
+        if (isReceiver)
+        {
+            subscribe(opened, message -> listener.accept(message.value()));
+        }
+        return opened::publish;
     }
 
     @Override
@@ -110,13 +135,13 @@ final class TypedHearsayProduct implements Product
     }
 
     @Override
-    public byte[] request(final byte[] request)
+    public CompletableFuture<byte[]> request(final byte[] request)
     {
         if (server == null)
         {
             server = node.member("node-1").orElseThrow();
         }
-        return echo.request(server, request, TIMEOUT).join();
+        return echo.request(server, request, TIMEOUT);
     }
 
     @Override

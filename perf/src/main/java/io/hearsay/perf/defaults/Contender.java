@@ -1,10 +1,10 @@
 package io.hearsay.perf.defaults;
 
+import io.hearsay.perf.rig.Builds;
+
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-
-import io.hearsay.perf.rig.Builds;
 
 /** A system in a comparison, with the JVM flags that select its build. */
 record Contender(String label, String system, List<String> flags)
@@ -16,11 +16,6 @@ record Contender(String label, String system, List<String> flags)
         systems.forEach(system -> contenders.add(new Contender(system, system, List.of())));
         builds.baselines().forEach(build -> contenders.add(new Contender(build.label(), "hearsay", build.flags())));
         return contenders;
-    }
-
-    boolean isBaseline()
-    {
-        return !flags.isEmpty();
     }
 
     ProcessCluster start() throws IOException

@@ -1,13 +1,5 @@
 package io.hearsay.perf.defaults;
 
-import java.io.IOException;
-import java.io.PrintStream;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-
 import io.hearsay.perf.rig.Builds;
 import io.hearsay.perf.rig.Results;
 import io.hearsay.perf.rig.Rig;
@@ -15,152 +7,186 @@ import io.hearsay.perf.rig.RigOptions;
 import io.hearsay.perf.rig.Row;
 import org.agrona.CloseHelper;
 
-import static io.hearsay.perf.defaults.ProcessCluster.LOW_RATE;
-import static io.hearsay.perf.defaults.ProcessCluster.MEDIUM_RATE;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.DoubleStream;
+
+import static io.hearsay.perf.defaults.ProcessCluster.NODES;
 import static io.hearsay.perf.defaults.ProcessCluster.pauseMs;
 import static io.hearsay.perf.defaults.ProcessCluster.percentile;
 
 /**
- * Runs three processes of each product with default settings and 64-byte messages. It reports four tables:
- * <ol>
- * <li>The start, in <code>rounds</code> (3) new clusters of each product: the time until the first process has started
- * its node, an idle node's CPU use and resident memory <code>settle</code> (10) seconds later, and the one-way latency
- * of the first 1,000 broadcasts at 1,000 per second.</li>
- * <li>The ramp. One cluster of each product runs all operations until its JIT compilers are idle, but for at most
- * <code>warmup</code> (120) seconds.</li>
- * <li>The steady state. These clusters alternate in <code>slices</code> (9) short measurements of requests and puts at
- * 100 per second, of a broadcast and its echo at 10,000 per second, and of a flood.</li>
- * <li>The context switches, allocation, datagrams and system calls of one request and one put.</li>
- * </ol>
- * The default <code>systems</code> are hearsay, hazelcast, jgroups, nats and nio. NATS needs <code>nats-server</code>
- * on the path, and the system calls need <code>strace</code>. The system <code>hearsay-no-warm-up</code> omits
- * Hearsay's built-in warm-up. The option <code>baseline</code> (none) adds {@link Builds} of Hearsay, and a table of
- * the ratios between the slices of <code>hearsay</code> and those of each baseline.
+ * Compares the <code>systems</code> (hearsay and jgroups) and the {@link Builds} in <code>baseline</code> (none), with
+ * three processes each. It reports the median and the quartiles of each {@link Figure}, and of the ratios between the
+ * first system and the others. <code>perf/README.md</code> describes the systems and the <code>workloads</code>.
+ * <p>
+ * The workload <code>start</code> uses <code>rounds</code> (3) new clusters of each contender. For the others, one
+ * cluster of each contender runs the selected workloads until its JIT compilers are idle, but for at most
+ * <code>warmup</code> (15) seconds. The clusters then alternate in <code>slices</code> (11) short measurements of each
+ * workload. If <code>profile</code> names a directory, each node writes a flight recording of the slices into it.
  */
 public final class DefaultsRig implements Rig
 {
-    static final String REQUEST = "request p50 µs";
-    static final String PUT = "put p50 µs";
-    static final String ECHO = "echo p50 µs";
-    static final String FLOOD = "thousand messages/s";
+    private static final String START = "start";
+    private static final String IDLE = "idle";
+    private static final String COUNTS = "counts";
+    private static final String DEFAULT_WORKLOADS =
+        "start,flood,json,1k,threads,topics,open-requests,64k,1m,request-1m,request,put,echo,idle";
 
-    private static final int COLD_COUNT = 1_000;
+    private static final int FIRST_COUNT = 1_000;
+    private static final int FIRST_FLOOD_MS = 1_000;
+    private static final int SETTLE_MS = 2_000;
+    private static final int IDLE_SLICES = 5;
+    private static final int IDLE_SLICE_MS = 2_000;
 
     @Override
     public void run(final RigOptions options, final Results results, final PrintStream out) throws IOException
     {
+        final List<String> names = options.texts("workloads", DEFAULT_WORKLOADS);
+        final List<Workload> workloads =
+            names.stream().filter(name -> !List.of(START, IDLE, COUNTS).contains(name)).map(Workload::of).toList();
+        final Map<String, ProcessCluster> clusters = new LinkedHashMap<>();
+        final Figures figures = new Figures();
         try (Builds builds = new Builds(options))
         {
-            final List<String> systems = options.texts("systems", "hearsay,hazelcast,jgroups,nats,nio");
-            measure(Contender.of(systems, builds), options, results, out);
+            final List<Contender> contenders = Contender.of(options.texts("systems", "hearsay,jgroups"), builds);
+            try
+            {
+                if (names.contains(START))
+                {
+                    measureStarts(contenders, options.number("rounds", 3), figures);
+                }
+                if (names.equals(List.of(START)))
+                {
+                    return;
+                }
+
+                for (final Contender contender : contenders)
+                {
+                    final ProcessCluster cluster = contender.start();
+                    clusters.put(contender.label(), cluster);
+                    final Row ramp = new Row().of("system", contender.label());
+                    cluster.warmUp(workloads, options.number("warmup", 15), ramp);
+                    results.add(ramp);
+                    out.println(ramp);
+                }
+                startProfiles(clusters, options.text("profile", ""));
+                measureSteadyState(clusters, workloads, options.number("slices", 11), figures);
+                if (names.contains(IDLE))
+                {
+                    measureIdle(clusters, figures);
+                }
+                for (final String label : names.contains(COUNTS) ? clusters.keySet() : List.<String>of())
+                {
+                    clusters.get(label).count(label).forEach(results::add);
+                }
+            }
+            finally
+            {
+                figures.report(contenders.stream().map(Contender::label).toList(), results);
+                CloseHelper.closeAll(clusters.values());
+            }
         }
     }
 
-    private static void measure(
-        final List<Contender> systems, final RigOptions options, final Results results, final PrintStream out)
+    /** Lets the clusters alternate in slices of each workload. A slice is too short for a p99, so that covers all. */
+    static void measureSteadyState(
+        final Map<String, ProcessCluster> clusters, final List<Workload> workloads, final int sliceCount,
+        final Figures figures) throws IOException
+    {
+        for (final Workload workload : workloads)
+        {
+            final List<String> order = new ArrayList<>(clusters.keySet());
+            final Map<String, DoubleStream.Builder> latenciesUs = new LinkedHashMap<>();
+            for (final String label : order)
+            {
+                latenciesUs.put(label, DoubleStream.builder());
+                clusters.get(label).rehearse(workload); // Another workload may have changed the compiled code.
+            }
+            for (int i = 0; i < sliceCount; i++)
+            {
+                for (final String label : order)
+                {
+                    final ProcessCluster.Slice slice = clusters.get(label).measure(workload);
+                    slice.figures().forEach((figure, value) -> figures.add(workload.toString(), figure, label, value));
+                    Arrays.stream(slice.latenciesUs()).forEach(latenciesUs.get(label));
+                }
+                Collections.reverse(order); // A drift in the machine's speed then affects all clusters alike.
+            }
+            if (!workload.isFlood())
+            {
+                latenciesUs.forEach((label, all) ->
+                    figures.add(workload.toString(), Figure.P99, label, percentile(all.build().toArray(), 99)));
+            }
+        }
+    }
+
+    private static void measureStarts(final List<Contender> contenders, final int roundCount, final Figures figures)
         throws IOException
     {
-        for (int round = 1; round <= options.number("rounds", 3); round++)
+        for (int round = 0; round < roundCount; round++)
         {
-            for (final Contender system : systems)
+            for (final Contender contender : contenders)
             {
-                report(measureStart(system, options.number("settle", 10)), results, out);
-            }
-        }
+                try (ProcessCluster cluster = contender.start())
+                {
+                    final String label = contender.label();
+                    pauseMs(SETTLE_MS);
+                    figures.add(START, Figure.START, label, cluster.startMs());
+                    figures.add(START, Figure.MEMORY, label, cluster.usage().residentMegabytes() / NODES);
 
-        final int sliceCount = options.number("slices", 9);
-        final Map<String, ProcessCluster> clusters = new LinkedHashMap<>();
-        try
-        {
-            for (final Contender system : sliceCount == 0 ? List.<Contender>of() : systems)
-            {
-                clusters.put(system.label(), system.start());
-                final Row ramp = new Row().of("system", system.label());
-                clusters.get(system.label()).warmUp(options.number("warmup", 120), ramp);
-                report(ramp, results, out);
+                    final int rate = Workload.ONE_WAY.rate();
+                    final double[] first =
+                        Arrays.stream(cluster.latenciesUs(Workload.ONE_WAY, rate, rate)).limit(FIRST_COUNT).toArray();
+                    figures.add(START, Figure.P50, label, percentile(first, 50));
+                    figures.add(START, Figure.P99, label, percentile(first, 99));
+                    figures.add(
+                        START, Figure.RATE, label, cluster.flood(Workload.FLOOD, FIRST_FLOOD_MS).thousandsPerSecond());
+                }
             }
-            final List<Row> rows = measureSteadyState(clusters, sliceCount);
-            rows.forEach(row -> report(row, results, out));
-            systems.stream().filter(Contender::isBaseline).forEach(system -> addRatios(rows, system.label(), results));
-        }
-        finally
-        {
-            CloseHelper.closeAll(clusters.values());
         }
     }
 
-    private static void addRatios(final List<Row> rows, final String baseline, final Results results)
-    {
-        final List<Row> own = slices(rows, "hearsay");
-        final List<Row> other = slices(rows, baseline);
-        for (int i = 0; i < own.size(); i++)
-        {
-            final Row row = new Row().of("hearsay relative to", baseline);
-            for (final String metric : List.of(REQUEST, PUT, ECHO, FLOOD))
-            {
-                row.metric(metric.replace(" µs", ""), own.get(i).metric(metric) / other.get(i).metric(metric));
-            }
-            results.add(row);
-        }
-    }
-
-    private static List<Row> slices(final List<Row> rows, final String system)
-    {
-        return rows.stream().filter(row -> system.equals(row.parameter("system")) && row.parameter("per") == null)
-            .toList();
-    }
-
-    /** Returns a row for each slice of each cluster, followed by the rows of their counts. */
-    static List<Row> measureSteadyState(final Map<String, ProcessCluster> clusters, final int sliceCount)
+    /** Idle clusters do not disturb each other, so they are measured at the same time. */
+    private static void measureIdle(final Map<String, ProcessCluster> clusters, final Figures figures)
         throws IOException
     {
-        final List<Row> rows = new ArrayList<>();
-        final List<String> order = new ArrayList<>(clusters.keySet());
-        for (int slice = 0; slice < sliceCount; slice++)
+        pauseMs(SETTLE_MS);
+        final Map<String, ProcessUsage> previous = new LinkedHashMap<>();
+        for (int i = 0; i <= IDLE_SLICES; i++)
         {
-            for (final String system : order)
+            for (final String label : clusters.keySet())
             {
-                rows.add(measureSlice(clusters.get(system), new Row().of("system", system)));
+                final ProcessUsage usage = clusters.get(label).usage();
+                final ProcessUsage before = previous.put(label, usage);
+                if (before != null)
+                {
+                    figures.add(IDLE, Figure.WAKE_UPS, label, usage.wakeUpsPerSecondSince(before) / NODES);
+                    figures.add(IDLE, Figure.IDLE_CPU, label, usage.cpuPercentSince(before) / NODES);
+                }
             }
-            Collections.reverse(order); // A drift in the machine's speed then affects all clusters alike.
+            pauseMs(i < IDLE_SLICES ? IDLE_SLICE_MS : 0);
         }
-        for (final String system : clusters.keySet())
+    }
+
+    private static void startProfiles(final Map<String, ProcessCluster> clusters, final String directory)
+        throws IOException
+    {
+        if (!directory.isEmpty())
         {
-            rows.addAll(clusters.get(system).count(system));
+            for (final String label : clusters.keySet())
+            {
+                clusters.get(label)
+                    .startProfiles(Files.createDirectories(Path.of(directory)).resolve(label.replaceAll("\\W", "-")));
+            }
         }
-        return rows;
-    }
-
-    private static Row measureSlice(final ProcessCluster cluster, final Row row) throws IOException
-    {
-        row.metric(REQUEST, percentile(cluster.latenciesUs("request", LOW_RATE / 2, LOW_RATE), 50))
-            .metric(PUT, percentile(cluster.latenciesUs("put", LOW_RATE / 2, LOW_RATE), 50));
-        final ProcessUsage before = cluster.usage();
-        final double[] echoes = cluster.latenciesUs("echo", MEDIUM_RATE / 2, MEDIUM_RATE);
-        row.metric(ECHO, percentile(echoes, 50)).metric("echo p99 µs", percentile(echoes, 99))
-            .metric("echoing CPU %", cluster.usage().cpuPercentSince(before));
-        final ProcessCluster.Flood flood = cluster.flood(1_000);
-        return row.metric(FLOOD, flood.thousandsPerSecond()).metric("lost %", flood.lostPercent());
-    }
-
-    private static Row measureStart(final Contender system, final int settleSeconds) throws IOException
-    {
-        try (ProcessCluster cluster = system.start())
-        {
-            pauseMs(1_000L * settleSeconds);
-            final ProcessUsage before = cluster.usage();
-            pauseMs(300L * settleSeconds);
-            final ProcessUsage after = cluster.usage();
-            final double[] cold = cluster.latenciesUs("publish", COLD_COUNT, COLD_COUNT);
-            return new Row().of("system", system.label()).metric("start ms", cluster.startMs())
-                .metric("idle CPU %", after.cpuPercentSince(before)).metric("idle RSS MB", after.residentMegabytes())
-                .metric("first 1,000: p50 µs", percentile(cold, 50));
-        }
-    }
-
-    private static void report(final Row row, final Results results, final PrintStream out)
-    {
-        results.add(row);
-        out.println(row);
     }
 }

@@ -1,5 +1,15 @@
 package io.hearsay.perf.defaults;
 
+import com.sun.management.ThreadMXBean;
+import io.hearsay.perf.baselines.Baselines;
+import io.hearsay.perf.baselines.DeliveryHandler;
+import io.hearsay.perf.baselines.NodeSpec;
+import io.hearsay.perf.baselines.Product;
+import io.hearsay.perf.rig.ChildJvm;
+import jdk.jfr.Configuration;
+import jdk.jfr.Recording;
+import org.agrona.DirectBuffer;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -7,36 +17,26 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.text.ParseException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
-
-import com.sun.management.ThreadMXBean;
-import io.hearsay.perf.baselines.Baselines;
-import io.hearsay.perf.baselines.NodeSpec;
-import io.hearsay.perf.baselines.Product;
-import io.hearsay.perf.rig.ChildJvm;
-import org.agrona.DirectBuffer;
 
 /**
  * Runs one node of a {@link ProcessCluster}, and executes its commands. A message starts with the time at which it was
  * sent, or with 0 if it is only counted, and then has its kind. The processes are assumed to share the origin of
  * <code>System.nanoTime()</code>.
  */
-public final class NodeProcess
+public final class NodeProcess implements DeliveryHandler
 {
-    private static final int MESSAGE_LENGTH = 64;
     private static final int KEYS = 1_000;
     private static final int KIND_OFFSET = Long.BYTES;
 
@@ -47,11 +47,8 @@ public final class NodeProcess
     private final List<Double> latenciesUs = new ArrayList<>();
     private final Map<Long, Long> allocatedByThread = new HashMap<>();
     private final LongAdder receivedCount = new LongAdder();
-    private final ExecutorService flooder = Executors.newSingleThreadExecutor();
-    private volatile boolean isFlooding;
-    private Future<Long> flood;
     private volatile Product product;
-    private Product.Channel channel;
+    private Flooder flooder;
 
     private NodeProcess()
     {
@@ -65,29 +62,36 @@ public final class NodeProcess
         final List<InetSocketAddress> addresses = Arrays.stream(args).skip(3)
             .map(port -> new InetSocketAddress("127.0.0.1", Integer.parseInt(port))).toList();
         try (Product product = Baselines.start(
-            args[0], new NodeSpec(index, addresses, index > 0, "", Path.of(args[2])), process::onMessage))
+            args[0], new NodeSpec(index, addresses, index > 0, "", Path.of(args[2])), process);
+            Flooder flooder = new Flooder(product, process.receivedCount::increment))
         {
             process.product = product;
-            process.channel = product.openChannel();
+            process.flooder = flooder;
             ChildJvm.serve(process::serve);
-        }
-        finally
-        {
-            process.flooder.shutdownNow();
         }
     }
 
-    private void onMessage(final int node, final DirectBuffer buffer, final int offset, final int length)
+    @Override
+    public void onMessage(final int node, final byte[] message)
     {
-        final long sentNs = buffer.getLong(offset, ByteOrder.BIG_ENDIAN);
-        final byte kind = buffer.getByte(offset + KIND_OFFSET);
+        onMessage(node, ByteBuffer.wrap(message).getLong(0), message[KIND_OFFSET], message.length);
+    }
+
+    @Override
+    public void onMessage(final int node, final DirectBuffer buffer, final int offset, final int length)
+    {
+        onMessage(node, buffer.getLong(offset, ByteOrder.BIG_ENDIAN), buffer.getByte(offset + KIND_OFFSET), length);
+    }
+
+    private void onMessage(final int node, final long sentNs, final byte kind, final int length)
+    {
         if (sentNs == 0)
         {
             receivedCount.increment();
         }
         else if (kind == PING && node == 1)
         {
-            echo(ByteBuffer.allocate(MESSAGE_LENGTH).putLong(sentNs).put(PONG).array());
+            echo(ByteBuffer.allocate(length).putLong(sentNs).put(PONG).array());
         }
         else if (kind == PONG ? node == 0 : node == 1)
         {
@@ -150,9 +154,15 @@ public final class NodeProcess
                 case "compiled" -> ManagementFactory.getCompilationMXBean().getTotalCompilationTime();
                 case "allocated" -> allocatedBytes();
                 case "datagrams" -> product.datagrams();
-                case "flood" -> startFlood();
-                case "stop" -> stopFlood();
-                default -> send(words[0], Integer.parseInt(words[1]), Integer.parseInt(words[2]));
+                case "progress" -> receivedCount.sum() + " " + System.nanoTime();
+                case "profile" -> startProfile(Path.of(command.substring(command.indexOf(' ') + 1)));
+                case "prepare" -> prepare(Workload.of(words[1]));
+                case "flood" -> startFlood(Workload.of(words[1]));
+                case "stop" -> flooder.stop();
+                case "send", "pretend" -> send(
+                    Workload.of(words[1]), Integer.parseInt(words[2]), Integer.parseInt(words[3]),
+                    words[0].equals("pretend"));
+                default -> throw new IllegalArgumentException("Unknown command " + command + ".");
             });
         }
         catch (final Exception ex)
@@ -161,46 +171,50 @@ public final class NodeProcess
         }
     }
 
-    /** Performs an operation at a fixed rate per second. */
-    private int send(final String operation, final int count, final int rate) throws Exception
+    /** Performs operations at a fixed rate per second. Pretending does everything except calling the product. */
+    private int send(final Workload workload, final int count, final int rate, final boolean isPretending)
+        throws IOException, InterruptedException, ExecutionException
     {
         final long startNs = System.nanoTime();
         for (int i = 0; i < count; i++)
         {
             final String key = "key-" + i % KEYS;
-            final byte[] message = new byte[MESSAGE_LENGTH];
+            final byte[] message = new byte[workload.length()];
             LockSupport.parkNanos(startNs + TimeUnit.SECONDS.toNanos(i) / rate - System.nanoTime());
-            ByteBuffer.wrap(message).putLong(System.nanoTime()).put(operation.equals("echo") ? PING : 0);
-            switch (operation)
+            ByteBuffer.wrap(message).putLong(System.nanoTime()).put(workload == Workload.ECHO ? PING : 0);
+            if (!isPretending)
             {
-                case "publish", "echo" -> channel.send(message);
-                case "nothing" -> Thread.onSpinWait();
-                case "put" -> product.put(key, message);
-                case "request" -> record(ByteBuffer.wrap(product.request(message)).getLong());
-                default -> throw new IllegalArgumentException("Unknown command " + operation + ".");
+                switch (workload)
+                {
+                    case PUT -> product.put(key, message);
+                    case REQUEST, REQUEST_1M -> record(ByteBuffer.wrap(product.request(message).get()).getLong());
+                    default -> product.publish(message);
+                }
             }
         }
         return count;
     }
 
-    private boolean startFlood()
+    private Workload prepare(final Workload workload)
     {
-        isFlooding = true;
-        flood = flooder.submit(() ->
-        {
-            long count = 0;
-            for (; isFlooding; count++)
-            {
-                channel.send(new byte[MESSAGE_LENGTH]);
-            }
-            return count;
-        });
-        return true;
+        flooder.prepare(workload);
+        return workload;
     }
 
-    private long stopFlood() throws InterruptedException, ExecutionException, TimeoutException
+    private Workload startFlood(final Workload workload)
     {
-        isFlooding = false;
-        return flood.get(1, TimeUnit.MINUTES);
+        flooder.start(workload);
+        return workload;
+    }
+
+    /** Starts a flight recording, which is written when the process exits. */
+    private static Path startProfile(final Path file) throws IOException, ParseException
+    {
+        final Recording recording = new Recording(Configuration.getConfiguration("profile"));
+        recording.enable("jdk.ExecutionSample").withPeriod(Duration.ofMillis(2));
+        recording.setDestination(file);
+        recording.setDumpOnExit(true);
+        recording.start();
+        return file;
     }
 }

@@ -1,31 +1,34 @@
 package io.hearsay.perf.defaults;
 
-import java.io.IOException;
-import java.net.ServerSocket;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-
 import io.hearsay.perf.baselines.MemoryDirectory;
 import io.hearsay.perf.rig.ChildJvm;
 import io.hearsay.perf.rig.Row;
 import org.agrona.CloseHelper;
 
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
 /** Controls three processes of one product, of which the first initiates all operations. Not thread-safe. */
 final class ProcessCluster implements AutoCloseable
 {
-    static final int LOW_RATE = 100;
-    static final int MEDIUM_RATE = 10_000;
+    static final int NODES = 3;
     static final List<String> COUNTS = List.of("context switches", "system calls", "datagrams", "allocated bytes");
 
-    private static final int NODES = 3;
-    private static final int WARM_UP_RATE = 3_000;
+    private static final int FLOOD_SLICE_MS = 300;
+    private static final int WARM_UP_RATE = 8_000;
     private static final int COUNTED_OPERATIONS = 200;
 
-    /** The compilers are idle if all of them together run for less than this share of the time. */
-    private static final double IDLE_COMPILER_SHARE = 0.05;
+    /** The compilers are idle if all of them together run for less than this percentage of a repetition. */
+    private static final double IDLE_COMPILER_PERCENT = 5;
+    private static final long MIN_REPETITION_NS = TimeUnit.SECONDS.toNanos(2);
     private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(1);
 
     private final String system;
@@ -34,8 +37,18 @@ final class ProcessCluster implements AutoCloseable
     private final boolean isReliable;
     private long firstStartNs;
 
-    /** The result of a flood. The rate is that of the slower receiver. */
-    record Flood(double thousandsPerSecond, double lostPercent)
+    /** The result of a flood. The rate and the delivered count are those of the slower receiver. */
+    record Flood(double thousandsPerSecond, long sentCount, long deliveredCount)
+    {
+    }
+
+    /** The result of one short measurement. A flood has no latencies. */
+    record Slice(Map<Figure, Double> figures, double[] latenciesUs)
+    {
+    }
+
+    /** The number of messages that a node had received at a time. */
+    private record Progress(long count, long timeNs)
     {
     }
 
@@ -82,84 +95,160 @@ final class ProcessCluster implements AutoCloseable
         return firstStartNs / 1e6;
     }
 
-    /** Returns the resources that the second process has used. */
-    ProcessUsage usage() throws IOException
-    {
-        return ProcessUsage.of(List.of(nodes.get(1).pid()));
-    }
-
     /** Returns the resources that all processes have used, including a broker that one of them has started. */
-    ProcessUsage totalUsage() throws IOException
+    ProcessUsage usage() throws IOException
     {
         return ProcessUsage.of(pids());
     }
 
-    /**
-     * Repeats all operations until the JIT compilers are idle, or for a maximum time. Adds the performance of the first
-     * repetition and the duration to a row.
-     */
-    void warmUp(final int maxSeconds, final Row ramp) throws IOException
+    /** Makes each node record a profile until it exits. The file names consist of the prefix and the node's index. */
+    void startProfiles(final Path prefix) throws IOException
+    {
+        for (int i = 0; i < NODES; i++)
+        {
+            nodes.get(i).call("profile " + prefix.toAbsolutePath() + "-" + i + ".jfr");
+        }
+    }
+
+    /** Repeats workloads until the JIT compilers are idle, or for a maximum time. Adds the duration to a row. */
+    void warmUp(final List<Workload> workloads, final int maxSeconds, final Row ramp) throws IOException
     {
         final long startNs = System.nanoTime();
         boolean isIdle = false;
-        for (int i = 0; i == 0 || !isIdle && System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(maxSeconds); i++)
+        while (!isIdle && System.nanoTime() - startNs < TimeUnit.SECONDS.toNanos(maxSeconds))
         {
-            final double compiledMs = sum("compiled");
-            final long repetitionNs = System.nanoTime();
-            final double[] requests = latenciesUs("request", WARM_UP_RATE / 2, WARM_UP_RATE);
-            latenciesUs("put", WARM_UP_RATE / 2, WARM_UP_RATE);
-            latenciesUs("echo", MEDIUM_RATE / 2, MEDIUM_RATE);
-            final Flood flood = flood(500);
-            isIdle = (sum("compiled") - compiledMs) * 1e6 < IDLE_COMPILER_SHARE * (System.nanoTime() - repetitionNs);
-            if (i == 0)
+            final ProcessUsage before = usage();
+            do
             {
-                ramp.metric("first requests, p50 µs", percentile(requests, 50))
-                    .metric("first flood, thousand/s", flood.thousandsPerSecond);
+                for (final Workload workload : workloads)
+                {
+                    rehearse(workload);
+                }
+                pauseMs(20);
             }
+            while (System.nanoTime() - before.wallNs() < MIN_REPETITION_NS);
+            isIdle = usage().compilerPercentSince(before) < IDLE_COMPILER_PERCENT;
         }
         ramp.metric("warm-up s", (System.nanoTime() - startNs) / 1e9).metric("compiler s", sum("compiled") / 1e3)
             .of("compilers", isIdle ? "idle" : "still busy");
     }
 
-    /** Returns the latencies in the order of arrival. A map listener may skip values that were overwritten. */
-    double[] latenciesUs(final String operation, final int count, final int rate) throws IOException
+    /** Runs a workload briefly without measuring it, at a rate that is high enough for the JIT compilers. */
+    void rehearse(final Workload workload) throws IOException
     {
-        final ChildJvm observer = nodes.get(operation.equals("request") || operation.equals("echo") ? 0 : 1);
-        nodes.get(0).call(operation + " " + count + " " + rate);
-        awaitStable(observer, "measured", count);
-        final double[] latencies = Arrays.stream(observer.call("latencies").split(" "))
-            .filter(text -> !text.isEmpty()).mapToDouble(Double::parseDouble).toArray();
-        if (rate == LOW_RATE && latencies.length != count)
+        if (workload.isFlood())
         {
-            throw new IllegalStateException(
-                system + " completed " + latencies.length + " of " + count + " " + operation + " operations.");
+            flood(workload, FLOOD_SLICE_MS);
         }
-        return latencies;
+        else if (workload.rate() < WARM_UP_RATE)
+        {
+            latenciesUs(workload, WARM_UP_RATE / 2, WARM_UP_RATE);
+        }
+        else
+        {
+            latenciesUs(workload, workload.sliceCount(), workload.rate());
+        }
     }
 
-    /** Publishes as fast as the product allows. The first quarter of the time is not measured. */
-    Flood flood(final long durationMs) throws IOException
+    /** Measures one slice. The CPU time and the allocation are sums over all processes. */
+    Slice measure(final Workload workload) throws IOException
     {
-        final long[] initial = {received(1), received(2)};
-        nodes.get(0).call("flood");
-        pauseMs(durationMs / 4);
-        final long[] before = {received(1), received(2)};
-        final long startNs = System.nanoTime();
-        pauseMs(durationMs * 3 / 4);
-        final long count = Math.min(received(1) - before[0], received(2) - before[1]);
-        final double rate = count * 1e6 / (System.nanoTime() - startNs);
-        final long sent = Long.parseLong(nodes.get(0).call("stop"));
-        long delivered = sent;
-        for (int i = 1; i < NODES; i++)
+        final Map<Figure, Double> figures = new EnumMap<>(Figure.class);
+        final double allocatedBefore = sum("allocated");
+        final ProcessUsage before = usage();
+        long count = workload.sliceCount();
+        if (workload.isFlood())
         {
+            final Flood flood = flood(workload, FLOOD_SLICE_MS);
+            count = flood.deliveredCount;
+            if (workload == Workload.FLOOD_64K || workload == Workload.FLOOD_1M)
+            {
+                figures.put(Figure.TIME, 1e3 / flood.thousandsPerSecond);
+            }
+            else
+            {
+                figures.put(Figure.RATE, flood.thousandsPerSecond);
+            }
+            figures.put(Figure.LOST, 100.0 * (flood.sentCount - count) / flood.sentCount);
+        }
+        else
+        {
+            send(workload, workload.sliceCount(), workload.rate());
+        }
+
+        final ProcessUsage after = usage();
+        figures.put(Figure.CPU, after.cpuNsSince(before) / 1e3 / count);
+        figures.put(Figure.ALLOCATION, (sum("allocated") - allocatedBefore) / count);
+        figures.put(Figure.COMPILING, after.compilerPercentSince(before));
+        final double[] latenciesUs = takeLatenciesUs(workload);
+        if (!workload.isFlood())
+        {
+            figures.put(Figure.P50, percentile(latenciesUs, 50));
+        }
+        return new Slice(figures, latenciesUs);
+    }
+
+    /** Performs operations at a rate per second, and returns their latencies in the order of arrival. */
+    double[] latenciesUs(final Workload workload, final int count, final int rate) throws IOException
+    {
+        send(workload, count, rate);
+        return takeLatenciesUs(workload);
+    }
+
+    /** Sends as fast as the product allows. The rate leaves out the first quarter of the time. */
+    Flood flood(final Workload workload, final long durationMs) throws IOException
+    {
+        for (final ChildJvm node : nodes)
+        {
+            node.call("prepare " + workload);
+        }
+        final List<ChildJvm> receivers = receivers(workload);
+        final List<Progress> initial = progress(receivers);
+        nodes.get(0).call("flood " + workload);
+        pauseMs(durationMs / 4);
+        final List<Progress> before = progress(receivers);
+        pauseMs(durationMs * 3 / 4);
+        final List<Progress> after = progress(receivers);
+        final long sentCount = Long.parseLong(nodes.get(0).call("stop"));
+
+        double rate = Double.POSITIVE_INFINITY;
+        long deliveredCount = sentCount;
+        for (int i = 0; i < receivers.size(); i++)
+        {
+            final long expected = initial.get(i).count + sentCount;
             if (isReliable)
             {
-                await(nodes.get(i), "received", initial[i - 1] + sent);
+                await(receivers.get(i), "received", expected);
             }
-            awaitStable(nodes.get(i), "received", initial[i - 1] + sent);
-            delivered = Math.min(delivered, received(i) - initial[i - 1]);
+            final long count = awaitStable(receivers.get(i), "received", expected);
+            deliveredCount = Math.min(deliveredCount, count - initial.get(i).count);
+            rate = Math.min(
+                rate, (after.get(i).count - before.get(i).count) * 1e6 / (after.get(i).timeNs - before.get(i).timeNs));
         }
-        return new Flood(rate, 100.0 * (sent - delivered) / sent);
+        return new Flood(rate, sentCount, deliveredCount);
+    }
+
+    /** At a high rate, a map listener may skip values that were overwritten, and an unreliable product may drop some. */
+    private void send(final Workload workload, final int count, final int rate) throws IOException
+    {
+        nodes.get(0).call("send " + workload + " " + count + " " + rate);
+        final long completedCount = awaitStable(receivers(workload).get(0), "measured", count);
+        if (rate <= Workload.REQUEST.rate() && completedCount != count)
+        {
+            throw new IllegalStateException(
+                system + " completed " + completedCount + " of " + count + " " + workload + " operations.");
+        }
+    }
+
+    private double[] takeLatenciesUs(final Workload workload) throws IOException
+    {
+        return Arrays.stream(receivers(workload).get(0).call("latencies").split(" "))
+            .filter(text -> !text.isEmpty()).mapToDouble(Double::parseDouble).toArray();
+    }
+
+    private List<ChildJvm> receivers(final Workload workload)
+    {
+        return workload.isRoundTrip() ? nodes.subList(0, 1) : nodes.subList(1, NODES);
     }
 
     /**
@@ -168,12 +257,12 @@ final class ProcessCluster implements AutoCloseable
      */
     List<Row> count(final String label) throws IOException
     {
-        final double[] idle = countAll("nothing");
+        final double[] idle = countAll("pretend", Workload.REQUEST);
         final List<Row> rows = new ArrayList<>();
-        for (final String operation : List.of("request", "put"))
+        for (final Workload workload : List.of(Workload.REQUEST, Workload.PUT))
         {
-            final double[] counts = countAll(operation);
-            final Row row = new Row().of("system", label).of("per", operation);
+            final double[] counts = countAll("send", workload);
+            final Row row = new Row().of("system", label).of("per", workload.toString());
             for (int i = 0; i < counts.length; i++)
             {
                 row.metric(COUNTS.get(i), (counts[i] - idle[i]) / COUNTED_OPERATIONS);
@@ -183,14 +272,14 @@ final class ProcessCluster implements AutoCloseable
         return rows;
     }
 
-    private double[] countAll(final String operation) throws IOException
+    private double[] countAll(final String verb, final Workload workload) throws IOException
     {
-        final String command = operation + " " + COUNTED_OPERATIONS + " " + LOW_RATE;
+        final String command = verb + " " + workload + " " + COUNTED_OPERATIONS + " " + workload.rate();
         final double datagramsBefore = sum("datagrams");
         final double allocatedBefore = sum("allocated");
-        final ProcessUsage before = totalUsage();
+        final ProcessUsage before = usage();
         nodes.get(0).call(command);
-        final long switches = totalUsage().switchesSince(before);
+        final long switches = usage().switchesSince(before);
         final double allocated = sum("allocated") - allocatedBefore;
         final double datagrams = sum("datagrams") - datagramsBefore;
 
@@ -248,9 +337,15 @@ final class ProcessCluster implements AutoCloseable
         return sum;
     }
 
-    private long received(final int node) throws IOException
+    private static List<Progress> progress(final List<ChildJvm> receivers) throws IOException
     {
-        return Long.parseLong(nodes.get(node).call("received"));
+        final List<Progress> progress = new ArrayList<>();
+        for (final ChildJvm receiver : receivers)
+        {
+            final String[] words = receiver.call("progress").split(" ");
+            progress.add(new Progress(Long.parseLong(words[0]), Long.parseLong(words[1])));
+        }
+        return progress;
     }
 
     private void await(final ChildJvm node, final String command, final long expected) throws IOException
@@ -266,18 +361,19 @@ final class ProcessCluster implements AutoCloseable
         }
     }
 
-    /** Waits until a count has reached a value, or has stopped growing. */
-    private static void awaitStable(final ChildJvm node, final String command, final long expected) throws IOException
+    /** Waits until a count has reached a value, or has stopped growing, and returns it. */
+    private static long awaitStable(final ChildJvm node, final String command, final long expected) throws IOException
     {
-        long previous = -1;
+        long count = Long.parseLong(node.call(command));
         int unchangedCount = 0;
-        for (long count = Long.parseLong(node.call(command)); count < expected && unchangedCount < 25;
-            count = Long.parseLong(node.call(command)))
+        while (count < expected && unchangedCount < 25)
         {
-            unchangedCount = count == previous ? unchangedCount + 1 : 0;
-            previous = count;
             pauseMs(20);
+            final long previous = count;
+            count = Long.parseLong(node.call(command));
+            unchangedCount = count == previous ? unchangedCount + 1 : 0;
         }
+        return count;
     }
 
     private static List<String> freePorts() throws IOException

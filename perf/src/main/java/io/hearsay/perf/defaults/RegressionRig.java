@@ -1,14 +1,5 @@
 package io.hearsay.perf.defaults;
 
-import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-
 import io.hearsay.perf.rig.ChildJvm;
 import io.hearsay.perf.rig.PollingProcess;
 import io.hearsay.perf.rig.Results;
@@ -18,6 +9,15 @@ import io.hearsay.perf.rig.Row;
 import io.hearsay.system.support.Build;
 import org.agrona.CloseHelper;
 import org.agrona.IoUtil;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Compares the working tree with the commit <code>baseline</code> (HEAD) within five minutes, and fails if it has
@@ -36,6 +36,8 @@ public final class RegressionRig implements Rig
     private static final int POLLING_SLICES = 41;
     private static final int TYPED_WARM_UP_SECONDS = 35;
     private static final int TYPED_SLICES = 15;
+    private static final List<Workload> WORKLOADS =
+        List.of(Workload.REQUEST, Workload.PUT, Workload.ECHO, Workload.FLOOD);
 
     /** The system calls and context switches depend on scheduling, so a single count can mislead. */
     private static final int COUNT_ROUNDS = 3;
@@ -54,11 +56,13 @@ public final class RegressionRig implements Rig
                 Results.model() + ", " + Runtime.getRuntime().availableProcessors() + " processors, JDK " +
                 Runtime.version());
             final List<Row> polling = measurePolling(builds);
-            final List<Row> typed = measureTyped(builds, results);
+            final Figures figures = new Figures();
+            final List<Row> counts = measureTyped(builds, figures, results);
             polling.forEach(results::add);
-            typed.forEach(results::add);
+            figures.report(List.of(builds.get(1).label(), builds.get(0).label()), results);
+            counts.forEach(results::add);
 
-            final Comparison comparison = compare(builds, polling, typed);
+            final Comparison comparison = compare(builds, polling, figures, counts);
             out.println(comparison);
             comparison.requireNoRegression();
         }
@@ -68,7 +72,8 @@ public final class RegressionRig implements Rig
         }
     }
 
-    private static Comparison compare(final List<Build> builds, final List<Row> polling, final List<Row> typed)
+    private static Comparison compare(
+        final List<Build> builds, final List<Row> polling, final Figures figures, final List<Row> counts)
     {
         final Comparison comparison = new Comparison();
         final Build before = builds.get(0);
@@ -80,19 +85,16 @@ public final class RegressionRig implements Rig
         comparison.add(POLLING_ALLOCATION, values(polling, before, POLLING_ALLOCATION),
             values(polling, after, POLLING_ALLOCATION), MAX_RATIO, 0.1);
 
-        for (final String time : List.of(DefaultsRig.REQUEST, DefaultsRig.PUT, DefaultsRig.ECHO))
+        for (final Workload workload : WORKLOADS)
         {
-            comparison.add(time, values(typed, before, time), values(typed, after, time), MAX_SCHEDULED_RATIO, 0);
+            comparison.add(
+                workload + (workload.isFlood() ? " time per message" : " p50"), times(figures, workload, before),
+                times(figures, workload, after), MAX_SCHEDULED_RATIO, 0);
         }
-        comparison.add(
-            "time per message of a flood",
-            values(typed, before, DefaultsRig.FLOOD).stream().map(rate -> 1 / rate).toList(),
-            values(typed, after, DefaultsRig.FLOOD).stream().map(rate -> 1 / rate).toList(),
-            MAX_SCHEDULED_RATIO, 0);
 
         for (final String operation : List.of("request", "put"))
         {
-            final List<Row> rows = typed.stream().filter(row -> operation.equals(row.parameter("per"))).toList();
+            final List<Row> rows = counts.stream().filter(row -> operation.equals(row.parameter("per"))).toList();
             for (final String count : ProcessCluster.COUNTS)
             {
                 comparison.add(
@@ -100,6 +102,16 @@ public final class RegressionRig implements Rig
             }
         }
         return comparison;
+    }
+
+    private static List<Double> times(final Figures figures, final Workload workload, final Build build)
+    {
+        if (workload.isFlood())
+        {
+            return figures.values(workload.toString(), Figure.RATE, build.label()).stream()
+                .map(rate -> 1 / rate).toList();
+        }
+        return figures.values(workload.toString(), Figure.P50, build.label());
     }
 
     private static List<Double> values(final List<Row> rows, final Build build, final String metric)
@@ -151,7 +163,9 @@ public final class RegressionRig implements Rig
         }
     }
 
-    private static List<Row> measureTyped(final List<Build> builds, final Results results) throws IOException
+    /** Adds the times to the figures, and returns the counts. */
+    private static List<Row> measureTyped(final List<Build> builds, final Figures figures, final Results results)
+        throws IOException
     {
         final Map<String, ProcessCluster> clusters = new LinkedHashMap<>();
         try
@@ -160,11 +174,12 @@ public final class RegressionRig implements Rig
             {
                 clusters.put(build.label(), new ProcessCluster("hearsay", build.flags()));
                 final Row ramp = new Row().of("system", build.label());
-                clusters.get(build.label()).warmUp(TYPED_WARM_UP_SECONDS, ramp);
+                clusters.get(build.label()).warmUp(WORKLOADS, TYPED_WARM_UP_SECONDS, ramp);
                 results.add(ramp);
             }
-            final List<Row> rows = DefaultsRig.measureSteadyState(clusters, TYPED_SLICES);
-            for (int round = 1; round < COUNT_ROUNDS; round++)
+            DefaultsRig.measureSteadyState(clusters, WORKLOADS, TYPED_SLICES, figures);
+            final List<Row> rows = new ArrayList<>();
+            for (int round = 0; round < COUNT_ROUNDS; round++)
             {
                 for (final Build build : builds)
                 {

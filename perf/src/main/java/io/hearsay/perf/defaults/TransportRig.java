@@ -1,5 +1,12 @@
 package io.hearsay.perf.defaults;
 
+import io.hearsay.perf.rig.Results;
+import io.hearsay.perf.rig.Rig;
+import io.hearsay.perf.rig.RigOptions;
+import io.hearsay.perf.rig.Row;
+import io.hearsay.system.support.Namespace;
+import org.agrona.CloseHelper;
+
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -8,14 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-import io.hearsay.perf.rig.Results;
-import io.hearsay.perf.rig.Rig;
-import io.hearsay.perf.rig.RigOptions;
-import io.hearsay.perf.rig.Row;
-import io.hearsay.system.support.Namespace;
-import org.agrona.CloseHelper;
-
-import static io.hearsay.perf.defaults.ProcessCluster.LOW_RATE;
 import static io.hearsay.perf.defaults.ProcessCluster.percentile;
 
 /**
@@ -30,6 +29,7 @@ import static io.hearsay.perf.defaults.ProcessCluster.percentile;
 public final class TransportRig implements Rig
 {
     private static final int ECHO_RATE = 1_000;
+    private static final List<Workload> WORKLOADS = List.of(Workload.REQUEST, Workload.ECHO, Workload.FLOOD);
 
     @Override
     public void run(final RigOptions options, final Results results, final PrintStream out) throws IOException
@@ -42,7 +42,7 @@ public final class TransportRig implements Rig
             {
                 clusters.put(system, new ProcessCluster(system, List.of(), host.launcher()));
                 final Row ramp = new Row().of("system", system);
-                clusters.get(system).warmUp(options.number("warmup", 30), ramp);
+                clusters.get(system).warmUp(WORKLOADS, options.number("warmup", 30), ramp);
                 out.println(ramp);
             }
 
@@ -71,10 +71,11 @@ public final class TransportRig implements Rig
 
     private static Row measure(final ProcessCluster cluster, final Row row) throws IOException
     {
-        final double[] requests = cluster.latenciesUs("request", LOW_RATE / 2, LOW_RATE);
-        final double[] echoes = cluster.latenciesUs("echo", ECHO_RATE, ECHO_RATE);
-        return row.metric(DefaultsRig.REQUEST, percentile(requests, 50))
-            .metric(DefaultsRig.ECHO, percentile(echoes, 50)).metric("echo p99 µs", percentile(echoes, 99))
-            .metric(DefaultsRig.FLOOD, cluster.flood(1_000).thousandsPerSecond());
+        final int rate = Workload.REQUEST.rate();
+        final double[] requests = cluster.latenciesUs(Workload.REQUEST, rate / 2, rate);
+        final double[] echoes = cluster.latenciesUs(Workload.ECHO, ECHO_RATE, ECHO_RATE);
+        return row.metric("request p50 µs", percentile(requests, 50)).metric("request p99 µs", percentile(requests, 99))
+            .metric("echo p50 µs", percentile(echoes, 50)).metric("echo p99 µs", percentile(echoes, 99))
+            .metric("thousand messages/s", cluster.flood(Workload.FLOOD, 1_000).thousandsPerSecond());
     }
 }

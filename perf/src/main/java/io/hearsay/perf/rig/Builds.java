@@ -1,17 +1,20 @@
 package io.hearsay.perf.rig;
 
+import io.hearsay.system.support.Build;
+import org.agrona.IoUtil;
+
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-
-import io.hearsay.system.support.Build;
-import org.agrona.IoUtil;
+import java.util.stream.Stream;
 
 /**
  * The builds of Hearsay that the option <code>baseline</code> adds to a benchmark. The option is a comma-separated
- * list. Each element is the path of a copy of {@link Build#JAR}, or a commit, which is built in a temporary directory.
+ * list. Each element is the path of a copy of {@link Build#JAR}, a directory with the library's classes, or a
+ * commit, which is built in a temporary directory.
  */
 public final class Builds implements AutoCloseable
 {
@@ -48,9 +51,31 @@ public final class Builds implements AutoCloseable
             return Path.of(name).toRealPath();
         }
 
+        if (name.contains(File.separator) && Files.isDirectory(Path.of(name)))
+        {
+            return copyLibrary(Path.of(name));
+        }
+
         final Path checkout = Files.createTempDirectory(directory, "commit-");
         Build.packageCommit(name, checkout);
         return checkout.resolve(Build.JAR);
+    }
+
+    /** Leaves out the benchmarks, because all contenders must run those of this process. */
+    private Path copyLibrary(final Path classes) throws IOException
+    {
+        final Path copy = Files.createTempDirectory(directory, "classes-");
+        final Path benchmarks = classes.resolve("io/hearsay/perf");
+        try (Stream<Path> files = Files.walk(classes))
+        {
+            for (final Path file : files.filter(Files::isRegularFile).filter(f -> !f.startsWith(benchmarks)).toList())
+            {
+                final Path target = copy.resolve(classes.relativize(file));
+                Files.createDirectories(target.getParent());
+                Files.copy(file, target);
+            }
+        }
+        return copy;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.hearsay.perf.rig;
 
+import com.fasterxml.jackson.jr.ob.JSON;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -11,8 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-
-import com.fasterxml.jackson.jr.ob.JSON;
 
 /**
  * Collects benchmark measurements. The Markdown output summarizes repetitions in one line, and the JSON output lists
@@ -83,7 +83,7 @@ public final class Results
         rows.stream().collect(Collectors.groupingBy(Row::parameters, LinkedHashMap::new, Collectors.toList()))
             .forEach((parameters, repetitions) -> lines.add(columns.stream()
                 .map((column) -> parameters.containsKey(column) ?
-                    parameters.get(column).toString().replace("|", "\\|") : samples(repetitions, column).toString())
+                    parameters.get(column).toString().replace("|", "\\|") : summary(repetitions, column))
                 .toList()));
         final int[] widths = new int[columns.size()];
         for (int i = 0; i < widths.length; i++)
@@ -105,10 +105,11 @@ public final class Results
         return text.toString();
     }
 
-    /** Collects one metric from several result rows, skipping unavailable values. */
-    private static Samples samples(final List<Row> rows, final String metric)
+    /** Summarizes one metric of several result rows, skipping unavailable values. */
+    private static String summary(final List<Row> rows, final String metric)
     {
-        return new Samples(
-            rows.stream().map((row) -> row.metric(metric)).filter((value) -> !value.isNaN()).toList());
+        final Samples samples =
+            new Samples(rows.stream().map((row) -> row.metric(metric)).filter((value) -> !value.isNaN()).toList());
+        return rows.get(0).hasQuartiles() ? samples.withoutOuterQuarters().toString() : samples.toString();
     }
 }

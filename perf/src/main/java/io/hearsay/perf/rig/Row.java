@@ -12,6 +12,19 @@ public final class Row
 {
     private final Map<String, Object> parameters = new LinkedHashMap<>();
     private final Map<String, Double> metrics = new LinkedHashMap<>();
+    private boolean hasQuartiles;
+
+    /** Summarizes the repetitions of this row with their quartiles instead of their range. */
+    public Row withQuartiles()
+    {
+        hasQuartiles = true;
+        return this;
+    }
+
+    boolean hasQuartiles()
+    {
+        return hasQuartiles;
+    }
 
     /** Adds a parameter that identifies the measurement. */
     public Row of(final String column, final Object value)

@@ -37,11 +37,18 @@ public final class Samples
         return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
     }
 
+    /** Returns the samples from the lower to the upper quartile, which have the same median. */
+    Samples withoutOuterQuarters()
+    {
+        final int quarter = sorted.length / 4;
+        return new Samples(Arrays.stream(sorted, quarter, sorted.length - quarter).boxed().toList());
+    }
+
     /** Returns the distance between the quartiles, or NaN if there are no samples. */
     double interquartileRange()
     {
-        final int quarter = sorted.length / 4;
-        return sorted.length == 0 ? Double.NaN : sorted[sorted.length - 1 - quarter] - sorted[quarter];
+        final Samples inner = withoutOuterQuarters();
+        return inner.highest() - inner.lowest();
     }
 
     /** Returns the minimum, or NaN if there are no samples. */

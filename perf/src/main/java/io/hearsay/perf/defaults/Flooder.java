@@ -1,0 +1,140 @@
+package io.hearsay.perf.defaults;
+
+import io.hearsay.perf.baselines.Product;
+import org.jspecify.annotations.NullMarked;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+
+/** Performs the floods of a {@link NodeProcess}. Every message is a new object, as in an application. */
+@NullMarked
+final class Flooder implements AutoCloseable
+{
+    private static final int THREADS = 8;
+    private static final int TOPICS = 1_000;
+    private static final int OPEN_REQUESTS = 256;
+
+    private final Product product;
+    private final Runnable onReceived;
+    private final Map<Workload, Operation> operations = new EnumMap<>(Workload.class);
+    private final ExecutorService threads = Executors.newCachedThreadPool(task -> new Thread(task, "flooder"));
+    private final List<Future<Long>> counts = new ArrayList<>();
+    private volatile boolean isFlooding;
+
+    /** The value of the JSON flood, whose encoding has about 110 bytes. */
+    public record Order(long id, String customer, String product, int quantity, double price, boolean express)
+    {
+    }
+
+    private interface Operation
+    {
+        void perform(long sequence) throws IOException, InterruptedException;
+    }
+
+    /** The callback runs for each message or response that reaches this node on the topics and requests of a flood. */
+    Flooder(final Product product, final Runnable onReceived)
+    {
+        this.product = product;
+        this.onReceived = onReceived;
+    }
+
+    /** Opens the topics of a flood, unless they are open. Every node must do so before the flood starts. */
+    void prepare(final Workload workload)
+    {
+        operations.computeIfAbsent(workload, key -> switch (workload)
+        {
+            case JSON -> publishJson();
+            case TOPICS -> publishOnTopics(workload.length());
+            case OPEN_REQUESTS -> request(workload.length());
+            default -> sequence -> product.publish(new byte[workload.length()]);
+        });
+    }
+
+    void start(final Workload workload)
+    {
+        final Operation operation = operations.getOrDefault(workload, sequence ->
+        {
+            throw new IllegalStateException("The flood " + workload + " has not been prepared.");
+        });
+        isFlooding = true;
+        for (int i = 0; i < (workload == Workload.THREADS ? THREADS : 1); i++)
+        {
+            counts.add(threads.submit(() -> flood(operation)));
+        }
+    }
+
+    /** Ends the flood, and returns the number of its operations. */
+    long stop() throws InterruptedException, ExecutionException, TimeoutException
+    {
+        isFlooding = false;
+        long total = 0;
+        for (final Future<Long> count : counts)
+        {
+            total += count.get(1, TimeUnit.MINUTES);
+        }
+        counts.clear();
+        return total;
+    }
+
+    @Override
+    public void close()
+    {
+        isFlooding = false;
+        threads.shutdownNow();
+    }
+
+    private long flood(final Operation operation) throws IOException, InterruptedException
+    {
+        long count = 0;
+        while (isFlooding)
+        {
+            operation.perform(count++);
+        }
+        return count;
+    }
+
+    private Operation publishJson()
+    {
+        final Consumer<Order> topic = product.openJsonTopic("orders", Order.class, order -> onReceived.run());
+        return sequence -> topic.accept(new Order(sequence, "customer-4711", "product-0815", 3, 19.99, true));
+    }
+
+    private Operation publishOnTopics(final int length)
+    {
+        final List<Consumer<byte[]>> topics = new ArrayList<>();
+        for (int i = 0; i < TOPICS; i++)
+        {
+            topics.add(product.openTopic("topic-" + i, message -> onReceived.run()));
+        }
+        return sequence -> topics.get((int)(sequence % TOPICS)).accept(new byte[length]);
+    }
+
+    /** A failed request is not counted, so the cluster reports it as missing. */
+    private Operation request(final int length)
+    {
+        final Semaphore permits = new Semaphore(OPEN_REQUESTS);
+        return sequence ->
+        {
+            permits.acquire();
+            product.request(new byte[length]).whenComplete((response, failure) ->
+            {
+                if (failure == null)
+                {
+                    onReceived.run();
+                }
+                permits.release();
+            });
+        };
+    }
+}
