@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.hearsay.engine.ClientContext;
+import io.hearsay.engine.GapHandler;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.rings.RingReader;
@@ -34,6 +35,10 @@ final class StressedConnection implements ControlledMessageHandler
     private static final long LIVENESS_TIMEOUT_NS = 1L << 60;
     private static final int RING_LENGTH = ClientFileDescriptor.MIN_RING_LENGTH;
     private static final AtomicLong NEXT_ID = new AtomicLong(1);
+    private static final GapHandler NO_GAPS = (nodeId, first, last, cause) ->
+    {
+        throw new IllegalStateException("Unexpected gap: " + cause);
+    };
     private static final Path DIRECTORY = newDirectory();
     private static final EngineFile ENGINE = newEngine();
 
@@ -50,7 +55,8 @@ final class StressedConnection implements ControlledMessageHandler
                 NEXT_ID.getAndIncrement(), ProcessHandle.current().pid(), RING_LENGTH, RING_LENGTH, 0, null));
             engineEnd = ClientFile.open(DIRECTORY, file.id());
             connection = new ClientConnection(
-                new Connector(DIRECTORY, null, new ClientContext(), new MemberMap(null), Host.REAL, false),
+                new Connector(DIRECTORY, null, new ClientContext(), Host.REAL, false),
+                new DeliveryContext(Host.REAL, new MemberMap(null), NO_GAPS, null, new JournalMark(), null),
                 file, new EngineHandle(DIRECTORY, EngineFile.open(DIRECTORY), null, null),
                 new DoorbellLink(DIRECTORY, null), null);
         }

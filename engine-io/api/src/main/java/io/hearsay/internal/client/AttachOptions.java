@@ -5,6 +5,7 @@ import java.util.stream.IntStream;
 
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.History;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 
 /** Validates a {@link ClientContext}, and derives the options that the client's file passes to the engine. */
@@ -25,7 +26,8 @@ final class AttachOptions
         }
 
         final IntStream reserved = context.requestHandler() == null ?
-            IntStream.of(Requests.RESPONSE_TOPIC) : IntStream.of(Requests.REQUEST_TOPIC, Requests.RESPONSE_TOPIC);
+            IntStream.of(BatchFlyweight.RESPONSE_TOPIC) :
+            IntStream.of(BatchFlyweight.REQUEST_TOPIC, BatchFlyweight.RESPONSE_TOPIC);
         return IntStream.concat(reserved, Arrays.stream(context.topics())).toArray();
     }
 

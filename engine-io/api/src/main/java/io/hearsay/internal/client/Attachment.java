@@ -1,6 +1,8 @@
 package io.hearsay.internal.client;
 
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -9,20 +11,19 @@ import io.hearsay.Member;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.CloseReason;
 import io.hearsay.engine.ControlledMessageHandler;
+import io.hearsay.engine.GapHandler;
 import io.hearsay.engine.GossipClient;
-import io.hearsay.engine.ResponseHandler;
-import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.EventSource;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.host.Wait;
-import io.hearsay.internal.pacing.RateLimits;
 import io.hearsay.internal.shm.ClientEvents;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.LocalEngine;
 import org.agrona.DirectBuffer;
+import org.agrona.ErrorHandler;
 
 /**
  * Manages a client's connection to its engine, and replaces a lost connection if reattachment is enabled. The previous
@@ -38,8 +39,12 @@ public final class Attachment implements AutoCloseable
     /** The helper that reconnects to the engine after the connection is lost, or null if reconnecting is disabled. */
     private final Reconnector reconnector;
     private final Connector connector;
-    final TableRecovery tables;
-    final RateLimits rateLimits = new RateLimits();
+    private final MemberMap members;
+    private final JournalMark mark = new JournalMark();
+    private final GapReporter gapReporter;
+
+    /** Is set before {@link #current}, which publishes it. */
+    private List<ConnectionListener> listeners = List.of();
     private final boolean isPublishOnly;
     /**
      * The connection through which messages are published. Writing this field or {@link #polled} requires this object's
@@ -64,11 +69,6 @@ public final class Attachment implements AutoCloseable
     /** Is true if a connection was released with unread messages, and that gap has yet to be reported. */
     private volatile boolean hasDiscarded;
     /**
-     * The highest request ID issued before the client last reattached. Pending requests up to this ID must fail,
-     * because their responses may have been lost with the old connection.
-     */
-    private volatile long lastStaleRequestId;
-    /**
      * The connection for which the application was last warned that reattaching may have lost messages. This field
      * prevents a second warning for the same connection.
      */
@@ -89,7 +89,7 @@ public final class Attachment implements AutoCloseable
     }
 
     /**
-     * Attaches to the running engine, and throws an {@link IllegalStateException} if that fails.
+     * Creates an attachment, which has no connection until {@link #connect} is called.
      *
      * @param preferred the engine to use while it runs, or null to find the engine by its directory.
      * @param members the map that the client updates. It calls the membership handler.
@@ -103,27 +103,54 @@ public final class Attachment implements AutoCloseable
         final Host host,
         final boolean isNode)
     {
-        connector = new Connector(directory, preferred, context, members, host, isNode);
+        connector = new Connector(directory, preferred, context, host, isNode);
         reconnector = context.reattach() ? new Reconnector(connector) : null;
-        tables = new TableRecovery(host, context.reattach(), connector.errorHandler);
+        this.members = members;
+        gapReporter = new GapReporter(connector.errorHandler, members::get, host);
         isPublishOnly = context.publishOnly();
         isManualKeepAlive = context.manualKeepAlive();
         this.host = host;
         heartbeatDeadlineNs = host.nanoTime();
-        current = connector.connect();
-        polled = current;
-        transition(current.isConnected() ? State.CONNECTED : State.CONNECTING);
-        connector.requests.bind(this::offerTo, () -> current.view.field(EngineField.REQUEST_HANDLERS));
     }
 
-    Requests requests()
+    /**
+     * Attaches to the running engine. The listeners are called in the given order.
+     *
+     * @throws IllegalStateException if the engine is not running, does not respond or rejects the client.
+     */
+    void connect(final PointToPointHandler pointToPoint, final List<ConnectionListener> featureListeners)
     {
-        return connector.requests;
+        final GapHandler gapHandler = Objects.requireNonNullElse(connector.context.gapHandler(), gapReporter);
+        final ReadSequences readSequences =
+            connector.followsEngineRestarts && reconnector != null ? new ReadSequences() : null;
+        final ClientConnection first =
+            connector.connect(new DeliveryContext(host, members, gapHandler, pointToPoint, mark, readSequences));
+        listeners = featureListeners;
+        listeners.forEach(listener -> listener.onConnected(first));
+        current = first;
+        polled = first;
+        transition(first.isConnected() ? State.CONNECTED : State.CONNECTING);
+    }
+
+    Host host()
+    {
+        return host;
+    }
+
+    ErrorHandler errorHandler()
+    {
+        return connector.errorHandler;
+    }
+
+    /** Returns false for the client of a node that owns its engine, which ends with that engine. */
+    boolean followsEngineRestarts()
+    {
+        return connector.followsEngineRestarts;
     }
 
     JournalMark mark()
     {
-        return connector.mark;
+        return mark;
     }
 
     ClientConnection current()
@@ -163,14 +190,7 @@ public final class Attachment implements AutoCloseable
     /** Returns true if a poll may find messages or events. */
     boolean hasDeliveries()
     {
-        return polled != current || current.hasDeliveries() || hasOrphanedRequests(current);
-    }
-
-    /** Returns true if no response can arrive any more. A node fails these requests itself when its engine ends. */
-    private boolean hasOrphanedRequests(final ClientConnection connection)
-    {
-        return connector.requests.hasPending() && connector.followsEngineRestarts && connection.isOver() &&
-            connection.isDrained();
+        return polled != current || current.hasDeliveries();
     }
 
     /**
@@ -226,7 +246,6 @@ public final class Attachment implements AutoCloseable
         final int length,
         final int topic)
     {
-        requests().onSending(header, topic);
         requireReceiving();
         buffer.boundsCheck(offset, length);
         final ClientConnection connection = enter();
@@ -245,24 +264,7 @@ public final class Attachment implements AutoCloseable
         }
     }
 
-    /** Accepts a request whose deadline has passed, but does not send it. Returns 1, or a result code. */
-    long expireRequest(final long nodeId, final int length, final ResponseHandler handler)
-    {
-        requireReceiving();
-        if (isTerminated())
-        {
-            return GossipClient.CLOSED;
-        }
-        if (length > current.pointToPoint.maxMessageLength() - Requests.REQUEST_HEADER_LENGTH)
-        {
-            return GossipClient.TOO_LONG;
-        }
-
-        requests().expire(nodeId, handler);
-        return 1;
-    }
-
-    private void requireReceiving()
+    void requireReceiving()
     {
         if (isPublishOnly)
         {
@@ -274,7 +276,7 @@ public final class Attachment implements AutoCloseable
 
     MemberMap members()
     {
-        return connector.members;
+        return members;
     }
 
     /** Claims space in the publication ring. The ring stays mapped until the claim is committed or aborted. */
@@ -308,14 +310,7 @@ public final class Attachment implements AutoCloseable
         final ClientConnection connection = polled;
         if (connection == current)
         {
-            final int count = connection.poll(handler, limit);
-            final long lastId = connector.requests.lastId();
-            if (count == 0 && hasOrphanedRequests(connection) && !connector.requests.isOffering() &&
-                connection == current)
-            {
-                connector.requests.onDisconnected(lastId);
-            }
-            return count;
+            return connection.poll(handler, limit);
         }
 
         final long position = connection.deliveryPosition();
@@ -339,15 +334,15 @@ public final class Attachment implements AutoCloseable
     }
 
     /**
-     * Notifies the application that messages may have been lost while the client was reattaching, and fails the
-     * requests sent before the reattachment. If a handler throws, the next poll delivers the remaining notifications.
+     * Notifies the application that messages may have been lost while the client was reattaching, and then the
+     * listeners. If a handler throws, the next poll delivers the remaining notifications.
      */
     private void reconcile(final ClientConnection previous, final ClientConnection next)
     {
         final ClientContext context = connector.context;
         if (previous.engineGeneration() != next.engineGeneration())
         {
-            connector.members.onEngineRestart(
+            members.onEngineRestart(
                 previous.nodeId(), previous.isEngineClosed() ? Member.State.LEFT : Member.State.FAILED,
                 host.nanoTime());
         }
@@ -355,9 +350,9 @@ public final class Attachment implements AutoCloseable
         {
             hasDiscarded = false;
             gapReportedFor = next;
-            connector.gapHandler.onGap(0, 1, 0, GapCause.DISCONNECTED);
+            next.delivery.gapHandler().onGap(0, 1, 0, GapCause.DISCONNECTED);
         }
-        connector.requests.onDisconnected(lastStaleRequestId);
+        listeners.forEach(ConnectionListener::onDrained);
     }
 
     private synchronized boolean startPolling(final ClientConnection next)
@@ -417,20 +412,25 @@ public final class Attachment implements AutoCloseable
     {
         final ClientConnection connection = current;
         connection.heartbeat(nowNs);
-        connector.gapReporter.reportIfDue();
-        rateLimits.expire(nowNs);
-        connection.pacing(rateLimits.awaited());
+        gapReporter.reportIfDue();
         final State observed = stateOf(connection);
         // Whether the close of an embedded engine is an error depends on the backlog that remains at its end.
         if (observed != State.FAILED || connection.handle.local() == null || !connection.isDraining())
         {
             transition(observed);
         }
-        if (reconnector == null)
+        if (reconnector != null)
         {
-            return;
+            reattachIfLost(connection, nowNs);
         }
+        for (int i = 0; i < listeners.size(); i++) // An iterator would be allocated for each heartbeat.
+        {
+            listeners.get(i).onHeartbeat(current, nowNs);
+        }
+    }
 
+    private void reattachIfLost(final ClientConnection connection, final long nowNs)
+    {
         if (state != State.DISCONNECTED)
         {
             reconnector.drop();
@@ -449,10 +449,6 @@ public final class Attachment implements AutoCloseable
                 replace(connection, next);
                 transition(State.CONNECTED);
             }
-        }
-        if (tables.maintain(current, nowNs))
-        {
-            connector.signal.signal();
         }
     }
 
@@ -558,8 +554,7 @@ public final class Attachment implements AutoCloseable
             else
             {
                 next.continueFrom(old);
-                tables.onReplacing(old, next);
-                lastStaleRequestId = connector.requests.lastId();
+                listeners.forEach(listener -> listener.onReplacing(old, next));
                 current = next;
                 if (isPublishOnly)
                 {
@@ -605,7 +600,7 @@ public final class Attachment implements AutoCloseable
         finally
         {
             release(ClientConnection::close);
-            connector.gapReporter.close();
+            gapReporter.close();
             connector.errorHandler.flush();
         }
     }
@@ -626,7 +621,7 @@ public final class Attachment implements AutoCloseable
             }
             action.accept(current);
             action.accept(polled);
-            tables.close();
+            listeners.forEach(ConnectionListener::onClosed);
             connector.signal.signal();
         }
     }

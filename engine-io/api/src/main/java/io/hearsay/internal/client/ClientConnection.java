@@ -41,7 +41,7 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
     final EngineView view;
     final ClientRules rules;
     final MessageReader reader;
-    final PendingWrites pendingWrites;
+    final DeliveryContext delivery;
     final List<Publication> publications;
 
     /** The ring for everything that has no ring of its own. */
@@ -68,12 +68,14 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
 
     ClientConnection(
         final Connector connector,
+        final DeliveryContext delivery,
         final ClientFile file,
         final EngineHandle handle,
         final DoorbellLink doorbell,
         final JournalReplay replay)
     {
         host = connector.host;
+        this.delivery = delivery;
         this.file = file;
         this.handle = handle;
         engine = handle.file();
@@ -82,11 +84,10 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
         publications = file.publications().stream().map(memory -> new Publication(this, link, file, memory)).toList();
         main = publications.get(ClientFileDescriptor.MAIN_RING);
         pointToPoint = publications.size() == 1 ? main : publications.get(ClientFileDescriptor.POINT_TO_POINT_RING);
-        pendingWrites = new PendingWrites(main::consumerPosition, host);
         remoteClock = new RemoteClock(host);
         view = new EngineView(handle, uses, this::isConnected, host, handle.local() == null ? remoteClock : host);
         rules = new ClientRules(handle);
-        reader = new MessageReader(connector, file, view, replay);
+        reader = new MessageReader(delivery, file, view::members, replay);
         reattaches = connector.context.reattach();
         nodeId = engine.nodeId();
         final long timeoutNs = engine.info().livenessTimeoutNs();

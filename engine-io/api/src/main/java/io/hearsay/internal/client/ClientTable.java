@@ -38,6 +38,7 @@ public final class ClientTable implements SharedTable
     private static final DirectBuffer EMPTY = new UnsafeBuffer(new byte[0]);
 
     private final Attachment attachment;
+    private final TableRecovery recovery;
     private final TableFeed feed;
     private final Wait wait;
     private final LongSupplier syncState = () -> state(Awaited.SYNC);
@@ -65,14 +66,20 @@ public final class ClientTable implements SharedTable
         CHANGE, COPY, SYNC
     }
 
-    ClientTable(final Attachment attachment, final TableFeed feed, final String name, final Wait wait)
+    ClientTable(
+        final Attachment attachment,
+        final TableRecovery recovery,
+        final TableFeed feed,
+        final String name,
+        final Wait wait)
     {
         this.attachment = attachment;
+        this.recovery = recovery;
         this.feed = feed;
         this.wait = wait;
         this.name = name.getBytes(StandardCharsets.UTF_8);
         isRates = name.equals(TableLimits.RATES_TABLE);
-        access = new ReplicaAccess(attachment, !isRates);
+        access = new ReplicaAccess(attachment, recovery, !isRates);
         header = new ClientEntry(wait.host());
         scan = new TableScan(this.name, header);
     }
@@ -194,7 +201,7 @@ public final class ClientTable implements SharedTable
         if (keyLength <= MAX_KEY_LENGTH)
         {
             EntryFlyweight.put(entry, 0, 0, name, key, keyOffset, keyLength);
-            attachment.tables.disown(entry);
+            recovery.disown(entry);
         }
     }
 
@@ -217,11 +224,11 @@ public final class ClientTable implements SharedTable
         {
             final int[] lengths = dataLengths.map(data -> EntryFlyweight.HEADER_LENGTH + name.length + data).toArray();
             final long storedLength = Arrays.stream(lengths).mapToLong(TableReader::storedLength).sum();
-            synchronized (attachment.tables)
+            synchronized (recovery)
             {
-                final LastReplica replica = attachment.tables.last();
-                final boolean fits = !reader.mayOverflow(connection.pendingWrites.update() + storedLength) &&
-                    connection.pendingWrites.hasCapacity(lengths) && connection.main.hasCapacity(lengths) &&
+                final LastReplica replica = recovery.last();
+                final boolean fits = !reader.mayOverflow(access.pendingWrites().update() + storedLength) &&
+                    access.pendingWrites().hasCapacity(lengths) && connection.main.hasCapacity(lengths) &&
                     (replica == null || replica.writes.hasCapacity(lengths));
                 return fits ? writes.get() : null;
             }
@@ -251,9 +258,9 @@ public final class ClientTable implements SharedTable
             {
                 return GossipClient.TOO_LONG;
             }
-            synchronized (attachment.tables)
+            synchronized (recovery)
             {
-                return offer(connection.pendingWrites, length);
+                return offer(access.pendingWrites(), length);
             }
         }
         finally
@@ -266,7 +273,7 @@ public final class ClientTable implements SharedTable
     {
         final ClientConnection connection = access.connection();
         final TableReader reader = access.reader();
-        final LastReplica replica = isRates ? null : attachment.tables.last();
+        final LastReplica replica = isRates ? null : recovery.last();
         if (reader.mayOverflow(pendingWrites.update()) || !pendingWrites.hasCapacity(length) ||
             replica != null && !replica.writes.hasCapacity(length))
         {
@@ -295,7 +302,7 @@ public final class ClientTable implements SharedTable
             }
             if (!isRates)
             {
-                attachment.tables.onWrite(connection, entry, length, position);
+                recovery.onWrite(connection, entry, length, position);
             }
         }
         return position;
@@ -375,7 +382,7 @@ public final class ClientTable implements SharedTable
     private int lookUp(final MutableDirectBuffer value, final int valueOffset)
     {
         pendingSlot = PendingWrites.slot(entry);
-        final long version = access.connection().pendingWrites.version(pendingSlot);
+        final long version = access.pendingWrites().version(pendingSlot);
         final int pendingLength = access.unappliedWrites().get(entry, pendingValue);
         pendingVersion = pendingLength == PendingWrites.NOT_PENDING && access.last() == null ? version : -1;
         if (pendingLength >= 0)
@@ -408,7 +415,7 @@ public final class ClientTable implements SharedTable
     {
         final TableReader reader = access.reader();
         return new RecordStamp(
-            attachment, access.connection(), access.stampReader(), reader.lastRecord(),
+            attachment, access.connection(), access.pendingWrites(), access.stampReader(), reader.lastRecord(),
             reader.lastEpoch(), reader.lastDeadlineUs(), pendingSlot, pendingVersion);
     }
 
@@ -446,7 +453,8 @@ public final class ClientTable implements SharedTable
         if (poller == null)
         {
             // The rates never come from the last replica, which the shared feed may be reading.
-            final TableFeed source = isRates ? new TableFeed(new ReplicaAccess(attachment, false), wait.host()) : feed;
+            final TableFeed source =
+                isRates ? new TableFeed(new ReplicaAccess(attachment, recovery, false), wait.host()) : feed;
             poller = new TablePoller(source, name, header);
             poller.watchPrefix(EMPTY, 0, 0);
         }
@@ -541,7 +549,7 @@ public final class ClientTable implements SharedTable
             {
                 case CHANGE -> poller == null || !poller.isIdle(access.source(), access.source().version());
                 case COPY -> access.source().isCopied();
-                case SYNC -> !attachment.tables.isRecovering() && access.reader().isComplete();
+                case SYNC -> !recovery.isRecovering() && access.reader().isComplete();
             };
             if (isReady)
             {

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.engine.ClientContext;
@@ -40,11 +39,6 @@ final class Connector
     final Path directory;
     final Host host;
     final ClientContext context;
-    final Requests requests;
-    final GapReporter gapReporter;
-
-    /** The application's gap handler, or else the reporter. */
-    final GapHandler gapHandler;
     final ClientErrors errorHandler;
     final boolean followsEngineRestarts;
     private final LocalEngine preferred;
@@ -55,10 +49,6 @@ final class Connector
 
     /** Receives the engine's wake-ups, and raises the signal. */
     volatile Runnable wakeUpHandler;
-    final MemberMap members;
-    final JournalMark mark = new JournalMark();
-    /** Is null if the client ends with its engine. */
-    final ReadSequences readSequences;
     /** The client's journal reader, which is created on the first attach and reused after engine restarts. */
     private JournalReplay sharedReplay;
     private Path journalDirectory;
@@ -73,24 +63,18 @@ final class Connector
         final Path directory,
         final LocalEngine preferred,
         final ClientContext context,
-        final MemberMap members,
         final Host host,
         final boolean isNode)
     {
         flags = AttachOptions.flags(context) | (isNode ? ClientFileDescriptor.FLAG_THREE_RINGS : 0);
         this.preferred = preferred;
         followsEngineRestarts = preferred == null || !isNode;
-        readSequences = followsEngineRestarts && context.reattach() ? new ReadSequences() : null;
         this.directory = directory;
         this.context = context;
         this.host = host;
         signal = new Signal(host);
         wakeUpHandler = signal::signal;
-        requests = new Requests(context.requestHandler(), context.topics(), host, signal);
         errorHandler = new ClientErrors(context.errorHandler());
-        gapReporter = new GapReporter(errorHandler, members::get, host);
-        gapHandler = Objects.requireNonNullElse(context.gapHandler(), gapReporter);
-        this.members = members;
     }
 
     /**
@@ -98,7 +82,7 @@ final class Connector
      *
      * @throws IllegalStateException if the engine is not running, does not respond or rejects the client.
      */
-    ClientConnection connect()
+    ClientConnection connect(final DeliveryContext delivery)
     {
         final long startNs = host.nanoTime();
         // Waiting for the doorbell would start a thread, which a client that never blocks does not need.
@@ -108,7 +92,7 @@ final class Connector
             ClientConnection connection = null;
             try
             {
-                connection = create(preferred == null ? openEngine() : openPreferred(), flags);
+                connection = create(preferred == null ? openEngine() : openPreferred(), flags, delivery);
                 awaitResponse(connection, wait);
                 return connection;
             }
@@ -155,7 +139,7 @@ final class Connector
             }
 
             // The in-memory history of the same engine would contain duplicates.
-            return create(engine, isSameEngine ? flags & ~ClientFileDescriptor.FLAG_RETAINED : flags);
+            return create(engine, isSameEngine ? flags & ~ClientFileDescriptor.FLAG_RETAINED : flags, old.delivery);
         }
         catch (final EngineUnavailableException ignore)
         {
@@ -233,9 +217,9 @@ final class Connector
     }
 
     /** Takes the ownership of the handle, and asks the engine to attach a new connection. */
-    private ClientConnection create(final EngineHandle engine, final int flags)
+    private ClientConnection create(final EngineHandle engine, final int flags, final DeliveryContext delivery)
     {
-        final ClientConnection connection = allocate(engine, flags);
+        final ClientConnection connection = allocate(engine, flags, delivery);
         if (!connection.requestAttach())
         {
             connection.close();
@@ -245,14 +229,14 @@ final class Connector
         return connection;
     }
 
-    private ClientConnection allocate(final EngineHandle engine, final int flags)
+    private ClientConnection allocate(final EngineHandle engine, final int flags, final DeliveryContext delivery)
     {
         DoorbellLink doorbell = null;
         JournalReplay replay = null;
         try
         {
             doorbell = openDoorbell(engine);
-            replay = replay(engine);
+            replay = replay(engine, delivery.gapHandler());
             final ClientInfo info = newClientInfo(engine.file(), flags);
             doorbell.identify(info.id()); // The engine deletes the file even if this process dies while creating it.
             final ClientFile file = engine.local() == null ?
@@ -261,7 +245,7 @@ final class Connector
             {
                 file.preTouch();
             }
-            return new ClientConnection(this, file, engine, doorbell, replay);
+            return new ClientConnection(this, delivery, file, engine, doorbell, replay);
         }
         catch (final IOException ex)
         {
@@ -279,7 +263,7 @@ final class Connector
         }
     }
 
-    private JournalReplay replay(final EngineHandle engine) throws IOException
+    private JournalReplay replay(final EngineHandle engine, final GapHandler gapHandler) throws IOException
     {
         if (!AttachOptions.replays(context))
         {

@@ -109,6 +109,26 @@ public final class DeliveredHeader implements MessageHeader
         return TimeUnit.MILLISECONDS.toNanos(requestTimeoutMs);
     }
 
+    long requestId()
+    {
+        return requestId;
+    }
+
+    /** Makes this header describe the request within the message, so that the handler sees the application's topic. */
+    void beginRequest(final long id, final int requestTopic, final long timeoutMs)
+    {
+        requestId = id;
+        topic = requestTopic;
+        requestTimeoutMs = timeoutMs;
+    }
+
+    /** Restores the reserved topic, because the next message in the batch reuses this header. */
+    void endRequest()
+    {
+        requestId = NO_REQUEST;
+        topic = BatchFlyweight.REQUEST_TOPIC;
+    }
+
     @Override
     public MessageHeader copy()
     {

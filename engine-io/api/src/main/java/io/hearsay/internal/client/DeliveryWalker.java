@@ -36,7 +36,7 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     private final RingReader ring;
     private final GapHandler gapHandler;
     /** The handler for requests and responses, or null if the ring never contains them. */
-    private final Requests requests;
+    private final PointToPointHandler pointToPoint;
     private final MessageAssembler assembler;
     /** Is null if this reader replays the journal, which contains no membership records. */
     private final MemberRecordHandler members;
@@ -69,14 +69,14 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
     DeliveryWalker(
         final RingBuffer ring,
         final GapHandler gapHandler,
-        final Requests requests,
+        final PointToPointHandler pointToPoint,
         final MessageAssembler assembler,
         final MemberRecordHandler members)
     {
         this.members = members;
         this.ring = new RingReader(ring);
         this.gapHandler = gapHandler;
-        this.requests = requests;
+        this.pointToPoint = pointToPoint;
         this.assembler = assembler;
     }
 
@@ -334,12 +334,9 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
 
     private boolean deliver(final MutableDirectBuffer payload, final int offset, final int length)
     {
-        if (Requests.isReserved(header) && requests != null)
+        if (header.topic <= BatchFlyweight.RESPONSE_TOPIC && header.isPointToPoint() && pointToPoint != null)
         {
-            if (!requests.onLossNotice(payload, offset, length, header, gapHandler))
-            {
-                requests.onMessage(payload, offset, length, header);
-            }
+            pointToPoint.onReservedMessage(payload, offset, length, header, gapHandler);
             return true;
         }
 
@@ -361,13 +358,13 @@ final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHan
         final int cause = buffer.getInt(index + GAP_CAUSE_OFFSET);
         try
         {
-            if (causeOf(cause) == GapCause.MEMBER_UNREACHABLE && requests != null)
+            if (causeOf(cause) == GapCause.MEMBER_UNREACHABLE && pointToPoint != null)
             {
-                if (!requests.hasSent())
+                if (!pointToPoint.hasSent())
                 {
                     return Action.CONTINUE;
                 }
-                requests.onUndeliverable(origin);
+                pointToPoint.onUndeliverable(origin);
             }
             if (cause != GAP_CAUSE_CALL_UNDELIVERABLE || !(gapHandler instanceof MessageGapHandler))
             {

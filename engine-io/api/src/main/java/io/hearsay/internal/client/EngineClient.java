@@ -43,6 +43,8 @@ public final class EngineClient implements GossipClient
     private static final long PACED_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(1);
 
     private final Attachment attachment;
+    private final Requests requests;
+    private final ClientTables tables;
     final TopicPacer pacer;
 
     /** Is false for a node, which paces its messages before it queues them. */
@@ -55,7 +57,6 @@ public final class EngineClient implements GossipClient
     private final Wait receiptWait;
     private final Wait deliveryWait;
     private final Wait memberWait;
-    private final TableFeed tableFeed;
     private final LongSupplier settledPosition = this::settledPosition;
     private final LongSupplier memberCount = this::memberCount;
     /** The handler of the {@link #poll} in progress. All handlers share one adapter, so that no poll allocates. */
@@ -63,17 +64,20 @@ public final class EngineClient implements GossipClient
     private final ControlledMessageHandler controlled =
         acceptAll((buffer, offset, length, header) -> uncontrolled.onMessage(buffer, offset, length, header));
 
-    EngineClient(final Attachment attachment, final boolean pacesOffers)
+    private EngineClient(final Attachment attachment, final ClientContext context, final boolean pacesOffers)
     {
         this.attachment = attachment;
         this.pacesOffers = pacesOffers;
+        final TableRecovery recovery = new TableRecovery(attachment, context.reattach());
+        requests = new Requests(attachment, context);
+        tables = new ClientTables(attachment, recovery);
+        pacer = new TopicPacer(attachment, tables);
+        attachment.connect(requests, List.of(pacer, recovery, requests));
         spaceWait = attachment.newWait(ClientEvents.SPACE);
         pacedWait = spaceWait.polling();
-        pacer = new TopicPacer(this, spaceWait.host(), attachment.rateLimits);
         receiptWait = attachment.newWait(ClientEvents.RECEIPT);
         deliveryWait = attachment.newWait(ClientEvents.DELIVERY);
         memberWait = attachment.newWait(ClientEvents.MEMBERS);
-        tableFeed = new TableFeed(new ReplicaAccess(attachment, true), memberWait.host());
     }
 
     /** Creates a client, whose heartbeats are sent in the background unless the context disables that. */
@@ -85,13 +89,38 @@ public final class EngineClient implements GossipClient
         AttachOptions.validate(context);
         final Attachment attachment =
             new Attachment(directory, engine, context, new MemberMap(context.memberHandler()), host, false);
-        final EngineClient client = new EngineClient(attachment, true);
+        final EngineClient client = new EngineClient(attachment, context, true);
         if (!context.manualKeepAlive())
         {
             ClientHeartbeat.add(host, attachment);
         }
 
         return client;
+    }
+
+    /**
+     * Creates the client of a node, which sends the heartbeats and paces the messages itself.
+     *
+     * @param engine the node's own engine, or null to find the engine by its directory.
+     */
+    public static EngineClient attachNode(
+        final Path directory,
+        final LocalEngine engine,
+        final ClientContext context,
+        final MemberMap members,
+        final Host host)
+    {
+        return new EngineClient(new Attachment(directory, engine, context, members, host, true), context, false);
+    }
+
+    Requests requests()
+    {
+        return requests;
+    }
+
+    ClientTables tables()
+    {
+        return tables;
     }
 
     Attachment attachment()
@@ -121,13 +150,13 @@ public final class EngineClient implements GossipClient
     public long offer(final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
     {
         requireDeliveryMode(flags);
-        attachment().current().requirePublish(topic, buffer, offset, length);
+        attachment.current().requirePublish(topic, buffer, offset, length);
         if (isPaced(NO_NODE, topic, buffer, offset, length))
         {
-            return attachment().current().main.onPaced(flags);
+            return attachment.current().main.onPaced(flags);
         }
 
-        final long position = attachment().offer(MAIN_RING, buffer, offset, length, topic, flags);
+        final long position = attachment.offer(MAIN_RING, buffer, offset, length, topic, flags);
         return onOffered(position, NO_NODE, topic, buffer, offset, length);
     }
 
@@ -135,7 +164,7 @@ public final class EngineClient implements GossipClient
     private boolean isPaced(
         final long destination, final int topic, final DirectBuffer buffer, final int offset, final int length)
     {
-        if (topic < TopicPrefix.FIRST_NUMBER || !pacesOffers || !attachment.rateLimits.hasLimits())
+        if (topic < TopicPrefix.FIRST_NUMBER || !pacesOffers || !pacer.limits().hasLimits())
         {
             return false;
         }
@@ -177,7 +206,7 @@ public final class EngineClient implements GossipClient
         }
 
         final long start = position - length - Publication.MAX_RECORD_OVERHEAD;
-        return start >> RATE_CHECK_SHIFT != position >> RATE_CHECK_SHIFT || attachment.rateLimits.hasLimits();
+        return start >> RATE_CHECK_SHIFT != position >> RATE_CHECK_SHIFT || pacer.limits().hasLimits();
     }
 
     @Override
@@ -196,8 +225,8 @@ public final class EngineClient implements GossipClient
         long result = offer(buffer, offset, length, topic, flags);
         while (mayRetry(result) && token != Wait.EXPIRED)
         {
-            token = (attachment.rateLimits.hasLimits() ? pacedWait : spaceWait).pause(token, startNs, timeoutNs);
-            attachment().keepAlive();
+            token = (pacer.limits().hasLimits() ? pacedWait : spaceWait).pause(token, startNs, timeoutNs);
+            attachment.keepAlive();
             result = offer(buffer, offset, length, topic, flags);
         }
 
@@ -206,13 +235,13 @@ public final class EngineClient implements GossipClient
 
     private boolean mayRetry(final long result)
     {
-        return result == BACK_PRESSURED || result == NOT_CONNECTED && !attachment().isTerminated();
+        return result == BACK_PRESSURED || result == NOT_CONNECTED && !attachment.isTerminated();
     }
 
     @Override
     public int maxMessageLength()
     {
-        return attachment().current().main.maxMessageLength();
+        return attachment.current().main.maxMessageLength();
     }
 
     @Override
@@ -234,10 +263,10 @@ public final class EngineClient implements GossipClient
         if (length <= MAX_CLAIM_LENGTH && isPaced(NO_NODE, topic, null, 0, length))
         {
             ringClaim.prepareReuse();
-            return attachment().current().main.onPaced(flags);
+            return attachment.current().main.onPaced(flags);
         }
 
-        final long position = attachment().tryClaim(length, topic, flags, ringClaim);
+        final long position = attachment.tryClaim(length, topic, flags, ringClaim);
         if (concernsRates(position, topic, length))
         {
             ringClaim.chargeTo(pacer, topic);
@@ -265,13 +294,13 @@ public final class EngineClient implements GossipClient
     @Override
     public boolean isConfirmed(final long position)
     {
-        return ReceiptOutcome.isConfirmed(attachment().current().main.outcome(position, position));
+        return ReceiptOutcome.isConfirmed(attachment.current().main.outcome(position, position));
     }
 
     @Override
     public int memberCount(final long position)
     {
-        return ReceiptOutcome.memberCount(attachment().current().main.outcome(position, position));
+        return ReceiptOutcome.memberCount(attachment.current().main.outcome(position, position));
     }
 
     @Override
@@ -283,56 +312,50 @@ public final class EngineClient implements GossipClient
                 "The first position " + firstPosition + " must not be above the last position " + lastPosition + ".");
         }
 
-        return ReceiptOutcome.memberCount(attachment().current().main.outcome(firstPosition, lastPosition));
+        return ReceiptOutcome.memberCount(attachment.current().main.outcome(firstPosition, lastPosition));
     }
 
     @Override
     public int minMembers()
     {
-        return attachment().current().minMembers();
+        return attachment.current().minMembers();
     }
 
     /** Returns a field of the engine file, or 0 if the client is not connected. */
     public long field(final EngineField field)
     {
-        return attachment().current().view.field(field);
+        return attachment.current().view.field(field);
     }
 
     /** Makes the members that this engine reaches stop counting the missing ones. Returns the result of an offer. */
     public long forgetMissingMembers()
     {
-        return attachment().offer(MAIN_RING, Requests.EMPTY, 0, 0, BatchFlyweight.MEMBER_TOPIC, RELIABLE);
+        return attachment.offer(MAIN_RING, Requests.EMPTY, 0, 0, BatchFlyweight.MEMBER_TOPIC, RELIABLE);
     }
 
     private long settledPosition()
     {
-        attachment().keepAlive();
-        return attachment().isExhausted() ? Wait.CLOSED : Math.max(confirmedPosition(), unconfirmedPosition());
+        attachment.keepAlive();
+        return attachment.isExhausted() ? Wait.CLOSED : Math.max(confirmedPosition(), unconfirmedPosition());
     }
 
     @Override
     public long confirmedPosition()
     {
-        return attachment().current().main.confirmedPosition();
+        return attachment.current().main.confirmedPosition();
     }
 
     @Override
     public long unconfirmedPosition()
     {
-        return attachment().current().main.unconfirmedPosition();
+        return attachment.current().main.unconfirmedPosition();
     }
 
     @Override
     public SharedTable table(final String name)
     {
         TableLimits.requireValidName(name);
-        return reservedTable(name);
-    }
-
-    /** Opens a table, even if its name is reserved. */
-    ClientTable reservedTable(final String name)
-    {
-        return new ClientTable(attachment(), tableFeed, name, attachment().newWait(ClientEvents.TABLE));
+        return tables.open(name);
     }
 
     @Override
@@ -345,13 +368,13 @@ public final class EngineClient implements GossipClient
     public long offerTo(
         final long nodeId, final DirectBuffer buffer, final int offset, final int length, final int topic)
     {
-        attachment().current().requirePublish(topic, buffer, offset, length);
+        attachment.current().requirePublish(topic, buffer, offset, length);
         if (isPaced(nodeId, topic, buffer, offset, length))
         {
-            return attachment().current().main.onPaced(RELIABLE);
+            return attachment.current().main.onPaced(RELIABLE);
         }
 
-        final long position = attachment().offerTo(nodeId, Requests.EMPTY, buffer, offset, length, topic);
+        final long position = requests.offerOneWay(nodeId, buffer, offset, length, topic);
         return onOffered(position, nodeId, topic, buffer, offset, length);
     }
 
@@ -360,20 +383,20 @@ public final class EngineClient implements GossipClient
     {
         final long timeoutNs = unit.toNanos(timeout);
         final long startNs = spaceWait.host().nanoTime();
-        final long position = attachment().current().main.publishedPosition();
+        final long position = attachment.current().main.publishedPosition();
         if (wasPaced)
         {
             wasPaced = false;
             pacedWait.await(1, Math.min(timeoutNs, PACED_WAIT_NS), () -> 0); // The ring may well be empty.
         }
-        for (long token = Wait.FIRST; token != Wait.EXPIRED && !attachment().isTerminated();)
+        for (long token = Wait.FIRST; token != Wait.EXPIRED && !attachment.isTerminated();)
         {
-            if (attachment().current().main.hasFreedSpaceSince(position))
+            if (attachment.current().main.hasFreedSpaceSince(position))
             {
                 return true;
             }
             token = spaceWait.pause(token, startNs, timeoutNs);
-            attachment().keepAlive();
+            attachment.keepAlive();
         }
 
         return false;
@@ -390,7 +413,7 @@ public final class EngineClient implements GossipClient
         final TimeUnit unit,
         final ResponseHandler handler)
     {
-        final ClientConnection connection = attachment().current();
+        final ClientConnection connection = attachment.current();
         if (!connection.rules.isEmpty())
         {
             requireServer(connection, nodeId, topic, buffer, offset, length);
@@ -398,7 +421,7 @@ public final class EngineClient implements GossipClient
         if (timeout <= 0)
         {
             buffer.boundsCheck(offset, length);
-            return attachment().expireRequest(nodeId, length, handler);
+            return requests.expire(nodeId, length, handler);
         }
         return requestAuthorized(nodeId, buffer, offset, length, topic, unit.toNanos(timeout), handler);
     }
@@ -412,7 +435,7 @@ public final class EngineClient implements GossipClient
         final int offset,
         final int length)
     {
-        final String polled = attachment().members().identityOf(nodeId);
+        final String polled = attachment.members().identityOf(nodeId);
         final String identity = polled != null ? polled :
             connection.view.members(nodeId).stream().map(Member::identity).findAny().orElse(null);
         // The engine reports a request to an unknown node as undeliverable.
@@ -433,25 +456,25 @@ public final class EngineClient implements GossipClient
         final long timeoutNs,
         final ResponseHandler handler)
     {
-        return attachment().requests().request(nodeId, buffer, offset, length, topic, timeoutNs, handler);
+        return requests.request(nodeId, buffer, offset, length, topic, timeoutNs, handler);
     }
 
     @Override
     public long respond(final MessageHeader request, final DirectBuffer buffer, final int offset, final int length)
     {
-        return attachment().requests().respond(request, Requests.STATUS_OK, buffer, offset, length);
+        return requests.respond(request, Requests.STATUS_OK, buffer, offset, length);
     }
 
     @Override
     public long failRequest(final MessageHeader request, final String reason)
     {
-        return attachment().requests().fail(request, reason);
+        return requests.fail(request, reason);
     }
 
     @Override
     public long declineRequest(final MessageHeader request)
     {
-        return attachment().requests().decline(request, "");
+        return requests.decline(request, "");
     }
 
     @Override
@@ -482,8 +505,18 @@ public final class EngineClient implements GossipClient
     public int controlledPoll(final ControlledMessageHandler handler, final int limit)
     {
         Objects.requireNonNull(handler, "handler");
-        attachment().requests().onPoll();
-        return attachment().poll(handler, limit);
+        requests.onPoll();
+        final int count = attachment.poll(handler, limit);
+        if (count == 0)
+        {
+            requests.failOrphans();
+        }
+        return count;
+    }
+
+    private boolean hasDeliveries()
+    {
+        return attachment.hasDeliveries() || requests.hasOrphans(attachment.current());
     }
 
     @Override
@@ -492,18 +525,18 @@ public final class EngineClient implements GossipClient
         final long timeoutNs = unit.toNanos(timeout);
         final long startNs = deliveryWait.host().nanoTime();
         long token = Wait.FIRST;
-        while (!attachment().hasDeliveries() && attachment().requests().idleNs() > 0)
+        while (!hasDeliveries() && requests.idleNs() > 0)
         {
             final long elapsedNs = deliveryWait.host().nanoTime() - startNs;
-            if (token == Wait.EXPIRED || attachment().isExhausted())
+            if (token == Wait.EXPIRED || attachment.isExhausted())
             {
-                return attachment().hasDeliveries(); // The engine may have delivered more just before it closed.
+                return hasDeliveries(); // The engine may have delivered more just before it closed.
             }
-            final long idleNs = Math.min(attachment().requests().idleNs(), HeartbeatTiming.MAX_SLEEP_NS);
+            final long idleNs = Math.min(requests.idleNs(), HeartbeatTiming.MAX_SLEEP_NS);
             final long result = deliveryWait.pause(token, startNs, Math.min(timeoutNs, elapsedNs + idleNs));
             final boolean isOver = elapsedNs >= timeoutNs || Thread.currentThread().isInterrupted();
             token = result == Wait.EXPIRED && !isOver ? Wait.FIRST : result;
-            attachment().keepAlive();
+            attachment.keepAlive();
         }
         return true;
     }
@@ -511,32 +544,32 @@ public final class EngineClient implements GossipClient
     @Override
     public long replayedPosition()
     {
-        return attachment().polled().reader.replayedPosition();
+        return attachment.polled().reader.replayedPosition();
     }
 
     @Override
     public boolean isReplaying()
     {
-        return attachment().polled().reader.isReplaying();
+        return attachment.polled().reader.isReplaying();
     }
 
     @Override
     public int keepAlive()
     {
-        if (!attachment().isManualKeepAlive)
+        if (!attachment.isManualKeepAlive)
         {
             throw new IllegalStateException(
                 "Cannot call keepAlive() while a background thread sends this client's heartbeats. Connect with " +
                 "manualKeepAlive(true) to send them yourself.");
         }
 
-        return attachment().keepAlive();
+        return attachment.keepAlive();
     }
 
     @Override
     public boolean isConnected()
     {
-        return attachment().current().isConnected();
+        return attachment.current().isConnected();
     }
 
     @Override
@@ -547,8 +580,8 @@ public final class EngineClient implements GossipClient
 
     private long memberCount()
     {
-        attachment().keepAlive();
-        return attachment().isTerminated() ? Wait.CLOSED : attachment().current().view.field(EngineField.MEMBERS);
+        attachment.keepAlive();
+        return attachment.isTerminated() ? Wait.CLOSED : attachment.current().view.field(EngineField.MEMBERS);
     }
 
     @Override
@@ -565,31 +598,31 @@ public final class EngineClient implements GossipClient
 
     List<Member> allMembers()
     {
-        return attachment().current().view.members(EngineView.ALL_MEMBERS);
+        return attachment.current().view.allMembers();
     }
 
     @Override
     public boolean isClosed()
     {
-        return attachment().isClosed();
+        return attachment.isClosed();
     }
 
     @Override
     public CloseReason closeReason()
     {
-        return attachment().current().closeReason();
+        return attachment.current().closeReason();
     }
 
     @Override
     public long id()
     {
-        return attachment().current().id();
+        return attachment.current().id();
     }
 
     @Override
     public long nodeId()
     {
-        return attachment().current().nodeId();
+        return attachment.current().nodeId();
     }
 
     @Override

@@ -23,7 +23,7 @@ import org.agrona.concurrent.NanoClock;
 final class EngineView
 {
     /** A wildcard node ID that selects all members. */
-    static final long ALL_MEMBERS = 0;
+    private static final long ALL_MEMBERS = 0;
 
     private static final long MAX_LIMIT_AGE_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -118,6 +118,12 @@ final class EngineView
     synchronized List<Member> members(final long nodeId)
     {
         return readStatus((current, id) -> MemberSnapshot.listOf(current.members(id)), nodeId, List.of());
+    }
+
+    /** Returns the present and the former members, or an empty list if the engine is not connected. */
+    List<Member> allMembers()
+    {
+        return members(ALL_MEMBERS);
     }
 
     /** Returns what limits the engine's publishing, or null. Rejected operations share a recent result. */

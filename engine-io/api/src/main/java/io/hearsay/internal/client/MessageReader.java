@@ -18,39 +18,43 @@ import org.agrona.CloseHelper;
  */
 final class MessageReader implements AutoCloseable
 {
-    private final Connector connector;
-    private final EngineView view;
+    private final DeliveryContext context;
+    private final LongFunction<List<Member>> engineMembers;
     private final ClientFile file;
     private final DeliveryWalker deliveryWalker;
     /** The reader that replays messages from the journal, or null if the client does not read the journal. */
     private final JournalReplay replay;
     private long rejoinPosition;
 
-    MessageReader(final Connector connector, final ClientFile file, final EngineView view, final JournalReplay replay)
+    MessageReader(
+        final DeliveryContext context,
+        final ClientFile file,
+        final LongFunction<List<Member>> engineMembers,
+        final JournalReplay replay)
     {
-        this.connector = connector;
-        this.view = view;
+        this.context = context;
+        this.engineMembers = engineMembers;
         this.file = file;
         this.replay = replay;
         final MessageAssembler assembler =
-            DeliveryWalker.newAssembler(connector.gapHandler, new ReassemblyBudget(), connector.host);
-        final MemberMap members = connector.members;
-        final LongFunction<List<Member>> engineMembers = view::members;
+            DeliveryWalker.newAssembler(context.gapHandler(), new ReassemblyBudget(), context.host());
+        final MemberMap members = context.members();
         final DeliveryWalker.MemberRecordHandler memberRecords = (buffer, offset, length) ->
             // The responses of a departed member precede this record, so its remaining requests could only time out.
-            members.onRecord(buffer, offset, length, engineMembers, connector.requests::onUndeliverable);
+            members.onRecord(buffer, offset, length, engineMembers, context.pointToPoint()::onUndeliverable);
         deliveryWalker =
-            new DeliveryWalker(file.delivery(), connector.gapHandler, connector.requests, assembler, memberRecords);
-        deliveryWalker.mark = connector.mark;
-        deliveryWalker.readSequences = connector.readSequences;
+            new DeliveryWalker(file.delivery(), context.gapHandler(), context.pointToPoint(), assembler, memberRecords);
+        deliveryWalker.mark = context.mark();
+        deliveryWalker.readSequences = context.readSequences();
         deliveryWalker.header.senders = nodeId -> members.sender(nodeId, engineMembers);
     }
 
     int poll(final ControlledMessageHandler handler, final int limit)
     {
-        if (connector.members.isRejoinOver(connector.host) && file.delivery().consumerPosition() >= rejoinPosition())
+        if (context.members().isRejoinOver(context.host()) &&
+            file.delivery().consumerPosition() >= rejoinPosition())
         {
-            connector.members.finishRejoin(view::members, connector.requests::onUndeliverable);
+            context.members().finishRejoin(engineMembers, context.pointToPoint()::onUndeliverable);
         }
         if (replay == null)
         {
@@ -83,7 +87,7 @@ final class MessageReader implements AutoCloseable
     boolean hasWork()
     {
         return file.delivery().size() > 0 || replay != null && replay.hasWork(file.journalPosition()) ||
-            connector.members.isRejoinOver(connector.host);
+            context.members().isRejoinOver(context.host());
     }
 
     /** Returns the position for resuming the replay, or -1 if the client does not read the journal. */

@@ -10,6 +10,7 @@ import io.hearsay.internal.shm.ReadStamp;
 record RecordStamp(
     Attachment attachment,
     ClientConnection connection,
+    PendingWrites pendingWrites,
     TableReader reader,
     int record,
     long epoch,
@@ -26,7 +27,7 @@ record RecordStamp(
     @Override
     public boolean isCurrent()
     {
-        if (attachment.current() != connection || connection.pendingWrites.version(pendingSlot) != pendingVersion ||
+        if (attachment.current() != connection || pendingWrites.version(pendingSlot) != pendingVersion ||
             !connection.enter())
         {
             return false;

@@ -14,16 +14,19 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaAccess
 {
     private final Attachment attachment;
+    private final TableRecovery recovery;
     private final boolean readsLastReplica;
     private @Nullable ClientConnection connection;
+    private @Nullable PendingWrites pendingWrites;
     private @Nullable TableReader reader;
     private @Nullable TableReader stampReader;
     private @Nullable LastReplica last;
     private @Nullable TableReader source;
 
-    ReplicaAccess(final Attachment attachment, final boolean readsLastReplica)
+    ReplicaAccess(final Attachment attachment, final TableRecovery recovery, final boolean readsLastReplica)
     {
         this.attachment = attachment;
+        this.recovery = recovery;
         this.readsLastReplica = readsLastReplica;
     }
 
@@ -45,6 +48,7 @@ final class ReplicaAccess
             {
                 reader = current.view.newTableReader();
                 stampReader = current.view.stampReader();
+                pendingWrites = recovery.pendingWrites(current);
                 connection = current;
             }
         }
@@ -67,7 +71,7 @@ final class ReplicaAccess
     {
         while (enter())
         {
-            final LastReplica replica = readsLastReplica ? attachment.tables.last() : null;
+            final LastReplica replica = readsLastReplica ? recovery.last() : null;
             // Without a last replica, only the newest connection is known to have synced.
             if (replica == null ? attachment.current() == connection : replica.uses.enter())
             {
@@ -108,6 +112,12 @@ final class ReplicaAccess
         return Objects.requireNonNull(connection);
     }
 
+    /** Returns the client's writes that the current engine has not applied. */
+    PendingWrites pendingWrites()
+    {
+        return Objects.requireNonNull(pendingWrites);
+    }
+
     /** Returns the reader of the current engine's replica. */
     TableReader reader()
     {
@@ -141,6 +151,6 @@ final class ReplicaAccess
     /** Returns the client's writes that the selected replica does not contain. */
     PendingWrites unappliedWrites()
     {
-        return last == null ? connection().pendingWrites : last.writes;
+        return last == null ? pendingWrites() : last.writes;
     }
 }

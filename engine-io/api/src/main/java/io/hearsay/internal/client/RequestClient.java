@@ -104,7 +104,7 @@ public final class RequestClient extends ClientView
     /** Sends a response whose body starts with a header block. */
     public long respondWithHeaders(final MessageHeader request, final DirectBuffer body)
     {
-        return attachment().requests().respond(request, Requests.STATUS_OK_WITH_HEADERS, body, 0, body.capacity());
+        return client.api().requests().respond(request, Requests.STATUS_OK_WITH_HEADERS, body, 0, body.capacity());
     }
 
     public int maxResponseLength()
@@ -115,7 +115,7 @@ public final class RequestClient extends ClientView
     /** Declines a request, and tells the requester why. */
     public long declineRequest(final MessageHeader request, final String reason)
     {
-        return attachment().requests().decline(request, reason);
+        return client.api().requests().decline(request, reason);
     }
 
     /**
@@ -124,7 +124,7 @@ public final class RequestClient extends ClientView
      */
     public LongSupplier closingNotice(final long nodeId)
     {
-        final Requests requests = attachment().requests();
+        final Requests requests = client.api().requests();
         final long lastId = requests.lastReceivedId(nodeId);
         return () -> requests.announceClosing(nodeId, lastId);
     }
@@ -132,7 +132,7 @@ public final class RequestClient extends ClientView
     /** Returns true if a node has announced that it executes no more requests. */
     public boolean isClosing(final long nodeId)
     {
-        return attachment().requests().isClosing(nodeId);
+        return client.api().requests().isClosing(nodeId);
     }
 
     /**
@@ -153,25 +153,25 @@ public final class RequestClient extends ClientView
         final DirectBuffer body = OneWayNotices.encode(discard);
         if (discard.isLoss())
         {
-            return attachment().requests().announce(discard.senderId(), Requests.STATUS_UNDELIVERED, body) > 0;
+            return client.api().requests().announce(discard.senderId(), Requests.STATUS_UNDELIVERED, body) > 0;
         }
-        return attachment().requests().announce(nodeId(), Requests.STATUS_DISCARDED, body) > 0;
+        return client.api().requests().announce(nodeId(), Requests.STATUS_DISCARDED, body) > 0;
     }
 
     /** Returns the next discard of this engine's clients, or null. Only the polling thread may call this method. */
     public Discard pollDiscard()
     {
-        return attachment().requests().oneWayNotices.poll(nodeId());
+        return client.api().requests().oneWayNotices.poll(nodeId());
     }
 
     /** Returns the {@link Discard#clientKey()} of this client. */
     public long clientKey()
     {
-        return attachment().requests().oneWayNotices.clientKey;
+        return client.api().requests().oneWayNotices.clientKey;
     }
 
     public boolean hasPendingRequests()
     {
-        return attachment().requests().hasPending();
+        return client.api().requests().hasPending();
     }
 }

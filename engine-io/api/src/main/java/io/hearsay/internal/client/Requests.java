@@ -7,13 +7,15 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongSupplier;
 
 import io.hearsay.GapCause;
+import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GapHandler;
+import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.ResponseHandler;
+import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.HeaderBlock;
 import io.hearsay.internal.host.ErrorLogger;
@@ -42,10 +44,10 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
  * A node that closes states the highest ID that it may still execute. If it then leaves without answering a later
  * request, the requester knows that it can send that request elsewhere.
  */
-final class Requests
+final class Requests implements PointToPointHandler, ConnectionListener
 {
-    static final int REQUEST_TOPIC = BatchFlyweight.REQUEST_TOPIC;
-    static final int RESPONSE_TOPIC = BatchFlyweight.RESPONSE_TOPIC;
+    private static final int REQUEST_TOPIC = BatchFlyweight.REQUEST_TOPIC;
+    private static final int RESPONSE_TOPIC = BatchFlyweight.RESPONSE_TOPIC;
 
     private static final int ID_LENGTH = Long.BYTES;
     private static final int TIMEOUT_OFFSET = ID_LENGTH + Integer.BYTES;
@@ -80,6 +82,7 @@ final class Requests
 
     /** The application's request handler, or null if this client does not serve requests. */
     private final MessageHandler handler;
+    private final Attachment attachment;
     private final Host host;
     private final Signal signal;
 
@@ -95,36 +98,25 @@ final class Requests
 
     /** The unused header buffers. A thread-local buffer would retain the class loader after the client has closed. */
     private final Queue<UnsafeBuffer> headers = new ManyToManyConcurrentArrayQueue<>(MAX_POOLED_HEADERS);
-    private Sender sender;
     private volatile boolean hasSent;
-    private LongSupplier handlerCount;
-
-    /** A function that tries to send a message, made of a header and a body, to one node. */
-    @FunctionalInterface
-    interface Sender
-    {
-        long offerTo(long nodeId, DirectBuffer header, DirectBuffer body, int offset, int length, int topic);
-    }
-
-    Requests(final MessageHandler handler, final int[] topics, final Host host, final Signal signal)
-    {
-        this.signal = signal;
-        this.handler = handler;
-        this.host = host;
-        // The engine delivers every response to all of its clients, so each client starts counting at a random ID.
-        pending = new PendingRequests(host.random());
-        oneWayNotices = new OneWayNotices(pending.lastId(), topics);
-        startNs = host.nanoTime();
-    }
 
     /**
-     * Sets the function that sends messages, and the function that counts the request handlers attached to the engine.
-     * Call this method before the first poll.
+     * The highest request ID issued before the client last reattached. Pending requests up to this ID must fail,
+     * because their responses may have been lost with the old connection.
      */
-    void bind(final Sender responseSender, final LongSupplier engineHandlerCount)
+    private volatile long lastStaleId;
+
+    /** The caller must pass this object to {@link Attachment#connect}, as the handler and as a listener. */
+    Requests(final Attachment attachment, final ClientContext context)
     {
-        sender = responseSender;
-        handlerCount = engineHandlerCount;
+        this.attachment = attachment;
+        signal = attachment.signal();
+        handler = context.requestHandler();
+        host = attachment.host();
+        // The engine delivers every response to all of its clients, so each client starts counting at a random ID.
+        pending = new PendingRequests(host.random());
+        oneWayNotices = new OneWayNotices(pending.lastId(), context.topics());
+        startNs = host.nanoTime();
     }
 
     long lastId()
@@ -171,11 +163,29 @@ final class Requests
         }
     }
 
-    /** Adds a request that is never sent, and times out in the next poll. */
-    void expire(final long nodeId, final ResponseHandler responseHandler)
+    /** Accepts a request whose deadline has passed. It is never sent, and times out in the next poll. */
+    long expire(final long nodeId, final int length, final ResponseHandler responseHandler)
     {
+        attachment.requireReceiving();
+        if (attachment.isTerminated())
+        {
+            return GossipClient.CLOSED;
+        }
+        if (length > attachment.current().pointToPoint.maxMessageLength() - REQUEST_HEADER_LENGTH)
+        {
+            return GossipClient.TOO_LONG;
+        }
+
         pending.add(nodeId, nowNs(), Objects.requireNonNull(responseHandler, "handler"));
         signal.signal();
+        return 1;
+    }
+
+    /** Offers a point-to-point message that expects no response. The caller has checked the authorization rules. */
+    long offerOneWay(final long nodeId, final DirectBuffer buffer, final int offset, final int length, final int topic)
+    {
+        onSending(EMPTY, topic);
+        return attachment.offerTo(nodeId, EMPTY, buffer, offset, length, topic);
     }
 
     private UnsafeBuffer takeHeader(final long id, final int length)
@@ -203,7 +213,8 @@ final class Requests
         final int length,
         final int topic)
     {
-        final long result = sender.offerTo(nodeId, header, body, offset, length, topic);
+        onSending(header, topic);
+        final long result = attachment.offerTo(nodeId, header, body, offset, length, topic);
         headers.offer(header);
         return result;
     }
@@ -217,13 +228,13 @@ final class Requests
 
     private static long idOf(final MessageHeader request)
     {
-        if (!(request instanceof DeliveredHeader delivered) || delivered.requestId == DeliveredHeader.NO_REQUEST)
+        if (!(request instanceof DeliveredHeader delivered) || delivered.requestId() == DeliveredHeader.NO_REQUEST)
         {
             throw new IllegalArgumentException(
                 "The header does not belong to a request. To respond after the request handler returns, copy() its " +
                 "header first.");
         }
-        return delivered.requestId;
+        return delivered.requestId();
     }
 
     long fail(final MessageHeader request, final String reason)
@@ -265,36 +276,36 @@ final class Requests
     }
 
     /** Passes a client's notice of lost messages to a handler. Returns false for other messages. */
-    boolean onLossNotice(
+    private boolean onLossNotice(
         final DirectBuffer payload,
         final int offset,
         final int length,
         final DeliveredHeader header,
         final GapHandler handler)
     {
-        final boolean isResponse = header.topic == RESPONSE_TOPIC && length >= RESPONSE_HEADER_LENGTH;
+        final boolean isResponse = header.topic() == RESPONSE_TOPIC && length >= RESPONSE_HEADER_LENGTH;
         final int status = isResponse ? payload.getByte(offset + ID_LENGTH) : -1;
         final int bodyOffset = offset + RESPONSE_HEADER_LENGTH;
         final int bodyLength = length - RESPONSE_HEADER_LENGTH;
         if (status == STATUS_DISCARDED && bodyLength >= OneWayNotices.DISCARD_LENGTH)
         {
-            onDiscard(header.origin, payload, bodyOffset, bodyLength, handler instanceof MessageGapHandler);
+            onDiscard(header.nodeId(), payload, bodyOffset, bodyLength, handler instanceof MessageGapHandler);
             return true;
         }
 
         if (status == STATUS_UNDELIVERED && bodyLength >= OneWayNotices.LOSS_LENGTH)
         {
-            oneWayNotices.onLoss(header.origin, payload, bodyOffset, bodyLength, handler);
+            oneWayNotices.onLoss(header.nodeId(), payload, bodyOffset, bodyLength, handler);
         }
         else if (status == STATUS_UNDELIVERED && hasSent)
         {
-            handler.onGap(header.origin, 1, 1, GapCause.MEMBER_UNREACHABLE);
+            handler.onGap(header.nodeId(), 1, 1, GapCause.MEMBER_UNREACHABLE);
         }
         else if (status == STATUS_ABANDONED)
         {
             // The messages never had sequence numbers, so the range begins at the notice's number.
             final long count = Math.max(1, Math.min(Integer.MAX_VALUE, payload.getLong(offset, BIG_ENDIAN)));
-            handler.onGap(header.origin, header.lastSequence(), header.lastSequence() + count - 1, GapCause.LOST);
+            handler.onGap(header.nodeId(), header.lastSequence(), header.lastSequence() + count - 1, GapCause.LOST);
         }
         return status == STATUS_UNDELIVERED || status == STATUS_ABANDONED;
     }
@@ -316,7 +327,7 @@ final class Requests
     }
 
     /** Records that the client is sending a point-to-point message. Every client declines, so that does not count. */
-    void onSending(final DirectBuffer header, final int topic)
+    private void onSending(final DirectBuffer header, final int topic)
     {
         final int status = topic == RESPONSE_TOPIC && header.capacity() > ID_LENGTH ? header.getByte(ID_LENGTH) : -1;
         if (!hasSent && status != STATUS_DECLINED && status != STATUS_DISCARDED)
@@ -329,8 +340,8 @@ final class Requests
         }
     }
 
-    /** A destination's report of undelivered messages reaches all clients, but concerns only those that have sent. */
-    boolean hasSent()
+    @Override
+    public boolean hasSent()
     {
         return hasSent;
     }
@@ -357,31 +368,39 @@ final class Requests
     }
 
     /** Returns true while a pending request may still be rejected, in which case its handler must not be called. */
-    boolean isOffering()
+    private boolean isOffering()
     {
         return offeringCount.get() > 0;
     }
 
     private int handlerCount()
     {
-        return (int)handlerCount.getAsLong();
+        return (int)attachment.current().view.field(EngineField.REQUEST_HANDLERS);
     }
 
-    /** Returns true if the message is a request or response, which bypasses the ordinary message handler. */
-    static boolean isReserved(final DeliveredHeader header)
+    @Override
+    public void onReservedMessage(
+        final DirectBuffer payload,
+        final int offset,
+        final int length,
+        final DeliveredHeader header,
+        final GapHandler gaps)
     {
-        return header.topic <= RESPONSE_TOPIC && header.isPointToPoint();
+        if (!onLossNotice(payload, offset, length, header, gaps))
+        {
+            onMessage(payload, offset, length, header);
+        }
     }
 
     /** Dispatches a request or response. Truncated messages and responses to unknown requests are ignored. */
-    void onMessage(final DirectBuffer payload, final int offset, final int length, final DeliveredHeader header)
+    private void onMessage(final DirectBuffer payload, final int offset, final int length, final DeliveredHeader header)
     {
-        if (header.topic == REQUEST_TOPIC && length >= REQUEST_HEADER_LENGTH &&
+        if (header.topic() == REQUEST_TOPIC && length >= REQUEST_HEADER_LENGTH &&
             payload.getLong(offset, BIG_ENDIAN) != DeliveredHeader.NO_REQUEST)
         {
             onRequest(payload, offset, length, header);
         }
-        else if (header.topic == RESPONSE_TOPIC && length >= RESPONSE_HEADER_LENGTH)
+        else if (header.topic() == RESPONSE_TOPIC && length >= RESPONSE_HEADER_LENGTH)
         {
             final long id = payload.getLong(offset, BIG_ENDIAN);
             final byte status = payload.getByte(offset + ID_LENGTH);
@@ -389,9 +408,9 @@ final class Requests
             final int bodyLength = length - RESPONSE_HEADER_LENGTH;
             switch (status)
             {
-                case STATUS_CLOSING -> onClosing(header.origin, id);
-                case STATUS_DECLINED -> onDeclined(header.origin, id, payload, bodyOffset, bodyLength);
-                default -> onResponse(pending.remove(header.origin, id), status, payload, bodyOffset, bodyLength);
+                case STATUS_CLOSING -> onClosing(header.nodeId(), id);
+                case STATUS_DECLINED -> onDeclined(header.nodeId(), id, payload, bodyOffset, bodyLength);
+                default -> onResponse(pending.remove(header.nodeId(), id), status, payload, bodyOffset, bodyLength);
             }
         }
     }
@@ -471,18 +490,19 @@ final class Requests
 
     private void onRequest(final DirectBuffer payload, final int offset, final int length, final DeliveredHeader header)
     {
-        header.requestId = payload.getLong(offset, BIG_ENDIAN);
-        header.topic = payload.getInt(offset + ID_LENGTH, BIG_ENDIAN);
-        header.requestTimeoutMs = Integer.toUnsignedLong(payload.getInt(offset + TIMEOUT_OFFSET, BIG_ENDIAN));
+        header.beginRequest(
+            payload.getLong(offset, BIG_ENDIAN),
+            payload.getInt(offset + ID_LENGTH, BIG_ENDIAN),
+            Integer.toUnsignedLong(payload.getInt(offset + TIMEOUT_OFFSET, BIG_ENDIAN)));
         final long nowNs = nowNs();
-        received.onRequest(header.origin, header.requestId, nowNs + header.requestTimeoutNs(), nowNs);
+        received.onRequest(header.nodeId(), header.requestId(), nowNs + header.requestTimeoutNs(), nowNs);
         try
         {
             if (handler != null)
             {
                 handler.onMessage(payload, offset + REQUEST_HEADER_LENGTH, length - REQUEST_HEADER_LENGTH, header);
             }
-            else if (!header.isHistory && handlerCount() == 0)
+            else if (!header.isHistory() && handlerCount() == 0)
             {
                 decline(header, "");
             }
@@ -494,10 +514,7 @@ final class Requests
         }
         finally
         {
-            header.requestId = DeliveredHeader.NO_REQUEST;
-            // Reset the header's topic to REQUEST_TOPIC, because the next message in the batch reuses this header. The
-            // topic was changed temporarily so that the handler would see the application's topic.
-            header.topic = REQUEST_TOPIC;
+            header.endRequest();
         }
     }
 
@@ -506,7 +523,8 @@ final class Requests
      * messages. The report does not identify the messages, so any of the requests may have been lost. The
      * outcome has a reason only if the request is known not to have been executed.
      */
-    void onUndeliverable(final long destinationId)
+    @Override
+    public void onUndeliverable(final long destinationId)
     {
         // A handler may send further requests, which this report does not concern.
         final long maxId = lastId();
@@ -517,11 +535,46 @@ final class Requests
         }
     }
 
+    @Override
+    public void onReplacing(final ClientConnection lost, final ClientConnection next)
+    {
+        lastStaleId = lastId();
+    }
+
+    @Override
+    public void onDrained()
+    {
+        onDisconnected(lastStaleId);
+    }
+
+    /** Returns true if no response can arrive any more. A node fails these requests itself when its engine ends. */
+    boolean hasOrphans(final ClientConnection connection)
+    {
+        return hasPending() && attachment.followsEngineRestarts() && connection.isOver() && connection.isDrained();
+    }
+
+    /** Fails the requests for which no response can arrive any more. Must follow each poll that finds no message. */
+    void failOrphans()
+    {
+        final ClientConnection connection = attachment.polled();
+        final long lastId = lastId();
+        if (hasOrphans(connection) && !isOffering() && connection == attachment.current())
+        {
+            onDisconnected(lastId);
+        }
+    }
+
+    /** Fails all pending requests. The client must have been closed. */
+    void failPending()
+    {
+        onDisconnected(lastId());
+    }
+
     /**
      * Fails the pending requests with IDs up to and including {@code lastAffectedId}. Their responses may have been
      * lost when the client was disconnected from the engine.
      */
-    void onDisconnected(final long lastAffectedId)
+    private void onDisconnected(final long lastAffectedId)
     {
         pending.all().stream().filter(key -> key.id() - lastAffectedId <= 0)
             .forEach(key -> complete(key.destinationId(), key.id(), ResponseHandler.Outcome.DISCONNECTED, EMPTY));

@@ -2,6 +2,7 @@ package io.hearsay.internal.client;
 
 import io.hearsay.engine.MessageClaim;
 import io.hearsay.internal.pacing.RateLimits;
+import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
@@ -12,8 +13,17 @@ final class RingClaim implements MessageClaim
     private OpenClaims.Slot slot;
 
     /** Is null unless the commit of the open claim has to consult the rates of slow listeners. */
-    private TopicPacer pacer;
+    private Pacer pacer;
     private int topic;
+
+    /** Counts committed messages against the rates of slow listeners. */
+    public interface Pacer
+    {
+        void onAccepted(long destination, int topic, DirectBuffer buffer, int offset, int length);
+
+        /** Reads the changes of the rates. */
+        void poll();
+    }
 
     /** Aborts a claim that the application has left open. */
     void prepareReuse()
@@ -40,7 +50,7 @@ final class RingClaim implements MessageClaim
     }
 
     /** Charges the open claim at its commit, because the name of its topic is in the payload. */
-    void chargeTo(final TopicPacer newPacer, final int newTopic)
+    void chargeTo(final Pacer newPacer, final int newTopic)
     {
         pacer = newPacer;
         topic = newTopic;

@@ -42,7 +42,7 @@ public final class RingClient extends ClientView
     /** Offers a point-to-point message that was authorized when it was queued. */
     public long offerAuthorized(final long nodeId, final DirectBuffer payload, final int topic)
     {
-        return attachment().offerTo(nodeId, Requests.EMPTY, payload, 0, payload.capacity(), topic);
+        return client.api().requests().offerOneWay(nodeId, payload, 0, payload.capacity(), topic);
     }
 
     /** Returns the {@link ReceiptOutcome} of the messages that end in an inclusive range of a publication ring. */
@@ -92,13 +92,12 @@ public final class RingClient extends ClientView
     public void announceAbandoned(final int count)
     {
         client.allMembers().stream().filter(Member::isPresent)
-            .forEach(member -> attachment().requests().announce(member.nodeId(), Requests.STATUS_ABANDONED, count));
+            .forEach(member -> client.api().requests().announce(member.nodeId(), Requests.STATUS_ABANDONED, count));
     }
 
     public void failPendingRequests()
     {
-        final Requests requests = attachment().requests();
-        requests.onDisconnected(requests.lastId());
+        client.api().requests().failPending();
     }
 
     /** Closes the whole client. */

@@ -11,6 +11,7 @@ import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.host.Signal;
 import org.agrona.DirectBuffer;
 import org.agrona.ErrorHandler;
 import org.agrona.ExpandableArrayBuffer;
@@ -24,7 +25,7 @@ import org.agrona.ExpandableArrayBuffer;
  * <p>
  * Thread-safe. Every table write holds this object's lock, so that a restored entry cannot follow a later write.
  */
-final class TableRecovery
+final class TableRecovery implements ConnectionListener
 {
     /** The time that the engine's other clients get to restore their entries before this client misses them. */
     private static final long SETTLE_NS = TimeUnit.MILLISECONDS.toNanos(300);
@@ -39,13 +40,19 @@ final class TableRecovery
         CURRENT, SYNCING, RESTORING, CLOSED
     }
 
+    private record ConnectionWrites(ClientConnection connection, PendingWrites writes)
+    {
+    }
+
     private final Host host;
+    private final Signal signal;
     private final ErrorHandler errorHandler;
     private final boolean reattaches;
     private final OwnedEntries owned = new OwnedEntries();
     private final ExpandableArrayBuffer stored = new ExpandableArrayBuffer();
     private volatile State state = State.CURRENT;
     private volatile LastReplica last;
+    private volatile ConnectionWrites newest;
 
     /** The number of entries that the sweep or the restoration has yet to visit. */
     private int cursor;
@@ -62,11 +69,33 @@ final class TableRecovery
     private long syncedNs;
     private int refusedCount;
 
-    TableRecovery(final Host host, final boolean reattaches, final ErrorHandler errorHandler)
+    TableRecovery(final Attachment attachment, final boolean reattaches)
     {
-        this.host = host;
-        this.errorHandler = errorHandler;
+        host = attachment.host();
+        signal = attachment.signal();
+        errorHandler = attachment.errorHandler();
         this.reattaches = reattaches;
+    }
+
+    @Override
+    public void onConnected(final ClientConnection connection)
+    {
+        newest = new ConnectionWrites(connection, newPendingWrites(connection));
+    }
+
+    /**
+     * Returns the writes that the engine has yet to apply from a connection. A connection that has been replaced has
+     * none, because its engine has either ended or published them all.
+     */
+    PendingWrites pendingWrites(final ClientConnection connection)
+    {
+        final ConnectionWrites current = newest;
+        return current.connection == connection ? current.writes : newPendingWrites(connection);
+    }
+
+    private PendingWrites newPendingWrites(final ClientConnection connection)
+    {
+        return new PendingWrites(connection.main::consumerPosition, host);
     }
 
     /** Returns true from a reattachment until the client reads the new replica and has restored its entries. */
@@ -107,8 +136,8 @@ final class TableRecovery
         owned.remove(key);
     }
 
-    /** Must be called after <code>next.continueFrom(lost)</code>, and before any thread can use the new connection. */
-    synchronized void onReplacing(final ClientConnection lost, final ClientConnection next)
+    @Override
+    public synchronized void onReplacing(final ClientConnection lost, final ClientConnection next)
     {
         assert state != State.CLOSED;
         if (last == null)
@@ -121,21 +150,23 @@ final class TableRecovery
         startPosition = next.main.publishedPosition();
         cursor = owned.size();
         state = State.SYNCING;
+        onConnected(next);
     }
 
-    /** Performs a bounded step at each heartbeat. Returns true if it has finished a recovery. */
-    boolean maintain(final ClientConnection connection, final long nowNs)
+    /** Performs a bounded step, and wakes the waiting threads if it has finished a recovery. */
+    @Override
+    public void onHeartbeat(final ClientConnection connection, final long nowNs)
     {
         if (!reattaches || !connection.enter())
         {
-            return false;
+            return;
         }
 
         try
         {
             if (!connection.isAttached() || !step(connection, nowNs))
             {
-                return false;
+                return;
             }
         }
         finally
@@ -152,7 +183,7 @@ final class TableRecovery
                 "the engine may not write tables. Check hearsay.tableLength, hearsay.publicationRingLength and the " +
                 "authorization rules, and write the entries again."));
         }
-        return true;
+        signal.signal();
     }
 
     private synchronized boolean step(final ClientConnection connection, final long nowNs)
@@ -219,7 +250,7 @@ final class TableRecovery
     {
         final TableReader reader = connection.view.newTableReader();
         final Permissions permissions = connection.permissionsOf(null);
-        long pendingLength = connection.pendingWrites.update();
+        long pendingLength = pendingWrites(connection).update();
         cursor = Math.min(cursor, owned.size());
         for (int i = 0; i < RESTORES_PER_STEP && cursor > 0 && !reader.mayOverflow(pendingLength); i++, cursor--)
         {
@@ -280,8 +311,9 @@ final class TableRecovery
             EntryFlyweight.keepsOwners(stored, 0) ? 0 : EntryFlyweight.version(stored, 0);
     }
 
-    /** Releases the last replica. Must be called after the current connection has been closed. */
-    synchronized void close()
+    /** Releases the last replica. */
+    @Override
+    public synchronized void onClosed()
     {
         finish(State.CLOSED);
     }

@@ -25,16 +25,17 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 @NullMarked
-public final class TopicPacer
+public final class TopicPacer implements ConnectionListener, RingClaim.Pacer
 {
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long MEMBERS_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int POLL_LIMIT = 1_024;
     private static final int MAX_POLLS = 8;
 
-    private final EngineClient client;
+    private final Attachment attachment;
+    private final ClientTables tables;
     private final Host host;
-    private final RateLimits limits;
+    private final RateLimits limits = new RateLimits();
     private final ReentrantLock lock = new ReentrantLock();
     private final ChangeHandler handler = this::onChange;
     private volatile long polledNs;
@@ -45,11 +46,11 @@ public final class TopicPacer
     @GuardedBy("lock")
     private long voterCount;
 
-    TopicPacer(final EngineClient client, final Host host, final RateLimits limits)
+    TopicPacer(final Attachment attachment, final ClientTables tables)
     {
-        this.client = client;
-        this.host = host;
-        this.limits = limits;
+        this.attachment = attachment;
+        this.tables = tables;
+        host = attachment.host();
         final long nowNs = host.nanoTime();
         polledNs = nowNs - POLL_INTERVAL_NS;
         membersDueNs = nowNs;
@@ -58,6 +59,13 @@ public final class TopicPacer
     public RateLimits limits()
     {
         return limits;
+    }
+
+    @Override
+    public void onHeartbeat(final ClientConnection connection, final long nowNs)
+    {
+        limits.expire(nowNs);
+        connection.pacing(limits.awaited());
     }
 
     /** Works like {@link RateLimits#awaitedMember} with the current rates. */
@@ -79,6 +87,7 @@ public final class TopicPacer
     }
 
     /** Works like {@link RateLimits#onAccepted}. */
+    @Override
     public void onAccepted(
         final long destination, final int topic, final DirectBuffer buffer, final int offset, final int length)
     {
@@ -88,6 +97,7 @@ public final class TopicPacer
         }
     }
 
+    @Override
     public void poll()
     {
         poll(host.nanoTime());
@@ -96,7 +106,7 @@ public final class TopicPacer
     /** Reads the changes of the rates, unless that has just been done or another thread is doing it. */
     public void poll(final long nowNs)
     {
-        if (nowNs - polledNs >= POLL_INTERVAL_NS && client.isConnected() && lock.tryLock())
+        if (nowNs - polledNs >= POLL_INTERVAL_NS && attachment.current().isConnected() && lock.tryLock())
         {
             try
             {
@@ -116,7 +126,7 @@ public final class TopicPacer
     {
         if (table == null)
         {
-            table = client.reservedTable(TableLimits.RATES_TABLE);
+            table = tables.open(TableLimits.RATES_TABLE);
         }
 
         int count = POLL_LIMIT;
@@ -147,7 +157,8 @@ public final class TopicPacer
     @GuardedBy("lock")
     private long countTolerated(final long nowNs)
     {
-        if (client.field(EngineField.MAX_LAG) <= 0)
+        final ClientConnection connection = attachment.current();
+        if (connection.view.field(EngineField.MAX_LAG) <= 0)
         {
             return 0;
         }
@@ -157,12 +168,12 @@ public final class TopicPacer
             // Changes of a node's state raise no member events, so they have to be read from the engine.
             membersDueNs = nowNs + MEMBERS_INTERVAL_NS;
             final Set<Long> slowIds = limits.slowIds();
-            voterCount = client.allMembers().stream().filter(Member::isPresent)
+            voterCount = connection.view.allMembers().stream().filter(Member::isPresent)
                 .filter(member -> slowIds.contains(member.nodeId()) || isServing(((MemberSnapshot)member).entry()))
                 .count();
         }
-        final long size = Math.min(voterCount, client.field(EngineField.MEMBERS));
-        return Math.max(0, Math.min((size - 1) / 2, size - client.minMembers()));
+        final long size = Math.min(voterCount, connection.view.field(EngineField.MEMBERS));
+        return Math.max(0, Math.min((size - 1) / 2, size - connection.minMembers()));
     }
 
     /** Returns false for a member that is starting or closing. An engine without an owner announces no state. */

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 import io.hearsay.engine.ClientContext;
-import io.hearsay.internal.client.Attachment;
+import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.client.MemberMap;
 import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.counters.Condition;
@@ -68,30 +68,29 @@ final class NodeEngine implements Component
         final Host host = options.host();
         if (options.engine() == null)
         {
-            client.start(new Attachment(options.attachedDirectory(), null, context, members, host, true), null);
+            client.start(EngineClient.attachNode(options.attachedDirectory(), null, context, members, host), null);
             errors.onEvent("Attached to the engine of node " + Amounts.nodeId(client.nodeId()) + ".");
             return null;
         }
 
-        final Attachment[] attachment = new Attachment[1];
+        final EngineClient[] attached = new EngineClient[1];
         try
         {
             owned = new EngineLauncher(options.engine(), errors, owner, (launched, local) ->
             {
                 launched.counterReader().set(EngineField.NODE_STATE, NodeState.SYNCING.ordinal());
-                attachment[0] = new Attachment(
-                    launched.directory().path(), local, context, members, host, true);
+                attached[0] = EngineClient.attachNode(launched.directory().path(), local, context, members, host);
                 resources = launched;
             }).launch();
         }
         catch (final RuntimeException | Error ex)
         {
-            CloseHelper.quietClose(attachment[0]);
+            CloseHelper.quietClose(attached[0]);
             throw ex;
         }
         owned.tasks(direct);
         direct.onEngineStarted(owned::wake);
-        client.start(attachment[0], resources.table().generation());
+        client.start(attached[0], resources.table().generation());
         errors.onEvent("Started node " + Amounts.nodeId(owned.nodeId()) + " at " + owned.localAddress() +
             " with directory " + owned.directory() + "." + (isMissingDiscovery() ?
             " It has no discovery (hearsay.discovery), so it runs alone until another node contacts it." : ""));

@@ -24,6 +24,7 @@ import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.engine.FakeEngine;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 import io.hearsay.internal.shm.EngineFileDescriptor;
@@ -382,7 +383,7 @@ class GossipClientTest
                 .requestHandler((payload, offset, length, header) -> {})))
         {
             assertNull(engine.ports.get(0).topics());
-            assertArrayEquals(new int[]{Requests.RESPONSE_TOPIC, -3, 7}, engine.ports.get(1).topics());
+            assertArrayEquals(new int[]{BatchFlyweight.RESPONSE_TOPIC, -3, 7}, engine.ports.get(1).topics());
             assertEquals(256, engine.ports.get(2).topics().length);
             assertTrue(all.isConnected() && some.isConnected() && most.isConnected());
         }

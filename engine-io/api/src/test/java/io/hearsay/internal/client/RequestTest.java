@@ -17,6 +17,7 @@ import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.ResponseHandler;
 import io.hearsay.engine.TestEngines;
 import io.hearsay.internal.core.testing.Await;
+import io.hearsay.internal.core.wire.BatchFlyweight;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 import org.junit.jupiter.api.AfterEach;
@@ -264,11 +265,12 @@ class RequestTest
         for (final String body : List.of("\0ok", "\1why", "\2\0\0\0\1", "\7unknown"))
         {
             sendRequest(requester, 1, "", LONG_NS);
-            message.putLong(0, ((EngineClient)requester).attachment().requests().lastId(), ByteOrder.BIG_ENDIAN);
+            message.putLong(0, ((EngineClient)requester).requests().lastId(), ByteOrder.BIG_ENDIAN);
             for (final String sent : List.of("", "\2\0", body))
             {
                 final int length = Long.BYTES + message.putStringWithoutLengthAscii(Long.BYTES, sent);
-                assertTrue(server.offerTo(requester.nodeId(), message, 0, length, Requests.RESPONSE_TOPIC) > 0);
+                assertTrue(
+                    server.offerTo(requester.nodeId(), message, 0, length, BatchFlyweight.RESPONSE_TOPIC) > 0);
             }
         }
 
