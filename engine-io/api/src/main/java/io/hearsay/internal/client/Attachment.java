@@ -148,7 +148,7 @@ public final class Attachment implements AutoCloseable
         return connector.followsEngineRestarts;
     }
 
-    JournalMark mark()
+    public JournalMark mark()
     {
         return mark;
     }
@@ -158,24 +158,41 @@ public final class Attachment implements AutoCloseable
         return current;
     }
 
-    ClientConnection polled()
+    public ClientConnection polled()
     {
         return polled;
     }
 
-    Signal signal()
+    /** Returns true if the client is connected, and has read everything from its previous connections. */
+    public boolean isPollingCurrentConnection()
+    {
+        return polled == current && current.isConnected();
+    }
+
+    /** Returns true until the client has polled the members that a restarted engine has reached. */
+    public boolean isRejoining()
+    {
+        return polled != current || members.isRejoining();
+    }
+
+    /** Returns the signal that wakes the client's waiting threads. */
+    public Signal signal()
     {
         return connector.signal;
     }
 
-    void wakeUpHandler(final Runnable handler)
+    /**
+     * Passes the wake-ups of an engine in this process to a handler, which runs on the engine's thread and must raise
+     * the {@link #signal()}.
+     */
+    public void wakeUpHandler(final Runnable handler)
     {
         connector.wakeUpHandler = handler;
         current.link.doorbell().handler(handler);
     }
 
     /** Creates a way to wait for any of the given {@link ClientEvents}. */
-    Wait newWait(final int events)
+    public Wait newWait(final int events)
     {
         final EventSource source = new ClientEventSource(this, connector.signal, events);
         return new Wait(host, connector.context.engineInvoker(), source, this::blocksEngine);
@@ -214,7 +231,7 @@ public final class Attachment implements AutoCloseable
         return connection;
     }
 
-    long offer(
+    public long offer(
         final int ring, final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
     {
         buffer.boundsCheck(offset, length);
@@ -226,7 +243,7 @@ public final class Attachment implements AutoCloseable
 
         try
         {
-            return connection.publications.get(ring).offer(buffer, offset, length, topic, flags);
+            return connection.publication(ring).offer(buffer, offset, length, topic, flags);
         }
         finally
         {
@@ -274,7 +291,7 @@ public final class Attachment implements AutoCloseable
         }
     }
 
-    MemberMap members()
+    public MemberMap members()
     {
         return members;
     }
@@ -374,7 +391,7 @@ public final class Attachment implements AutoCloseable
      * Sends a client's heartbeat and performs its other periodic work once. Used for a client that is not served by the
      * shared heartbeat thread.
      */
-    int doWork()
+    public int doWork()
     {
         return state == State.CLOSED ? Host.TERMINATED : maintainIfDue();
     }
@@ -382,7 +399,7 @@ public final class Attachment implements AutoCloseable
     /**
      * Returns the nanoseconds until {@link #doWork()} must be called. A heartbeat can wait longer than its interval.
      */
-    long idleNs()
+    public long idleNs()
     {
         final long slackNs = current.isConnected() ? current.heartbeatSlackNs : 0;
         return heartbeatDelayNs() + slackNs;

@@ -1,12 +1,15 @@
 package io.hearsay.internal.client;
 
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
+import io.hearsay.NotAuthorizedException;
 import io.hearsay.engine.CloseReason;
 import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.engine.GossipClient;
+import io.hearsay.engine.TopicName;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.Permissions;
 import io.hearsay.internal.host.Host;
@@ -22,6 +25,7 @@ import io.hearsay.internal.shm.HeartbeatMonitor;
 import io.hearsay.internal.status.EngineState;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * A client's connection to an engine through memory-mapped files. The connection does not survive an engine restart.
@@ -30,7 +34,7 @@ import org.agrona.DirectBuffer;
  * send heartbeats. After the connection is closed, the files are unmapped as soon as all calls in progress have
  * returned.
  */
-final class ClientConnection implements Publication.Connection, AutoCloseable
+public final class ClientConnection implements Publication.Connection, AutoCloseable
 {
     private final Host host;
     private final ClientFile file;
@@ -42,7 +46,7 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
     final ClientRules rules;
     final MessageReader reader;
     final DeliveryContext delivery;
-    final List<Publication> publications;
+    private final List<Publication> publications;
 
     /** The ring for everything that has no ring of its own. */
     final Publication main;
@@ -122,7 +126,7 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
         return handle.local() != null || remoteClock.isShared();
     }
 
-    long nodeId()
+    public long nodeId()
     {
         return nodeId;
     }
@@ -185,7 +189,7 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
      * Returns the generation number of this connection's engine. The number increases each time the client reconnects
      * and finds an engine with a different node ID.
      */
-    int engineGeneration()
+    public int engineGeneration()
     {
         return engineGeneration;
     }
@@ -226,7 +230,47 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
         }
     }
 
-    void readAheadLength(final int length)
+    /** Returns true if the rules let an identity, or this node for null, serve an endpoint. */
+    public boolean mayServe(final String identity, final String endpoint)
+    {
+        final Permissions permissions = permissionsOf(identity);
+        return permissions == null || permissions.mayServe(endpoint);
+    }
+
+    /** Returns the reason why an identity, or this node for null, may not serve an endpoint, or else null. */
+    public NotAuthorizedException checkServer(final String identity, final String endpoint)
+    {
+        return mayServe(identity, endpoint) ? null : rules.servingViolation(identity, endpoint);
+    }
+
+    /** Returns false if the rules forbid an identity to publish to a topic, which may be that of a cache. */
+    public boolean mayPublish(final String identity, final TopicName topic)
+    {
+        final Permissions permissions = permissionsOf(identity);
+        final UnsafeBuffer prefix = new UnsafeBuffer(new byte[topic.prefixLength()]);
+        return permissions == null || permissions.mayPublish(topic.number(), prefix, 0, topic.putPrefix(prefix, 0));
+    }
+
+    /** Returns the publication ring with an index from {@link ClientFileDescriptor}. */
+    public Publication publication(final int ring)
+    {
+        return publications.get(ring);
+    }
+
+    /** Returns the directory of the engine's journal, or null if it has none. Accesses the file system. */
+    public Path journalDirectory() throws IOException
+    {
+        return handle.journal();
+    }
+
+    /** Returns true if the engine's process has ended by now. An attached client makes a system call to find out. */
+    public boolean checkEngineEnded()
+    {
+        return link.doorbell().checkDisconnected();
+    }
+
+    /** Makes the engine reduce its receive window by the bytes that are queued beyond the normal capacity. */
+    public void readAheadLength(final int length)
     {
         if (enter())
         {
@@ -235,7 +279,8 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
         }
     }
 
-    void queuedCount(final int count)
+    /** Reports how many accepted broadcasts are not in a ring yet, so that a closing engine waits for them. */
+    public void queuedCount(final int count)
     {
         if (enter())
         {
@@ -244,7 +289,8 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
         }
     }
 
-    void undeliveredCount(final int count)
+    /** Reports how many one-way messages wait for their listeners, so that a closing engine waits for them. */
+    public void undeliveredCount(final int count)
     {
         if (enter())
         {
@@ -264,7 +310,7 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
     }
 
     /** Asks the engine for a wake-up after any of the given {@link ClientEvents}. */
-    void awaitEvents(final int events)
+    public void awaitEvents(final int events)
     {
         if (enter())
         {
@@ -526,7 +572,7 @@ final class ClientConnection implements Publication.Connection, AutoCloseable
      * Returns true if the client has read all messages and loss reports from this connection. Unread membership events
      * do not count, because the client receives the full member list when it reconnects.
      */
-    boolean isDrained()
+    public boolean isDrained()
     {
         return readField(mapped -> DeliveryWalker.hasOnlyMemberEvents(mapped.delivery()) ? 0 : 1, 0) == 0;
     }

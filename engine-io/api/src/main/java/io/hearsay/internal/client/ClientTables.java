@@ -20,13 +20,13 @@ public final class ClientTables
     }
 
     /** Opens a table, even if its name is reserved. */
-    ClientTable open(final String name)
+    public ClientTable open(final String name)
     {
         return new ClientTable(attachment, recovery, feed, name, attachment.newWait(ClientEvents.TABLE));
     }
 
     /** Returns true from a reattachment until the client reads the new replica and has restored its entries. */
-    boolean isRecovering()
+    public boolean isRecovering()
     {
         return recovery.isRecovering();
     }

@@ -53,7 +53,7 @@ public final class EngineClient implements GossipClient
     /** Is true if a slow listener has caused back pressure since the last wait, whose end no event will signal. */
     private volatile boolean wasPaced;
     private final Wait pacedWait;
-    final Wait spaceWait;
+    private final Wait spaceWait;
     private final Wait receiptWait;
     private final Wait deliveryWait;
     private final Wait memberWait;
@@ -116,6 +116,12 @@ public final class EngineClient implements GossipClient
     Requests requests()
     {
         return requests;
+    }
+
+    /** Returns a way to wait for space in a publication ring. */
+    public Wait spaceWait()
+    {
+        return spaceWait;
     }
 
     ClientTables tables()
@@ -423,7 +429,7 @@ public final class EngineClient implements GossipClient
             buffer.boundsCheck(offset, length);
             return requests.expire(nodeId, length, handler);
         }
-        return requestAuthorized(nodeId, buffer, offset, length, topic, unit.toNanos(timeout), handler);
+        return requests.request(nodeId, buffer, offset, length, topic, unit.toNanos(timeout), handler);
     }
 
     /** The polled members are cheaper to read than the engine's list, but a client need not poll before it asks. */
@@ -446,23 +452,10 @@ public final class EngineClient implements GossipClient
         }
     }
 
-    /** Offers a request whose server was authorized when the request was queued. */
-    long requestAuthorized(
-        final long nodeId,
-        final DirectBuffer buffer,
-        final int offset,
-        final int length,
-        final int topic,
-        final long timeoutNs,
-        final ResponseHandler handler)
-    {
-        return requests.request(nodeId, buffer, offset, length, topic, timeoutNs, handler);
-    }
-
     @Override
     public long respond(final MessageHeader request, final DirectBuffer buffer, final int offset, final int length)
     {
-        return requests.respond(request, Requests.STATUS_OK, buffer, offset, length);
+        return requests.respond(request, buffer, offset, length);
     }
 
     @Override
@@ -587,18 +580,13 @@ public final class EngineClient implements GossipClient
     @Override
     public List<Member> members()
     {
-        return MemberSnapshot.present(allMembers());
+        return MemberSnapshot.present(attachment.current().view.allMembers());
     }
 
     @Override
     public List<Member> formerMembers()
     {
-        return MemberSnapshot.former(allMembers());
-    }
-
-    List<Member> allMembers()
-    {
-        return attachment.current().view.allMembers();
+        return MemberSnapshot.former(attachment.current().view.allMembers());
     }
 
     @Override

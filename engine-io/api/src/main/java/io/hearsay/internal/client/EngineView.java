@@ -9,6 +9,7 @@ import io.hearsay.Member;
 import io.hearsay.internal.core.counters.Condition;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineField;
+import io.hearsay.internal.core.counters.Minority;
 import io.hearsay.internal.core.table.TableReader;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.member.MemberSnapshot;
@@ -20,7 +21,7 @@ import org.agrona.concurrent.NanoClock;
 /**
  * Gives a client read access to the counters, members and replicated table in the engine's shared memory. Thread-safe.
  */
-final class EngineView
+public final class EngineView
 {
     /** A wildcard node ID that selects all members. */
     private static final long ALL_MEMBERS = 0;
@@ -70,7 +71,7 @@ final class EngineView
     }
 
     /** Returns an engine counter, or 0 if the engine is not connected. */
-    synchronized long counter(final CounterDescriptor descriptor)
+    public synchronized long counter(final CounterDescriptor descriptor)
     {
         return readStatus(EngineStatus::get, descriptor, 0L);
     }
@@ -94,7 +95,7 @@ final class EngineView
     }
 
     /** Returns a field of the engine file, or 0 if the engine is not connected. */
-    long field(final EngineField field)
+    public long field(final EngineField field)
     {
         if (!isConnected.getAsBoolean() || !uses.enter())
         {
@@ -111,6 +112,18 @@ final class EngineView
         }
     }
 
+    /** Returns true if the engine has begun a graceful shutdown. */
+    public boolean isClosing()
+    {
+        return field(EngineField.CLOSING) != 0;
+    }
+
+    /** Returns true if the engine has too few members to confirm a message. */
+    public boolean isInMinority()
+    {
+        return Minority.isIn(field(EngineField.MEMBERS), field(EngineField.REQUIRED_MEMBERS));
+    }
+
     /**
      * Returns the member with the given node ID, or all members for {@link #ALL_MEMBERS}. The list is empty if
      * the engine is not connected.
@@ -121,13 +134,13 @@ final class EngineView
     }
 
     /** Returns the present and the former members, or an empty list if the engine is not connected. */
-    List<Member> allMembers()
+    public List<Member> allMembers()
     {
         return members(ALL_MEMBERS);
     }
 
     /** Returns what limits the engine's publishing, or null. Rejected operations share a recent result. */
-    synchronized Limit limit()
+    public synchronized Limit limit()
     {
         if (limit == null || host.nanoTime() - limitNs >= MAX_LIMIT_AGE_NS)
         {
@@ -137,12 +150,13 @@ final class EngineView
         return limit;
     }
 
-    synchronized List<Long> laggingIds()
+    /** Returns the node IDs of the members for which the engine does not wait, because they trail too far. */
+    public synchronized List<Long> laggingIds()
     {
         return readStatus((current, ignore) -> current.laggingIds(), null, List.of());
     }
 
-    synchronized List<Condition> conditions()
+    public synchronized List<Condition> conditions()
     {
         return readStatus((current, ignore) -> current.engineConditions(), null, List.of());
     }

@@ -3,6 +3,7 @@ package io.hearsay.internal.client;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
@@ -125,6 +126,12 @@ public final class MemberMap
     {
         final Entry entry = entries.get(nodeId);
         return entry == null ? null : entry.member.identity();
+    }
+
+    /** Returns a member's identity, or an empty string if the member is unknown. */
+    public String identityOrEmpty(final long nodeId)
+    {
+        return Objects.requireNonNullElse(identityOf(nodeId), "");
     }
 
     private synchronized Member addUnknown(final Member member)

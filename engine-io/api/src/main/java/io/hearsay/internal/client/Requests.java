@@ -7,14 +7,17 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 
 import io.hearsay.GapCause;
+import io.hearsay.Member;
 import io.hearsay.engine.ClientContext;
 import io.hearsay.engine.GapHandler;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.ResponseHandler;
+import io.hearsay.engine.TopicName;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.wire.BatchFlyweight;
 import io.hearsay.internal.core.wire.HeaderBlock;
@@ -44,7 +47,7 @@ import static java.nio.ByteOrder.BIG_ENDIAN;
  * A node that closes states the highest ID that it may still execute. If it then leaves without answering a later
  * request, the requester knows that it can send that request elsewhere.
  */
-final class Requests implements PointToPointHandler, ConnectionListener
+public final class Requests implements PointToPointHandler, ConnectionListener
 {
     private static final int REQUEST_TOPIC = BatchFlyweight.REQUEST_TOPIC;
     private static final int RESPONSE_TOPIC = BatchFlyweight.RESPONSE_TOPIC;
@@ -54,16 +57,16 @@ final class Requests implements PointToPointHandler, ConnectionListener
     private static final long MAX_TIMEOUT_MS = 0xFFFF_FFFFL;
     static final int REQUEST_HEADER_LENGTH = TIMEOUT_OFFSET + Integer.BYTES;
 
-    static final int RESPONSE_HEADER_LENGTH = ID_LENGTH + 1;
+    private static final int RESPONSE_HEADER_LENGTH = ID_LENGTH + 1;
 
-    static final byte STATUS_OK = 0;
+    private static final byte STATUS_OK = 0;
     private static final byte STATUS_FAILED = 1;
     private static final byte STATUS_DECLINED = 2;
     private static final byte STATUS_CLOSING = 3;
-    static final byte STATUS_OK_WITH_HEADERS = 4;
-    static final byte STATUS_UNDELIVERED = 5;
-    static final byte STATUS_ABANDONED = 6;
-    static final byte STATUS_DISCARDED = 7;
+    private static final byte STATUS_OK_WITH_HEADERS = 4;
+    private static final byte STATUS_UNDELIVERED = 5;
+    private static final byte STATUS_ABANDONED = 6;
+    private static final byte STATUS_DISCARDED = 7;
     private static final int MAX_REASON_CHARS = 300;
     private static final int MAX_CLOSING_NODES = 1_024;
     private static final int MAX_POOLED_HEADERS = 64;
@@ -78,7 +81,7 @@ final class Requests implements PointToPointHandler, ConnectionListener
     /** Keeps deadlines from overflowing. */
     private static final long MAX_TIMEOUT_NS = Long.MAX_VALUE / 4;
 
-    final OneWayNotices oneWayNotices;
+    private final OneWayNotices oneWayNotices;
 
     /** The application's request handler, or null if this client does not serve requests. */
     private final MessageHandler handler;
@@ -125,7 +128,7 @@ final class Requests implements PointToPointHandler, ConnectionListener
     }
 
     /** Offers a request and returns the result. The request stays pending only if the offer succeeds. */
-    long request(
+    public long request(
         final long nodeId,
         final DirectBuffer buffer,
         final int offset,
@@ -182,7 +185,8 @@ final class Requests implements PointToPointHandler, ConnectionListener
     }
 
     /** Offers a point-to-point message that expects no response. The caller has checked the authorization rules. */
-    long offerOneWay(final long nodeId, final DirectBuffer buffer, final int offset, final int length, final int topic)
+    public long offerOneWay(
+        final long nodeId, final DirectBuffer buffer, final int offset, final int length, final int topic)
     {
         onSending(EMPTY, topic);
         return attachment.offerTo(nodeId, EMPTY, buffer, offset, length, topic);
@@ -219,7 +223,23 @@ final class Requests implements PointToPointHandler, ConnectionListener
         return result;
     }
 
-    long respond(
+    public long respond(final MessageHeader request, final DirectBuffer buffer, final int offset, final int length)
+    {
+        return respond(request, STATUS_OK, buffer, offset, length);
+    }
+
+    /** Sends a response whose body starts with a header block. */
+    public long respondWithHeaders(final MessageHeader request, final DirectBuffer body)
+    {
+        return respond(request, STATUS_OK_WITH_HEADERS, body, 0, body.capacity());
+    }
+
+    public int maxResponseLength()
+    {
+        return attachment.current().main.maxMessageLength() - RESPONSE_HEADER_LENGTH;
+    }
+
+    private long respond(
         final MessageHeader request, final byte status, final DirectBuffer buffer, final int offset, final int length)
     {
         final UnsafeBuffer header = responseHeader(idOf(request), status, RESPONSE_HEADER_LENGTH);
@@ -237,14 +257,14 @@ final class Requests implements PointToPointHandler, ConnectionListener
         return delivered.requestId();
     }
 
-    long fail(final MessageHeader request, final String reason)
+    public long fail(final MessageHeader request, final String reason)
     {
         final String text = reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS));
         final DirectBuffer bytes = new UnsafeBuffer(text.getBytes(StandardCharsets.UTF_8));
         return respond(request, STATUS_FAILED, bytes, 0, bytes.capacity());
     }
 
-    long decline(final MessageHeader request, final String reason)
+    public long decline(final MessageHeader request, final String reason)
     {
         final DirectBuffer text = reason.isEmpty() ? EMPTY : new UnsafeBuffer(reason.getBytes(StandardCharsets.UTF_8));
         final UnsafeBuffer header =
@@ -254,22 +274,78 @@ final class Requests implements PointToPointHandler, ConnectionListener
     }
 
     /**
-     * Tells a node that none of its further requests will be executed, unless another client may execute them. Returns
-     * the result of the offer, or 0.
+     * Returns an offer that tells a node that this client executes no more requests than it has received so far. The
+     * offer returns 0 if another client may execute them. Only the polling thread may call this method.
      */
-    long announceClosing(final long nodeId, final long lastId)
+    public LongSupplier closingNotice(final long nodeId)
     {
-        return handlerCount() > 1 ? 0 : announce(nodeId, STATUS_CLOSING, lastId);
+        final long lastId = received.of(nodeId, nowNs());
+        return () -> handlerCount() > 1 ? 0 : announce(nodeId, STATUS_CLOSING, lastId);
+    }
+
+    /** Gives all members a gap for broadcasts that this client has accepted, but will not pass to its engine. */
+    public void announceAbandoned(final int count)
+    {
+        attachment.current().view.allMembers().stream().filter(Member::isPresent)
+            .forEach(member -> announce(member.nodeId(), STATUS_ABANDONED, count));
+    }
+
+    /** Notifies a node that this client is discarding its one-way messages. Returns false if the offer fails. */
+    public boolean announceUndelivered(final long nodeId)
+    {
+        return announce(nodeId, STATUS_UNDELIVERED, 0) > 0;
+    }
+
+    /** Lets the engine count and log a member that advertises an endpoint which it may not serve. */
+    public void reportUnauthorizedServer(final long nodeId, final String endpoint)
+    {
+        final DirectBuffer name = new UnsafeBuffer(endpoint.getBytes(StandardCharsets.UTF_8));
+        offerOneWay(nodeId, name, 0, name.capacity(), BatchFlyweight.MEMBER_TOPIC);
+    }
+
+    /**
+     * Describes a one-way message without a subscriber. Returns null if the engine does not count its receivers, or no
+     * longer counts this client, which would then mistake another client for itself.
+     */
+    public Discard newDiscard(final long senderId, final int topic, final TopicName name, final long sequence)
+    {
+        final ClientConnection connection = attachment.current();
+        final int receiverCount = connection.view.receiverCount();
+        return receiverCount <= 0 || !connection.isAttached() ? null :
+            new Discard(senderId, topic, name, sequence, sequence, 1, clientKey(), receiverCount);
+    }
+
+    /** Sends a loss to its sender, and any other discard to this engine's clients. Returns false if the offer fails. */
+    public boolean announce(final Discard discard)
+    {
+        final DirectBuffer body = OneWayNotices.encode(discard);
+        if (discard.isLoss())
+        {
+            return announce(discard.senderId(), STATUS_UNDELIVERED, body) > 0;
+        }
+        return announce(attachment.current().nodeId(), STATUS_DISCARDED, body) > 0;
+    }
+
+    /** Returns the next discard of this engine's clients, or null. Only the polling thread may call this method. */
+    public Discard pollDiscard()
+    {
+        return oneWayNotices.poll(attachment.current().nodeId());
+    }
+
+    /** Returns the {@link Discard#clientKey()} of this client. */
+    public long clientKey()
+    {
+        return oneWayNotices.clientKey;
     }
 
     /** Sends a notice, which has a value in place of the request ID. Returns the result of the offer. */
-    long announce(final long nodeId, final byte status, final long value)
+    private long announce(final long nodeId, final byte status, final long value)
     {
         return send(nodeId, responseHeader(value, status, RESPONSE_HEADER_LENGTH), EMPTY, 0, 0, RESPONSE_TOPIC);
     }
 
     /** Sends a notice that has a body. Returns the result of the offer. */
-    long announce(final long nodeId, final byte status, final DirectBuffer body)
+    private long announce(final long nodeId, final byte status, final DirectBuffer body)
     {
         final UnsafeBuffer header = responseHeader(DeliveredHeader.NO_REQUEST, status, RESPONSE_HEADER_LENGTH);
         return send(nodeId, header, body, 0, body.capacity(), RESPONSE_TOPIC);
@@ -346,13 +422,8 @@ final class Requests implements PointToPointHandler, ConnectionListener
         return hasSent;
     }
 
-    /** Returns the ID to pass to {@link #announceClosing}. Only the polling thread may call this method. */
-    long lastReceivedId(final long nodeId)
-    {
-        return received.of(nodeId, nowNs());
-    }
-
-    synchronized boolean isClosing(final long nodeId)
+    /** Returns true if a node has announced that it executes no more requests. */
+    public synchronized boolean isClosing(final long nodeId)
     {
         return closingNodes.containsKey(nodeId);
     }
@@ -362,7 +433,7 @@ final class Requests implements PointToPointHandler, ConnectionListener
         return !isClosing(nodeId) || id <= closingNodes.get(nodeId);
     }
 
-    boolean hasPending()
+    public boolean hasPending()
     {
         return pending.earliestDeadlineNs() != Long.MAX_VALUE;
     }
@@ -565,7 +636,7 @@ final class Requests implements PointToPointHandler, ConnectionListener
     }
 
     /** Fails all pending requests. The client must have been closed. */
-    void failPending()
+    public void failPending()
     {
         onDisconnected(lastId());
     }
@@ -596,7 +667,7 @@ final class Requests implements PointToPointHandler, ConnectionListener
     }
 
     /** Returns the nanoseconds until {@link #onPoll()} must be called. */
-    long idleNs()
+    public long idleNs()
     {
         final long deadlineNs = pending.earliestDeadlineNs();
         return deadlineNs == Long.MAX_VALUE ? Long.MAX_VALUE : Math.min(MAX_SLEEP_NS, deadlineNs - nowNs());

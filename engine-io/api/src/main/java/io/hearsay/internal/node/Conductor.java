@@ -72,7 +72,7 @@ final class Conductor implements ConductorLoop.Work
         final ConductorLoop loop = new ConductorLoop(client, host, this);
         if (ownsEngine)
         {
-            client.wakeUpHandler(loop::onEngineEvent);
+            client.attachment().wakeUpHandler(loop::onEngineEvent);
         }
         onAbort = abort;
         thread = host.start(loop);
@@ -166,14 +166,15 @@ final class Conductor implements ConductorLoop.Work
             return Math.min(Signal.POLL_INTERVAL_NS, lifecycle.elapsedNs() / POLLS_PER_WAIT);
         }
 
-        final long slackNs = isQuiet && signalCount == client.signal().prepare() ?
+        final long slackNs = isQuiet && signalCount == client.attachment().signal().prepare() ?
             QUIET_TIMER_INTERVAL_NS - TIMER_INTERVAL_NS : 0;
         long idleNs = Math.min(QUIET_TIMER_INTERVAL_NS, timerDeadlineNs + slackNs - polledNs);
         for (final Component component : components)
         {
             idleNs = Math.min(idleNs, component.idleNs(polledNs));
         }
-        return Math.min(polledNs + idleNs - host.nanoTime(), client.idleNs());
+        final long remainingNs = polledNs + idleNs - host.nanoTime();
+        return Math.min(remainingNs, Math.min(client.requests().idleNs(), client.attachment().idleNs()));
     }
 
     @Override
@@ -200,7 +201,8 @@ final class Conductor implements ConductorLoop.Work
     {
         try
         {
-            final boolean canPoll = lifecycle.phase() == Phase.RUNNING && client.isPollingCurrentConnection();
+            final boolean canPoll =
+                lifecycle.phase() == Phase.RUNNING && client.attachment().isPollingCurrentConnection();
             final int work = canPoll ? poll(host.nanoTime()) : UNFINISHED;
             return work < Inbox.POLL_LIMIT ? work : UNFINISHED;
         }
@@ -250,7 +252,7 @@ final class Conductor implements ConductorLoop.Work
         final int work = poll(nowNs);
         try
         {
-            client.maintain();
+            client.attachment().doWork();
             final boolean hasSynced =
                 lifecycle.phase() == Phase.SYNCING && isReady() && lifecycle.advanceFrom(Phase.SYNCING);
             if (hasSynced || nowNs - timerDeadlineNs >= 0)
@@ -293,7 +295,7 @@ final class Conductor implements ConductorLoop.Work
     private void runTimers(final long nowNs)
     {
         timerDeadlineNs = nowNs + TIMER_INTERVAL_NS;
-        signalCount = client.signal().prepare();
+        signalCount = client.attachment().signal().prepare();
         boolean isWatching = lifecycle.phase() != Phase.RUNNING;
         for (final Component component : components)
         {

@@ -70,8 +70,8 @@ final class ConductorLoop implements Service
         this.work = work;
         this.clock = clock;
         this.client = client;
-        signal = client.signal();
-        events = client.events(EVENTS);
+        signal = client.attachment().signal();
+        events = client.attachment().newWait(EVENTS).source();
     }
 
     @Override
@@ -104,7 +104,7 @@ final class ConductorLoop implements Service
             if (isPrepared)
             {
                 token = signal.prepare();
-                client.awaitEvents(EVENTS | work.optionalEvents());
+                client.connection().awaitEvents(EVENTS | work.optionalEvents());
             }
             final int count = work.doWork();
             isIdle = count == 0;
@@ -155,7 +155,7 @@ final class ConductorLoop implements Service
             }
 
             token++;
-            client.awaitEvents(EVENTS | work.optionalEvents());
+            client.connection().awaitEvents(EVENTS | work.optionalEvents());
             return work.pollEvents() == 0 && work.idleNs() + clock.nanoTime() - deadlineNs >= -DEADLINE_TOLERANCE_NS;
         }
         finally

@@ -147,7 +147,7 @@ final class HealthMonitor implements Component
     private void update(final long nowNs)
     {
         // The client has its own report of a lost connection, which names the cause.
-        final long cycleCount = engine.owned() != null || client.isConnected() ?
+        final long cycleCount = engine.owned() != null || client.connection().isConnected() ?
             engine.counter(CounterDescriptor.DUTY_CYCLES) : nowNs;
         final boolean isEngineStuck = !engineProgress.isAlive(cycleCount, nowNs);
         isReceiving = !hasFailedSinceTimer && !isEngineStuck && !mailboxes.pool.isSaturated();
@@ -168,8 +168,8 @@ final class HealthMonitor implements Component
     /** Runs for every query, because a state that trails the connection would hide why an operation has failed. */
     private synchronized void checkAttachment()
     {
-        final boolean isConnected = client.isConnected();
-        set(Warning.Code.NOT_ATTACHED, !isConnected || client.isRecovering(), isConnected ?
+        final boolean isConnected = client.connection().isConnected();
+        set(Warning.Code.NOT_ATTACHED, !isConnected || client.tables().isRecovering(), isConnected ?
             "The client has reattached, and its tables are not in sync yet." :
             "The client is not attached to the engine.");
     }
@@ -189,7 +189,8 @@ final class HealthMonitor implements Component
     /** Returns true if messages reach the listeners that are not blocked, and are not long delayed. */
     boolean isReceiving()
     {
-        return isReceiving && mailboxes.excess() < 0 && client.isConnected() && !client.isRecovering();
+        return isReceiving && mailboxes.excess() < 0 && client.connection().isConnected() &&
+            !client.tables().isRecovering();
     }
 
     Health health()

@@ -63,7 +63,7 @@ final class Inbox implements Component
         {
             lease.onCaughtUp(nowNs);
         }
-        client.readAheadLength((int)Math.max(0, Math.min(Integer.MAX_VALUE, mailboxes.excess())));
+        client.connection().readAheadLength((int)Math.max(0, Math.min(Integer.MAX_VALUE, mailboxes.excess())));
         return count;
     }
 

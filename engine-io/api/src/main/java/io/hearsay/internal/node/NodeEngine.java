@@ -69,7 +69,7 @@ final class NodeEngine implements Component
         if (options.engine() == null)
         {
             client.start(EngineClient.attachNode(options.attachedDirectory(), null, context, members, host), null);
-            errors.onEvent("Attached to the engine of node " + Amounts.nodeId(client.nodeId()) + ".");
+            errors.onEvent("Attached to the engine of node " + Amounts.nodeId(client.connection().nodeId()) + ".");
             return null;
         }
 
@@ -118,7 +118,7 @@ final class NodeEngine implements Component
     /** Reads an owned engine directly, so that its counters are available while the client is disconnected. */
     long counter(final CounterDescriptor descriptor)
     {
-        return owned == null ? client.counter(descriptor) : owned.counterReader().get(descriptor);
+        return owned == null ? client.engine().counter(descriptor) : owned.counterReader().get(descriptor);
     }
 
     /** Sets a counter, unless the node is attached. The problems of such a node are not those of its engine. */
@@ -132,7 +132,7 @@ final class NodeEngine implements Component
 
     long field(final EngineField field)
     {
-        return owned == null ? client.field(field) : owned.counterReader().get(field);
+        return owned == null ? client.engine().field(field) : owned.counterReader().get(field);
     }
 
     /** Sets a field that the engine's owner writes, unless the node is attached. */
@@ -151,7 +151,7 @@ final class NodeEngine implements Component
         {
             return resources.conditions().rows();
         }
-        return client.isStarted() ? client.conditions() : List.of();
+        return client.isStarted() ? client.engine().conditions() : List.of();
     }
 
     /** Shows the node's conditions to other processes, unless the node is attached. Thread-safe. */
@@ -226,7 +226,7 @@ final class NodeEngine implements Component
             if (client.isStarted())
             {
                 errors.onEvent((owned == null ? "Detached from the engine of node " : "Closed node ") +
-                    Amounts.nodeId(client.nodeId()) + ".");
+                    Amounts.nodeId(client.connection().nodeId()) + ".");
             }
         }
     }
@@ -247,6 +247,6 @@ final class NodeEngine implements Component
             runningNs = lifecycle.elapsedNs();
             return false;
         }
-        return client.isDrained() || lifecycle.elapsedNs() - runningNs >= Lifecycle.GRACE_NS;
+        return client.attachment().polled().isDrained() || lifecycle.elapsedNs() - runningNs >= Lifecycle.GRACE_NS;
     }
 }

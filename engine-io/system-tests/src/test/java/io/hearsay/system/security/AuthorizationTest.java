@@ -245,7 +245,7 @@ class AuthorizationTest extends SimulatedFixture
 
         if (action.equals("abandon"))
         {
-            new CompromisedMember(member).client().rings().announceAbandoned(1);
+            new CompromisedMember(member).client().requests().announceAbandoned(1);
             take(events);
         }
         else if (action.equals("overlap"))

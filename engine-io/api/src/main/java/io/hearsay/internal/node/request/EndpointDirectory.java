@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 import io.hearsay.Member;
+import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.SharedTable;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.MemberMap;
@@ -22,6 +23,7 @@ import io.hearsay.internal.host.Host;
 import io.hearsay.internal.member.MemberSnapshot;
 import io.hearsay.internal.node.callback.CallbackPool;
 import io.hearsay.internal.node.send.Operations;
+import org.agrona.DirectBuffer;
 
 import static io.hearsay.internal.shm.ClientFileDescriptor.MAIN_RING;
 
@@ -112,27 +114,27 @@ public final class EndpointDirectory
      */
     boolean isStandby(final TopicName name)
     {
-        return MemberEndpoints.lists(members.entryOf(client.nodeId()), name.number()) && !isServer(name);
+        return MemberEndpoints.lists(members.entryOf(client.connection().nodeId()), name.number()) && !isServer(name);
     }
 
     /** Returns true if the member record lists this node for an endpoint, with the conditions of {@link #isStandby}. */
     boolean isServer(final TopicName name)
     {
-        return MemberEndpoints.lists(members.entryOf(client.nodeId()), name.number(), client.api().id());
+        return MemberEndpoints.lists(members.entryOf(client.connection().nodeId()), name.number(), client.api().id());
     }
 
     /** Returns true if a member advertises an endpoint. The local member does so as soon as it has a handler. */
     boolean isServedBy(final TopicName name, final Member member)
     {
-        return member.nodeId() == client.nodeId() && isServedLocally(name) ||
+        return member.nodeId() == client.connection().nodeId() && isServedLocally(name) ||
             MemberEndpoints.lists(entryOf(member), name.number());
     }
 
     /** Removes the members that may be this node's previous engine, which cannot execute a request anymore. */
     List<Member> withoutFormerEngine(final List<Member> present)
     {
-        final boolean isConnected = client.isConnected();
-        final long nodeId = client.nodeId();
+        final boolean isConnected = client.connection().isConnected();
+        final long nodeId = client.connection().nodeId();
         for (int i = 0; i < present.size(); i++)
         {
             if (present.get(i).nodeId() == nodeId)
@@ -177,7 +179,7 @@ public final class EndpointDirectory
     {
         if (table == null)
         {
-            table = client.reservedTable(TableLimits.RESERVED_PREFIX);
+            table = client.tables().open(TableLimits.RESERVED_PREFIX);
         }
         return table.awaitInitialSync(0, TimeUnit.NANOSECONDS);
     }
@@ -190,7 +192,7 @@ public final class EndpointDirectory
 
     private boolean isCurrent()
     {
-        return !client.requests().isEngineClosing() && client.isConnected() && isSynced();
+        return !client.engine().isClosing() && client.connection().isConnected() && isSynced();
     }
 
     private boolean isSettling()
@@ -218,7 +220,7 @@ public final class EndpointDirectory
     /** Replaces an outdated advertisement, and releases the waiters that are due. Never blocks. */
     public void doWork(final long nowNs)
     {
-        if (client.isRecovering())
+        if (client.tables().isRecovering())
         {
             settledNs = nowNs + SETTLE_NS;
         }
@@ -230,7 +232,7 @@ public final class EndpointDirectory
         {
             synchronized (this)
             {
-                if (isOutdated && !isClosed && client.isConnected() && !client.isRecovering())
+                if (isOutdated && !isClosed && client.connection().isConnected() && !client.tables().isRecovering())
                 {
                     advertise();
                 }
@@ -243,7 +245,7 @@ public final class EndpointDirectory
     /** Returns true if {@link #doWork} has something to do. */
     public boolean isChanged()
     {
-        return isOutdated && !client.isRecovering() || hasWaiters;
+        return isOutdated && !client.tables().isRecovering() || hasWaiters;
     }
 
     public synchronized void close()
@@ -264,8 +266,9 @@ public final class EndpointDirectory
     {
         final Object connection = client.connection();
         final List<Integer> topics = isWithdrawn ? List.of() : served.stream().map(TopicName::number).toList();
-        final long result = client.rings().offer(
-            MAIN_RING, MemberEndpoints.encode(isReady, topics), BatchFlyweight.MEMBER_TOPIC);
+        final DirectBuffer payload = MemberEndpoints.encode(isReady, topics);
+        final long result = client.attachment().offer(
+            MAIN_RING, payload, 0, payload.capacity(), BatchFlyweight.MEMBER_TOPIC, GossipClient.RELIABLE);
         if (result < 0)
         {
             return;

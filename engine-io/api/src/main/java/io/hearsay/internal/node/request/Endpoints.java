@@ -5,7 +5,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.hearsay.Member;
-import io.hearsay.internal.client.RequestClient;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.node.lifecycle.Component;
 import io.hearsay.internal.node.lifecycle.Lifecycle;
@@ -15,7 +15,7 @@ import io.hearsay.internal.node.lifecycle.Lifecycle.Phase;
 public final class Endpoints implements Component
 {
     private final Lifecycle lifecycle;
-    private final RequestClient client;
+    private final NodeClient client;
     private final EndpointDirectory directory;
     private final Responders responders;
     private final Requester requester;
@@ -24,7 +24,7 @@ public final class Endpoints implements Component
 
     public Endpoints(
         final Lifecycle lifecycle,
-        final RequestClient client,
+        final NodeClient client,
         final EndpointDirectory directory,
         final Responders responders,
         final Requester requester,
@@ -87,7 +87,7 @@ public final class Endpoints implements Component
     @Override
     public boolean drain(final Phase phase)
     {
-        if (!client.isConnected() || lifecycle.isCloseTimeoutExpired() || lifecycle.failure() != null)
+        if (!client.connection().isConnected() || lifecycle.isCloseTimeoutExpired() || lifecycle.failure() != null)
         {
             return true;
         }
@@ -97,7 +97,7 @@ public final class Endpoints implements Component
         return switch (phase)
         {
             case DRAINING -> responders.isDrained() && (requester.isDrained() || isGraceOver);
-            case FLUSHING -> !client.hasPendingRequests() || !requester.isDrained() || isGraceOver;
+            case FLUSHING -> !client.requests().hasPending() || !requester.isDrained() || isGraceOver;
             default -> true;
         };
     }

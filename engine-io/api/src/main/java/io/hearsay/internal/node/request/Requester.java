@@ -29,7 +29,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.ResponseHandler;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.HeaderReceiver;
-import io.hearsay.internal.client.RequestClient;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.wire.HeaderBlock;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.member.MemberSnapshot;
@@ -54,7 +54,7 @@ public final class Requester
     static final DirectBuffer PING_PAYLOAD = PING_ENCODING.encode(PING, new byte[0], Map.of());
 
     private final Host host;
-    private final RequestClient client;
+    private final NodeClient client;
     private final Operations operations;
     private final CallbackPool completions;
     private final EndpointDirectory directory;
@@ -113,7 +113,9 @@ public final class Requester
         {
             final long remainingNs = remainingNs(request);
             queuedNs = request.timeoutNs - remainingNs;
-            return client.request(member.nodeId(), request.payload, request.name.number(), remainingNs, this);
+            return client.requests().request(
+                member.nodeId(), request.payload, 0, request.payload.capacity(), request.name.number(),
+                remainingNs, this);
         }
 
         @Override
@@ -215,7 +217,7 @@ public final class Requester
 
     public Requester(
         final Host host,
-        final RequestClient client,
+        final NodeClient client,
         final Operations operations,
         final CallbackPool completions,
         final EndpointDirectory directory,
@@ -235,7 +237,7 @@ public final class Requester
     <R> Request<R> prepare(
         final TopicName name, final DirectBuffer payload, final Encoding<R> responses, final Duration timeout)
     {
-        if (payload.capacity() > client.maxMessageLength() - HEADER_LENGTH)
+        if (payload.capacity() > client.api().maxMessageLength() - HEADER_LENGTH)
         {
             throw new IllegalArgumentException(operations.explainTooLong(name, payload, HEADER_LENGTH));
         }
@@ -247,7 +249,7 @@ public final class Requester
 
     List<Member> servers(final TopicName name)
     {
-        return client.allMembers().stream()
+        return client.engine().allMembers().stream()
             .filter(member -> member.isPresent() && isServer(name, member))
             .sorted(MemberSnapshot.OLDEST_FIRST).toList();
     }
@@ -255,18 +257,19 @@ public final class Requester
     private boolean isServer(final TopicName name, final Member member)
     {
         return directory.isServedBy(name, member) &&
-            !(member.nodeId() == client.nodeId() ? isDraining : client.isClosing(member.nodeId())) &&
+            !(member.nodeId() == client.connection().nodeId() ?
+                isDraining : client.requests().isClosing(member.nodeId())) &&
             isAuthorized(name, member);
     }
 
     /** Reports each violation once, although it is found again for every request. */
     private boolean isAuthorized(final TopicName name, final Member member)
     {
-        final boolean isAuthorized = client.mayServe(member.identity(), name.toString());
-        if (!isAuthorized && member.nodeId() != client.nodeId() &&
+        final boolean isAuthorized = client.connection().mayServe(member.identity(), name.toString());
+        if (!isAuthorized && member.nodeId() != client.connection().nodeId() &&
             reported.add(new ServerLoads.Server(member.nodeId(), name)))
         {
-            client.reportUnauthorizedServer(member.nodeId(), name.toString());
+            client.requests().reportUnauthorizedServer(member.nodeId(), name.toString());
             reported.removeIf(server -> reported.size() > MAX_REPORTED);
         }
         return isAuthorized;
@@ -293,7 +296,7 @@ public final class Requester
     {
         final Call<R> call = new Call<>(member, request);
         final NotAuthorizedException violation =
-            request.name == PING ? null : client.checkServer(member.identity(), request.name.toString());
+            request.name == PING ? null : client.connection().checkServer(member.identity(), request.name.toString());
         if (violation != null)
         {
             call.future.completeExceptionally(violation);

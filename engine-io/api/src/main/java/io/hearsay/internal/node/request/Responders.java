@@ -24,7 +24,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.TopicName;
-import io.hearsay.internal.client.RequestClient;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.wire.HeaderBlock;
 import io.hearsay.internal.host.ErrorLogger;
@@ -54,7 +54,7 @@ public final class Responders implements MessageHandler
         "the member declined the request, because this node is not receiving its responses fast enough";
 
     private final Host host;
-    private final RequestClient client;
+    private final NodeClient client;
     private final Operations operations;
     private final Registrations registrations;
     private final EndpointDirectory directory;
@@ -106,7 +106,7 @@ public final class Responders implements MessageHandler
 
     public Responders(
         final Host host,
-        final RequestClient client,
+        final NodeClient client,
         final Operations operations,
         final Registrations registrations,
         final EndpointDirectory directory,
@@ -160,7 +160,7 @@ public final class Responders implements MessageHandler
 
     private void requireAuthorized(final String name)
     {
-        final NotAuthorizedException violation = client.checkServer(null, name);
+        final NotAuthorizedException violation = client.connection().checkServer(null, name);
         if (violation != null)
         {
             throw violation;
@@ -244,7 +244,7 @@ public final class Responders implements MessageHandler
      */
     public void followEngine(final long nowNs)
     {
-        if (!isEngineClosing() && !responders.isEmpty() && client.isEngineClosing())
+        if (!isEngineClosing() && !responders.isEmpty() && client.engine().isClosing())
         {
             closingConnection = client.connection();
             closingSinceNs = nowNs;
@@ -276,10 +276,10 @@ public final class Responders implements MessageHandler
 
     private void notifyClosing(final long nodeId)
     {
-        if (notified != null && nodeId != client.nodeId() && notified.add(nodeId))
+        if (notified != null && nodeId != client.connection().nodeId() && notified.add(nodeId))
         {
             // The notice may overtake responses, because it covers every request that has been received.
-            final FairQueue.Outgoing notice = client.closingNotice(nodeId)::getAsLong;
+            final FairQueue.Outgoing notice = client.requests().closingNotice(nodeId)::getAsLong;
             operations.offerTo(nodeId, FairQueue.DEFAULT_LANE, 0, operations.noDeadlineNs(), true, notice);
         }
     }
@@ -436,8 +436,8 @@ public final class Responders implements MessageHandler
             @Override
             public long offer()
             {
-                return hasHeaders ? client.respondWithHeaders(request.header, bytes) :
-                    client.respond(request.header, bytes);
+                return hasHeaders ? client.requests().respondWithHeaders(request.header, bytes) :
+                    client.requests().respond(request.header, bytes, 0, bytes.capacity());
             }
 
             @Override
@@ -451,7 +451,8 @@ public final class Responders implements MessageHandler
 
         // An interrupted thread would not retry during back pressure.
         final boolean isInterrupted = Thread.interrupted();
-        final long result = bytes.capacity() > client.maxResponseLength() ? GossipClient.TOO_LONG : operations.offer(
+        final int maxLength = client.requests().maxResponseLength();
+        final long result = bytes.capacity() > maxLength ? GossipClient.TOO_LONG : operations.offer(
             () -> operations.offerTo(
                 request.header.nodeId(), request.header.topic(), bytes.capacity(), request.deadlineNs, true, response),
             request.deadlineNs - host.nanoTime());
@@ -480,12 +481,12 @@ public final class Responders implements MessageHandler
 
     private void decline(final MessageHeader request, final String reason)
     {
-        sendFailure(request, reason, () -> client.declineRequest(request, reason));
+        sendFailure(request, reason, () -> client.requests().decline(request, reason));
     }
 
     private void fail(final MessageHeader request, final String reason)
     {
-        sendFailure(request, reason, () -> client.failRequest(request, reason));
+        sendFailure(request, reason, () -> client.requests().fail(request, reason));
     }
 
     /** Never blocks. If the requester's queue is full, it gets a timeout instead. */

@@ -4,13 +4,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import io.hearsay.Member;
 import io.hearsay.engine.ResponseHandler.Outcome;
 import io.hearsay.engine.TopicName;
-import io.hearsay.internal.client.RequestClient;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.Host;
@@ -39,8 +38,7 @@ public final class SlowServers implements Component
 
     private final Host host;
     private final Lifecycle lifecycle;
-    private final RequestClient client;
-    private final Supplier<List<Long>> laggingReader;
+    private final NodeClient client;
     private final Conditions conditions;
 
     private final Map<Server, Avoidance> avoidances = new LinkedHashMap<>();
@@ -103,22 +101,15 @@ public final class SlowServers implements Component
         }
     }
 
-    /**
-     * Creates an instance without slow servers.
-     *
-     * @param laggingReader returns the node IDs of the members that are out of sync.
-     */
     public SlowServers(
         final Host host,
         final Lifecycle lifecycle,
-        final RequestClient client,
-        final Supplier<List<Long>> laggingReader,
+        final NodeClient client,
         final Conditions conditions)
     {
         this.host = host;
         this.lifecycle = lifecycle;
         this.client = client;
-        this.laggingReader = laggingReader;
         this.conditions = conditions;
     }
 
@@ -199,7 +190,7 @@ public final class SlowServers implements Component
     @Override
     public boolean onTimer(final long nowNs)
     {
-        laggingIds = laggingReader.get();
+        laggingIds = client.engine().laggingIds();
         // The pings are sent outside the lock, because the client calls their handlers with its own lock.
         update(nowNs).forEach(this::ping);
         return hasAvoidances;
@@ -226,8 +217,9 @@ public final class SlowServers implements Component
     /** Sends a ping without blocking. A ping that does not fit into the ring is omitted. */
     private void ping(final Avoidance avoidance)
     {
-        client.request(
-            avoidance.member.nodeId(), Requester.PING_PAYLOAD, Requester.PING.number(), avoidance.pingTimeoutNs,
+        client.requests().request(
+            avoidance.member.nodeId(), Requester.PING_PAYLOAD, 0, Requester.PING_PAYLOAD.capacity(),
+            Requester.PING.number(), avoidance.pingTimeoutNs,
             (outcome, buffer, offset, length) -> onPing(avoidance, outcome == Outcome.NO_RESPONDER));
     }
 

@@ -1,6 +1,6 @@
 package io.hearsay.internal.node.send;
 
-import io.hearsay.internal.client.RingClient;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.shm.ClientFileDescriptor;
 
 /**
@@ -8,38 +8,38 @@ import io.hearsay.internal.shm.ClientFileDescriptor;
  *
  * @param index the ring's index in the client's file. The flows of the point-to-point ring are node IDs.
  */
-record ClientRing(RingClient client, int index) implements FairQueue.Ring
+record ClientRing(NodeClient client, int index) implements FairQueue.Ring
 {
     /** Gives a single flow a queue as long as the ring, which is twice the longest message. */
     @Override
     public long budget()
     {
-        return 8L * client.maxMessageLength();
+        return 8L * client.api().maxMessageLength();
     }
 
     /** Only destinations have several lanes. */
     @Override
     public long reserve()
     {
-        return index == ClientFileDescriptor.POINT_TO_POINT_RING ? client.maxMessageLength() : 0;
+        return index == ClientFileDescriptor.POINT_TO_POINT_RING ? client.api().maxMessageLength() : 0;
     }
 
     @Override
     public boolean isConnected()
     {
-        return client.isConnected();
+        return client.connection().isConnected();
     }
 
     @Override
     public long consumerPosition()
     {
-        return client.publishedPosition(index);
+        return client.connection().publication(index).publishedPosition();
     }
 
     @Override
     public boolean isCongested(final Object flow)
     {
-        return flow instanceof Long nodeId && client.isCongested(nodeId);
+        return flow instanceof Long nodeId && client.connection().publication(index).isCongested(nodeId);
     }
 
     @Override
@@ -47,7 +47,7 @@ record ClientRing(RingClient client, int index) implements FairQueue.Ring
     {
         if (index == ClientFileDescriptor.TOPIC_RING)
         {
-            client.queuedCount(count);
+            client.connection().queuedCount(count);
         }
     }
 }

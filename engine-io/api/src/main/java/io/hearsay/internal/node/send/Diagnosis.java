@@ -101,14 +101,15 @@ public final class Diagnosis
             return "Delivery was not confirmed: the node was disconnected from its engine.";
         }
         final String detail = failure == ReceiptFailure.MINORITY ?
-            Minority.explain(client::field) : describe(counters.applyAsLong(CounterDescriptor.RECEIPT_FAILURE_MEMBER));
+            Minority.explain(client.engine()::field) :
+            describe(counters.applyAsLong(CounterDescriptor.RECEIPT_FAILURE_MEMBER));
         return "Delivery was not confirmed: " + failure.explain(detail) + ".";
     }
 
     /** Ends a sentence, and adds the cause that limits the broadcasts if the engine knows it. */
     private String explainLimit()
     {
-        final Limit limit = client.limit();
+        final Limit limit = client.engine().limit();
         return limit == null || limit.cause() == LimitCause.LISTENER ? "." : ". " + limit.explain() + ".";
     }
 
@@ -135,7 +136,7 @@ public final class Diagnosis
         Map.Entry<Long, String> absent = lastAbsent;
         if (absent == null || absent.getKey() != nodeId)
         {
-            absent = Map.entry(nodeId, client.allMembers().stream().filter(member -> member.nodeId() == nodeId)
+            absent = Map.entry(nodeId, client.engine().allMembers().stream().filter(member -> member.nodeId() == nodeId)
                 .findFirst().map(Member::toString).orElseGet(() -> Amounts.nodeId(nodeId)));
             lastAbsent = absent;
         }

@@ -24,10 +24,11 @@ import io.hearsay.TableFullException;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.OfferResult;
 import io.hearsay.engine.TopicName;
-import io.hearsay.internal.client.RingClient;
+import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.client.TopicPacer;
 import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.spi.Warning;
+import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Wait;
@@ -81,7 +82,7 @@ public final class Operations implements Component
 
     public final FutureLimit futureLimit;
     private final Host host;
-    private final RingClient client;
+    private final NodeClient client;
     private final CallbackPool completions;
     private final Diagnosis diagnosis;
     private final ErrorHandler errors;
@@ -187,7 +188,8 @@ public final class Operations implements Component
                 return GossipClient.NOT_CONNECTED; // The message may announce those writes, so it fails with them.
             }
 
-            final long result = client.offer(TOPIC_RING, payload, name.number());
+            final long result = client.attachment().offer(
+                TOPIC_RING, payload, 0, payload.capacity(), name.number(), GossipClient.RELIABLE);
             if (result > 0 && receipt != null)
             {
                 receipt.onWritten(result);
@@ -222,7 +224,7 @@ public final class Operations implements Component
         final Host host,
         final long maxBlockNs,
         final long deliveryTimeoutNs,
-        final RingClient client,
+        final NodeClient client,
         final CallbackPool completions,
         final FutureLimit futureLimit,
         final Diagnosis diagnosis,
@@ -246,11 +248,18 @@ public final class Operations implements Component
         this.isAttached = isAttached;
     }
 
+    /** Returns true while a restarted engine may not have reached the members that this client still lists. */
+    private boolean isRejoining()
+    {
+        return client.attachment().isRejoining() &&
+            !client.tables().open(TableLimits.RESERVED_PREFIX).awaitInitialSync(0, TimeUnit.NANOSECONDS);
+    }
+
     private Receipts newReceipts(final int ring)
     {
         return new Receipts(
             host,
-            (first, last) -> client.outcome(ring, first, last),
+            (first, last) -> client.connection().publication(ring).outcome(first, last),
             outcome -> diagnosis.explainUnconfirmed(outcome, receiptTimeoutNs),
             completions,
             futureLimit,
@@ -380,7 +389,8 @@ public final class Operations implements Component
     private void holdWhile(final Object flow, final BooleanSupplier isBackedUp)
     {
         DirectCall.onOutput(
-            flow, heldNs -> heldNs < maxBlockNs && isAccepting && (!client.isConnected() || isBackedUp.getAsBoolean()));
+            flow, heldNs -> heldNs < maxBlockNs && isAccepting &&
+            (!client.connection().isConnected() || isBackedUp.getAsBoolean()));
     }
 
     private boolean isPaced(final long nodeId, final TopicName name, final DirectBuffer payload)
@@ -407,9 +417,9 @@ public final class Operations implements Component
     private long tryOffer(final Broadcast message, final long deadlineNs)
     {
         final int length = message.payload.capacity();
-        client.requirePublish(message.name.number(), message.payload);
-        message.engineGeneration = client.engineGeneration();
-        return length > client.maxMessageLength() ? GossipClient.TOO_LONG : paced(
+        client.connection().requirePublish(message.name.number(), message.payload, 0, message.payload.capacity());
+        message.engineGeneration = client.connection().engineGeneration();
+        return length > client.api().maxMessageLength() ? GossipClient.TOO_LONG : paced(
             NO_NODE, message.name, message.payload,
             () -> topics.offer(message.name, FairQueue.DEFAULT_LANE, length, deadlineNs, false, message));
     }
@@ -437,7 +447,7 @@ public final class Operations implements Component
             @Override
             public long offer()
             {
-                return client.offerAuthorized(nodeId, payload, name.number());
+                return client.requests().offerOneWay(nodeId, payload, 0, payload.capacity(), name.number());
             }
 
             @Override
@@ -446,11 +456,11 @@ public final class Operations implements Component
                 droppedCount.incrementAndGet();
             }
         };
-        client.requirePublish(name.number(), payload);
+        client.connection().requirePublish(name.number(), payload, 0, payload.capacity());
         client.pacer().poll(); // The conductor of a node that only sends one-way messages is asleep.
         final int length = payload.capacity();
         final LongSupplier attempt = () -> offerTo(nodeId, name.number(), length, noDeadlineNs(), false, message);
-        final long result = length > client.maxMessageLength() ? GossipClient.TOO_LONG : offer(
+        final long result = length > client.api().maxMessageLength() ? GossipClient.TOO_LONG : offer(
             () -> paced(nodeId, name, payload, attempt),
             Long.MAX_VALUE);
         if (DirectCall.isActive())
@@ -481,7 +491,7 @@ public final class Operations implements Component
         final boolean isResponse,
         final FairQueue.Outgoing message)
     {
-        return !isResponse && client.isRejoining() ?
+        return !isResponse && isRejoining() ?
             DETACHED : destinations.offer(nodeId, topic, length, deadlineNs, isResponse, message);
     }
 
@@ -678,7 +688,7 @@ public final class Operations implements Component
     public String explainTooLong(final TopicName name, final DirectBuffer payload, final int headerLength)
     {
         return "The encoded value is too long: it has " + (payload.capacity() - name.prefixLength()) +
-            " bytes, but the limit is " + (client.maxMessageLength() - name.prefixLength() - headerLength) +
+            " bytes, but the limit is " + (client.api().maxMessageLength() - name.prefixLength() - headerLength) +
             ". Increase hearsay.publicationRingLength.";
     }
 
@@ -695,11 +705,11 @@ public final class Operations implements Component
         long token = Wait.FIRST;
         while (isAccepting)
         {
-            final long result = client.isConnected() ? attempt.getAsLong() : DETACHED;
+            final long result = client.connection().isConnected() ? attempt.getAsLong() : DETACHED;
             if (isBackPressure(result))
             {
                 final Wait wait = result == PACED || result == TOO_MANY_FUTURES || result == DETACHED ?
-                    client.spaceWait().polling() : client.spaceWait();
+                    client.api().spaceWait().polling() : client.api().spaceWait();
                 token = wait.pause(token, startNs, DirectCall.isActive() ? 0 : Math.min(timeoutNs, maxBlockNs));
             }
             if (!isBackPressure(result) || token == Wait.EXPIRED)
@@ -724,7 +734,7 @@ public final class Operations implements Component
     @Override
     public boolean onTimer(final long nowNs)
     {
-        topics.flush(!isAccepting || client.isEngineClosing());
+        topics.flush(!isAccepting || client.engine().isClosing());
         if (unreportedCount.get() > 0 && (nowNs - reportDeadlineNs >= 0 || !isAccepting))
         {
             reportDeadlineNs = nowNs + REPORT_INTERVAL_NS;
@@ -825,7 +835,7 @@ public final class Operations implements Component
         // An engine that closes waits for the receipts itself.
         return phase != Phase.FLUSHING || (isAttached ?
             !hasBacklog() && tableReceipts.isEmpty() && topicReceipts.isEmpty() :
-            !hasBacklog() || !client.isConnected());
+            !hasBacklog() || !client.connection().isConnected());
     }
 
     /** Closes the client and resolves every pending future. */
@@ -836,7 +846,7 @@ public final class Operations implements Component
             final int abandonedCount = topics.close();
             if (abandonedCount > 0 && isAttached) // A closing engine announces them with its departure.
             {
-                client.announceAbandoned(abandonedCount);
+                client.requests().announceAbandoned(abandonedCount);
             }
             destinations.close();
             reportDropped();
@@ -846,7 +856,7 @@ public final class Operations implements Component
         }
         finally
         {
-            client.failPendingRequests();
+            client.requests().failPending();
             tableReceipts.close();
             topicReceipts.close();
         }

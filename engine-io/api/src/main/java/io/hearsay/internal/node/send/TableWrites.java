@@ -2,7 +2,7 @@ package io.hearsay.internal.node.send;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-import io.hearsay.internal.client.RingClient;
+import io.hearsay.internal.client.NodeClient;
 
 import static io.hearsay.internal.shm.ClientFileDescriptor.MAIN_RING;
 
@@ -16,13 +16,13 @@ import static io.hearsay.internal.shm.ClientFileDescriptor.MAIN_RING;
  */
 final class TableWrites
 {
-    private final RingClient client;
+    private final NodeClient client;
     private final AtomicLong acceptedPosition = new AtomicLong();
 
     /** A lower bound of the engine's position, which saves reading a cache line that the engine's thread writes. */
     private volatile long publishedPosition;
 
-    TableWrites(final RingClient client)
+    TableWrites(final NodeClient client)
     {
         this.client = client;
     }
@@ -36,7 +36,7 @@ final class TableWrites
     /** Returns the bytes that the engine has yet to read. */
     long backlogLength()
     {
-        return acceptedPosition.get() - client.publishedPosition(MAIN_RING);
+        return acceptedPosition.get() - client.connection().publication(MAIN_RING).publishedPosition();
     }
 
     /** Returns the position after the writes so far. */
@@ -48,7 +48,8 @@ final class TableWrites
     /** Returns true if the engine of a generation has ended without confirming the writes up to a position. */
     boolean mayBeLost(final long position, final int engineGeneration)
     {
-        return engineGeneration != client.engineGeneration() && position > client.confirmedBeforeReattaching(MAIN_RING);
+        return engineGeneration != client.connection().engineGeneration() &&
+            position > client.connection().publication(MAIN_RING).confirmedBefore();
     }
 
     /** Returns true if the writes up to a position have left the ring. */
@@ -59,7 +60,7 @@ final class TableWrites
             return true;
         }
 
-        final long current = client.publishedPosition(MAIN_RING);
+        final long current = client.connection().publication(MAIN_RING).publishedPosition();
         publishedPosition = current;
         return position <= current;
     }

@@ -58,7 +58,7 @@ public final class TopicRates
 
     public String withNodeId(final String key)
     {
-        return RateKey.withNodeId(client.nodeId(), key);
+        return RateKey.withNodeId(client.connection().nodeId(), key);
     }
 
     /** Identifies the connection to the engine. The entries end with it. */
@@ -98,7 +98,7 @@ public final class TopicRates
 
     private Stream<Warning> describe(final RateLimits.Ignored ignored)
     {
-        return client.allMembers().stream().filter(member -> member.nodeId() == ignored.nodeId())
+        return client.engine().allMembers().stream().filter(member -> member.nodeId() == ignored.nodeId())
             .map(member -> new Warning(Warning.Code.MEMBER_LISTENER_IGNORED, ignored.nodeId(),
             "A listener of member " + member + " cannot keep up with " + ignored.topics() + ". Because of " +
             "hearsay.maxLag, this node does not slow down for it, so it can miss messages. Speed it up, or publish " +
@@ -121,14 +121,14 @@ public final class TopicRates
     /** Returns the engine's <code>maxLag</code>, or 0. */
     public long maxLagNs()
     {
-        return client.field(EngineField.MAX_LAG);
+        return client.engine().field(EngineField.MAX_LAG);
     }
 
     private SharedTable table()
     {
         if (table == null)
         {
-            table = client.reservedTable(TableLimits.RATES_TABLE);
+            table = client.tables().open(TableLimits.RATES_TABLE);
         }
         return table;
     }

@@ -75,7 +75,7 @@ public final class InitialCopy
 
     private boolean tryAwait(final long timeoutNs)
     {
-        final ClientTable table = client.reservedTable(TableLimits.RESERVED_PREFIX);
+        final ClientTable table = client.tables().open(TableLimits.RESERVED_PREFIX);
         if (table.awaitCopy(timeoutNs))
         {
             isDone = true;

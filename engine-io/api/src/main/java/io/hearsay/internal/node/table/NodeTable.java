@@ -162,7 +162,7 @@ public final class NodeTable<V> implements Table<V>
     @Override
     public CompletableFuture<Receipt> withdraw(final String key)
     {
-        if (!client.isConnected()) // The write is not even attempted while the node has no engine.
+        if (!client.connection().isConnected()) // The write is not even attempted while the node has no engine.
         {
             disown(key);
         }
@@ -185,7 +185,7 @@ public final class NodeTable<V> implements Table<V>
     private void disown(final String key)
     {
         final byte[] keyBytes = keyBytes(key);
-        client.reservedTable(name).disown(new UnsafeBuffer(keyBytes), 0, keyBytes.length);
+        client.tables().open(name).disown(new UnsafeBuffer(keyBytes), 0, keyBytes.length);
     }
 
     @Override
@@ -215,7 +215,7 @@ public final class NodeTable<V> implements Table<V>
 
         synchronized (reads) // Every writer takes this lock before the client's write lock.
         {
-            return operations.writeAll(entries.size(), () -> client.reservedTable(name).writeIfAllFit(
+            return operations.writeAll(entries.size(), () -> client.tables().open(name).writeIfAllFit(
                 entries.stream().mapToInt(entry -> keyBytes(entry.getKey()).length + entry.getValue().length), writes));
         }
     }
@@ -224,7 +224,7 @@ public final class NodeTable<V> implements Table<V>
     private List<Map.Entry<String, byte[]>> encodeAll(final Map<? extends String, ? extends V> entries)
     {
         final List<Map.Entry<String, byte[]>> encoded = new ArrayList<>();
-        final ClientTable limits = client.isStarted() ? client.reservedTable(name) : null;
+        final ClientTable limits = client.isStarted() ? client.tables().open(name) : null;
         entries.forEach((key, value) ->
         {
             final byte[] keyBytes = keyBytes(key);
@@ -374,7 +374,7 @@ public final class NodeTable<V> implements Table<V>
             {
                 if (writer == null)
                 {
-                    writer = client.reservedTable(name);
+                    writer = client.tables().open(name);
                 }
                 final long result = write.offer(writer, keyBuffer, valueBuffer);
                 client.onTableWrite();

@@ -129,7 +129,7 @@ public final class TableCache
     {
         final Reader idle = idleReaders.getAndSet(slot(name), null);
         return idle != null && idle.name.equals(name) ?
-            idle : new Reader(name, client.reservedTable(name), new ExpandableArrayBuffer());
+            idle : new Reader(name, client.tables().open(name), new ExpandableArrayBuffer());
     }
 
     void release(final Reader reader)

@@ -36,7 +36,7 @@ public final class Tables implements Component
     public boolean onTimer(final long nowNs)
     {
         final boolean isSyncing = !wasSynced;
-        wasSynced = client.isConnected() && isReady();
+        wasSynced = client.connection().isConnected() && isReady();
         return cache.onTimer(nowNs) || isSyncing || !wasSynced;
     }
 

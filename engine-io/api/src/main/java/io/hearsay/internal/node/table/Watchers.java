@@ -93,7 +93,7 @@ public final class Watchers
 
         if (feed == null)
         {
-            feed = client.reservedTable(TableLimits.RESERVED_PREFIX).feed();
+            feed = client.tables().open(TableLimits.RESERVED_PREFIX).feed();
         }
         for (Consumer<TableFeed> command = commands.poll(); command != null; command = commands.poll())
         {

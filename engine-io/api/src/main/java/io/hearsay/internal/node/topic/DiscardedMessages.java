@@ -13,7 +13,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.Discard;
 import io.hearsay.internal.client.NodeClient;
-import io.hearsay.internal.client.RequestClient;
+import io.hearsay.internal.client.Requests;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -118,13 +118,13 @@ public final class DiscardedMessages
      */
     void doWork(final long nowNs, final boolean isClosing)
     {
-        final RequestClient requests = client.requests();
+        final Requests requests = client.requests();
         for (Discard discard = requests.pollDiscard(); discard != null; discard = requests.pollDiscard())
         {
             tally.add(discard).filter(reporter -> reporter.clientKey() == requests.clientKey())
                 .ifPresent(own -> add(own.asLoss()));
         }
-        if (hasUnsent && (nowNs - deadlineNs >= 0 || isClosing || requests.isEngineClosing() || isHalfFull()))
+        if (hasUnsent && (nowNs - deadlineNs >= 0 || isClosing || client.engine().isClosing() || isHalfFull()))
         {
             deadlineNs = nowNs + INTERVAL_NS;
             flush();
@@ -170,7 +170,7 @@ public final class DiscardedMessages
     {
         ended.removeIf(this::send);
         open.values().removeIf(this::send);
-        overflowed.removeIf(client::announceUndelivered);
+        overflowed.removeIf(client.requests()::announceUndelivered);
         hasUnsent = !ended.isEmpty() || !open.isEmpty() || !overflowed.isEmpty();
     }
 

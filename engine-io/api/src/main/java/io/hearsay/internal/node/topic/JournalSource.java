@@ -58,7 +58,7 @@ public final class JournalSource
         mark = openedPosition();
         try
         {
-            directory = journal != null ? journal.directory() : client.journalDirectory();
+            directory = journal != null ? journal.directory() : client.connection().journalDirectory();
         }
         catch (final IOException ex)
         {
@@ -92,7 +92,7 @@ public final class JournalSource
     /** Returns the mark at the message that is being received. Only the conductor may call this method. */
     JournalMark currentMark()
     {
-        return client.journalMark();
+        return client.attachment().mark();
     }
 
     JournalReplay open(final ClientContext options, final long endPosition) throws IOException

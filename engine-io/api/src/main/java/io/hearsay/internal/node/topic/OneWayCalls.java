@@ -66,7 +66,7 @@ public final class OneWayCalls
     {
         final LongArrayList senderIds = new LongArrayList();
         countsBySender.forEach((senderId, waiting) -> senderIds.addLong(senderId));
-        senderIds.removeIfLong(client::announceUndelivered);
+        senderIds.removeIfLong(client.requests()::announceUndelivered);
         return senderIds.isEmpty();
     }
 
@@ -74,6 +74,6 @@ public final class OneWayCalls
     {
         countsBySender.addAndGet(senderId, delta);
         count += delta;
-        client.undeliveredCount(count);
+        client.connection().undeliveredCount(count);
     }
 }
