@@ -22,6 +22,7 @@ module io.hearsay
     exports io.hearsay.internal.launch to io.hearsay.cache, io.hearsay.monitoring, io.hearsay.spring;
     exports io.hearsay.internal.member to io.hearsay.cli;
     exports io.hearsay.internal.node to io.hearsay.cache, io.hearsay.hibernate, io.hearsay.spring;
+    exports io.hearsay.internal.node.cache to io.hearsay.cache, io.hearsay.hibernate, io.hearsay.spring;
     exports io.hearsay.internal.node.message to io.hearsay.spring;
 
     uses io.hearsay.internal.launch.MonitoringService;

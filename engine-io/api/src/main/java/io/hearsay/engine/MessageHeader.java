@@ -1,7 +1,7 @@
 package io.hearsay.engine;
 
 import io.hearsay.Member;
-import io.hearsay.internal.client.DeliveredHeader;
+import io.hearsay.internal.client.delivery.DeliveredHeader;
 
 /**
  * The metadata of a message delivered by {@link GossipClient#poll}. The client reuses the header, so it is valid only

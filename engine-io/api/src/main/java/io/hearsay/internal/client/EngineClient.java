@@ -16,6 +16,18 @@ import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.ResponseHandler;
 import io.hearsay.engine.SharedTable;
+import io.hearsay.internal.client.connection.AttachOptions;
+import io.hearsay.internal.client.connection.Attachment;
+import io.hearsay.internal.client.connection.ClientConnection;
+import io.hearsay.internal.client.connection.ClientHeartbeat;
+import io.hearsay.internal.client.connection.HeartbeatTiming;
+import io.hearsay.internal.client.connection.Publication;
+import io.hearsay.internal.client.connection.RingClaim;
+import io.hearsay.internal.client.delivery.MemberMap;
+import io.hearsay.internal.client.delivery.MessageReader;
+import io.hearsay.internal.client.request.Requests;
+import io.hearsay.internal.client.table.ClientTables;
+import io.hearsay.internal.client.table.TableRecovery;
 import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.Permissions;
 import io.hearsay.internal.core.table.TableLimits;
@@ -61,8 +73,8 @@ public final class EngineClient implements GossipClient
     private final LongSupplier memberCount = this::memberCount;
     /** The handler of the {@link #poll} in progress. All handlers share one adapter, so that no poll allocates. */
     private MessageHandler uncontrolled;
-    private final ControlledMessageHandler controlled =
-        acceptAll((buffer, offset, length, header) -> uncontrolled.onMessage(buffer, offset, length, header));
+    private final ControlledMessageHandler controlled = MessageReader.acceptAll(
+        (buffer, offset, length, header) -> uncontrolled.onMessage(buffer, offset, length, header));
 
     private EngineClient(final Attachment attachment, final ClientContext context, final boolean pacesOffers)
     {
@@ -113,7 +125,7 @@ public final class EngineClient implements GossipClient
         return new EngineClient(new Attachment(directory, engine, context, members, host, true), context, false);
     }
 
-    Requests requests()
+    public Requests requests()
     {
         return requests;
     }
@@ -483,15 +495,6 @@ public final class EngineClient implements GossipClient
         {
             uncontrolled = outer; // A handler may have called this method.
         }
-    }
-
-    static ControlledMessageHandler acceptAll(final MessageHandler handler)
-    {
-        return (buffer, offset, length, header) ->
-        {
-            handler.onMessage(buffer, offset, length, header);
-            return ControlledMessageHandler.Action.CONTINUE;
-        };
     }
 
     @Override

@@ -1,2 +1,2 @@
-/** The client: its connection to an engine through shared memory, its member map and its table views. */
+/** The entry points of a client: the polling API, and the client of a node. Both assemble the subpackages. */
 package io.hearsay.internal.client;

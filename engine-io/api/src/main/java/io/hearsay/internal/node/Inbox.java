@@ -3,6 +3,7 @@ package io.hearsay.internal.node;
 import io.hearsay.engine.MessageHandler;
 import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.host.Signal;
+import io.hearsay.internal.node.cache.CacheLease;
 import io.hearsay.internal.node.callback.GapListeners;
 import io.hearsay.internal.node.callback.Mailboxes;
 import io.hearsay.internal.node.callback.MemberListeners;

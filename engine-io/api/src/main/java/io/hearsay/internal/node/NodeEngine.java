@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 
 import io.hearsay.engine.ClientContext;
 import io.hearsay.internal.client.EngineClient;
-import io.hearsay.internal.client.MemberMap;
 import io.hearsay.internal.client.NodeClient;
+import io.hearsay.internal.client.delivery.MemberMap;
 import io.hearsay.internal.core.counters.Condition;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.counters.EngineField;
@@ -95,6 +95,16 @@ final class NodeEngine implements Component
             " with directory " + owned.directory() + "." + (isMissingDiscovery() ?
             " It has no discovery (hearsay.discovery), so it runs alone until another node contacts it." : ""));
         return resources.journal();
+    }
+
+    /** Gives the other members a gap for a broadcast that this closing node could not pass to its engine. */
+    void announceAbandoned()
+    {
+        field(EngineField.OWNER_ABANDONED, 1);
+        if (owned == null)
+        {
+            client.requests().announceAbandoned(1);
+        }
     }
 
     boolean isMissingDiscovery()

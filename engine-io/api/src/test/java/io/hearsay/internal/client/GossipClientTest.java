@@ -19,6 +19,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.History;
 import io.hearsay.engine.MessageClaim;
 import io.hearsay.engine.MessageHandler;
+import io.hearsay.internal.client.connection.RingClaim;
 import io.hearsay.internal.core.counters.CounterDescriptor;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.rings.RingReader;

@@ -12,6 +12,7 @@ import io.hearsay.engine.CloseReason;
 import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.MessageClaim;
+import io.hearsay.internal.client.connection.RingClaim;
 import io.hearsay.internal.core.options.EngineOption;
 import io.hearsay.internal.core.spi.ClientPort;
 import io.hearsay.internal.core.spi.Warning;

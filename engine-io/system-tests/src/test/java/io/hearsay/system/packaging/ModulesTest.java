@@ -90,13 +90,24 @@ class ModulesTest
     @ParameterizedTest
     @CsvSource({
         "topic, send|callback|message|lifecycle", "table, send|callback|message|lifecycle",
-        "request, send|callback|message|lifecycle", "send, callback|message|lifecycle", "callback, lifecycle",
-        "message, message", "lifecycle, lifecycle"})
+        "request, send|callback|message|lifecycle", "cache, send|callback|message|lifecycle",
+        "send, callback|message|lifecycle", "callback, lifecycle", "message, message", "lifecycle, lifecycle"})
     void shouldKeepTheFeaturesOfANodeIndependent(final String feature, final String lower)
     {
-        final String node = "io.hearsay.internal.node.";
-        noClasses().that().resideInAPackage(node + feature).should().dependOnClassesThat(
-            resideInAPackage(node + ".").and(resideOutsideOfPackages(node + "[" + feature + "|" + lower + "]")))
+        checkUsesOnly("io.hearsay.internal.node.", feature, lower);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"table, connection", "request, connection|delivery", "connection, delivery", "delivery, delivery"})
+    void shouldKeepTheFeaturesOfAClientAboveItsConnection(final String feature, final String lower)
+    {
+        checkUsesOnly("io.hearsay.internal.client.", feature, lower);
+    }
+
+    private static void checkUsesOnly(final String parent, final String feature, final String lower)
+    {
+        noClasses().that().resideInAPackage(parent + feature).should().dependOnClassesThat(
+            resideInAPackage(parent + ".").and(resideOutsideOfPackages(parent + "[" + feature + "|" + lower + "]")))
             .check(ALL_CLASSES);
     }
 

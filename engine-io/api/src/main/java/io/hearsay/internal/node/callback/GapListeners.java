@@ -22,7 +22,7 @@ import io.hearsay.MemberUnreachableException;
 import io.hearsay.NoResponderException;
 import io.hearsay.Subscription;
 import io.hearsay.engine.TopicName;
-import io.hearsay.internal.client.MessageGapHandler;
+import io.hearsay.internal.client.delivery.MessageGapHandler;
 import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.BatchFlyweight;

@@ -8,7 +8,7 @@ import java.util.Map;
 import io.hearsay.Member;
 import io.hearsay.MemberHandler;
 import io.hearsay.Subscription;
-import io.hearsay.internal.client.MemberMap;
+import io.hearsay.internal.client.delivery.MemberMap;
 import io.hearsay.internal.node.callback.Registrations.Registration;
 
 /**

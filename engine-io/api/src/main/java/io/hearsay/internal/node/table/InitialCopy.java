@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 import io.hearsay.NotSyncedException;
-import io.hearsay.internal.client.ClientTable;
 import io.hearsay.internal.client.NodeClient;
+import io.hearsay.internal.client.table.ClientTable;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.host.DirectCall;
 import io.hearsay.internal.host.Host;

@@ -10,8 +10,8 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
 import io.hearsay.Codec;
-import io.hearsay.internal.client.ClientTable;
 import io.hearsay.internal.client.NodeClient;
+import io.hearsay.internal.client.table.ClientTable;
 import io.hearsay.internal.shm.ReadStamp;
 import org.agrona.ExpandableArrayBuffer;
 import org.agrona.collections.Hashing;

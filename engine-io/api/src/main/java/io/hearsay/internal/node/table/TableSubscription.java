@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 
 import io.hearsay.Change;
 import io.hearsay.CodecException;
-import io.hearsay.internal.client.ClientEntry;
+import io.hearsay.internal.client.table.ClientEntry;
 import io.hearsay.internal.core.table.EntryFlyweight;
 import io.hearsay.internal.core.table.WatchEvent;
 import io.hearsay.internal.node.callback.Registrations.Registration;

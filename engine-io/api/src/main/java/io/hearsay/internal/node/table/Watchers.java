@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import io.hearsay.Change;
 import io.hearsay.Subscription;
 import io.hearsay.internal.client.NodeClient;
-import io.hearsay.internal.client.TableFeed;
+import io.hearsay.internal.client.table.TableFeed;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.core.table.TableWatcher;
 import io.hearsay.internal.core.table.WatchEvent;

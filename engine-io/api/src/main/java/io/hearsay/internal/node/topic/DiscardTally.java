@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 
-import io.hearsay.internal.client.Discard;
+import io.hearsay.internal.client.request.Discard;
 import org.jspecify.annotations.NullMarked;
 
 /**

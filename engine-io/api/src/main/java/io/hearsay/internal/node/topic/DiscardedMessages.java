@@ -11,9 +11,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.hearsay.engine.TopicName;
-import io.hearsay.internal.client.Discard;
 import io.hearsay.internal.client.NodeClient;
-import io.hearsay.internal.client.Requests;
+import io.hearsay.internal.client.request.Discard;
+import io.hearsay.internal.client.request.Requests;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.hearsay.DurableSubscriptionStatus;
 import io.hearsay.GapCause;
-import io.hearsay.internal.client.JournalMark;
+import io.hearsay.internal.client.delivery.JournalMark;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.journal.StoredPosition;

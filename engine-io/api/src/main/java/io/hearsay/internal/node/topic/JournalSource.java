@@ -8,9 +8,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 
 import io.hearsay.Member;
 import io.hearsay.engine.ClientContext;
-import io.hearsay.internal.client.JournalMark;
-import io.hearsay.internal.client.JournalReplay;
 import io.hearsay.internal.client.NodeClient;
+import io.hearsay.internal.client.delivery.JournalMark;
+import io.hearsay.internal.client.delivery.JournalReplay;
 import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.host.Host;

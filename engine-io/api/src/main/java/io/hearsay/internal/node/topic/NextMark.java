@@ -1,6 +1,6 @@
 package io.hearsay.internal.node.topic;
 
-import io.hearsay.internal.client.JournalMark;
+import io.hearsay.internal.client.delivery.JournalMark;
 
 /**
  * Finds a journal position that follows all messages that the node had received when the search began. Only the

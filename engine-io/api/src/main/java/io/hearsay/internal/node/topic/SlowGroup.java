@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.client.DeliveredHeader;
+import io.hearsay.internal.client.delivery.DeliveredHeader;
 import io.hearsay.internal.node.callback.Mailbox;
 import io.hearsay.internal.node.callback.Mailboxes;
 import org.jspecify.annotations.NullMarked;

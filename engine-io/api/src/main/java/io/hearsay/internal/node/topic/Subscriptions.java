@@ -11,7 +11,7 @@ import io.hearsay.SubscriptionOptions;
 import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.MessageHeader;
 import io.hearsay.engine.TopicName;
-import io.hearsay.internal.client.DeliveredHeader;
+import io.hearsay.internal.client.delivery.DeliveredHeader;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.journal.StoredPosition;
 import io.hearsay.internal.node.callback.MessageGap;

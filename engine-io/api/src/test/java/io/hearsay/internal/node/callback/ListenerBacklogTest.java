@@ -8,8 +8,8 @@ import java.util.stream.IntStream;
 
 import io.hearsay.GapCause;
 import io.hearsay.GapException;
-import io.hearsay.internal.client.MemberMap;
-import io.hearsay.internal.client.MemberRecords;
+import io.hearsay.internal.client.delivery.MemberMap;
+import io.hearsay.internal.client.delivery.MemberRecords;
 import io.hearsay.internal.core.counters.Conditions;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Service;

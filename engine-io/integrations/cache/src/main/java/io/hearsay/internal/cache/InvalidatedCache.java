@@ -35,8 +35,8 @@ import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.wire.TopicPrefix;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.launch.OwnerView;
-import io.hearsay.internal.node.Invalidations;
 import io.hearsay.internal.node.Node;
+import io.hearsay.internal.node.cache.Invalidations;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 import io.hearsay.Hearsay;
-import io.hearsay.internal.node.Invalidations;
 import io.hearsay.internal.node.Node;
+import io.hearsay.internal.node.cache.Invalidations;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Embeddable;
 import jakarta.persistence.EmbeddedId;

@@ -13,8 +13,8 @@ import io.hearsay.Hearsay;
 import io.hearsay.cache.KeyFunction;
 import io.hearsay.internal.cache.InvalidatedCache;
 import io.hearsay.internal.core.spi.Warning;
-import io.hearsay.internal.node.Invalidations;
 import io.hearsay.internal.node.Node;
+import io.hearsay.internal.node.cache.Invalidations;
 import io.hearsay.internal.spring.CacheTransaction.Entry;
 import org.springframework.cache.caffeine.CaffeineCache;
 

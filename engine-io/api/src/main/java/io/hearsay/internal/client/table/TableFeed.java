@@ -1,0 +1,127 @@
+package io.hearsay.internal.client.table;
+
+import java.lang.ref.Reference;
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.WeakReference;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.hearsay.internal.core.table.ChangeFeed;
+import io.hearsay.internal.core.table.TableWatcher;
+import io.hearsay.internal.core.table.WatchEvent;
+import org.agrona.DirectBuffer;
+import org.agrona.concurrent.NanoClock;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Shares one {@link ChangeFeed} between all table watchers of a client, and points it at the replica that the client
+ * reads. Whichever watcher polls first reads the log for the others. Thread-safe. Every call does bounded work, and no
+ * application code runs while the lock is held.
+ */
+@NullMarked
+public final class TableFeed
+{
+    @GuardedBy("this")
+    private final ReplicaAccess access;
+    @GuardedBy("this")
+    private final ChangeFeed feed;
+    @GuardedBy("this")
+    private final Map<Reference<?>, TableWatcher> watcherByOwner = new HashMap<>();
+    private final ReferenceQueue<Object> unreachableOwners = new ReferenceQueue<>();
+
+    TableFeed(final ReplicaAccess access, final NanoClock clock)
+    {
+        this.access = access;
+        feed = new ChangeFeed(clock, ThreadLocalRandom.current().nextLong());
+    }
+
+    /** Removes a watcher once its owner, which has no method to close it, has become unreachable. */
+    synchronized void unwatchAfter(final Object owner, final TableWatcher watcher)
+    {
+        watcherByOwner.put(new WeakReference<>(owner, unreachableOwners), watcher);
+    }
+
+    /** See {@link ChangeFeed#watchPrefix}. */
+    public synchronized void watchPrefix(
+        final TableWatcher watcher, final DirectBuffer buffer, final int offset, final int length)
+    {
+        feed.watchPrefix(watcher, buffer, offset, length);
+    }
+
+    /** See {@link ChangeFeed#watchKeys}. */
+    public synchronized void watchKeys(final TableWatcher watcher, final List<byte[]> keys)
+    {
+        feed.watchKeys(watcher, keys);
+    }
+
+    public synchronized void unwatch(final TableWatcher watcher)
+    {
+        feed.unwatch(watcher);
+    }
+
+    public synchronized void unwatchAll()
+    {
+        feed.unwatchAll();
+    }
+
+    /** Works like {@link ChangeFeed#read}, and returns false if the client is closed. */
+    public synchronized boolean read(final int limit)
+    {
+        for (Reference<?> owner = unreachableOwners.poll(); owner != null; owner = unreachableOwners.poll())
+        {
+            final TableWatcher watcher = watcherByOwner.remove(owner);
+            if (watcher != null)
+            {
+                feed.unwatch(watcher);
+            }
+        }
+        if (!access.enterForRead())
+        {
+            return false;
+        }
+
+        try
+        {
+            feed.attach(access.source(), access.generation());
+            return feed.read(limit);
+        }
+        finally
+        {
+            access.exit();
+        }
+    }
+
+    /** Works like {@link ChangeFeed#isSearching}, and returns false if the client is closed. */
+    public synchronized boolean isSearching()
+    {
+        if (!feed.isSearching() || !access.enterForRead())
+        {
+            return false;
+        }
+
+        access.exit();
+        return true;
+    }
+
+    /** Works like {@link ChangeFeed#next}, and finds no event if the client is closed. */
+    public synchronized WatchEvent.Type next(final TableWatcher watcher, final WatchEvent event)
+    {
+        if (!access.enterForRead())
+        {
+            return WatchEvent.Type.NONE;
+        }
+
+        try
+        {
+            feed.attach(access.source(), access.generation());
+            return feed.next(watcher, event);
+        }
+        finally
+        {
+            access.exit();
+        }
+    }
+}
