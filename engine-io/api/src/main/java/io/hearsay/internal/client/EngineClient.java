@@ -141,7 +141,7 @@ public final class EngineClient implements GossipClient
         return tables;
     }
 
-    Attachment attachment()
+    public Attachment attachment()
     {
         return attachment;
     }

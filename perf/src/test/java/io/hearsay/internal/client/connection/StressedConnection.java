@@ -12,6 +12,7 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.internal.client.delivery.DeliveryContext;
 import io.hearsay.internal.client.delivery.JournalMark;
 import io.hearsay.internal.client.delivery.MemberMap;
+import io.hearsay.internal.client.request.Requests;
 import io.hearsay.internal.core.rings.PublicationDescriptor;
 import io.hearsay.internal.core.rings.RingReader;
 import io.hearsay.internal.host.Host;
@@ -57,9 +58,13 @@ final class StressedConnection implements ControlledMessageHandler
             final ClientFile file = ClientFile.create(DIRECTORY, new ClientInfo(
                 NEXT_ID.getAndIncrement(), ProcessHandle.current().pid(), RING_LENGTH, RING_LENGTH, 0, null));
             engineEnd = ClientFile.open(DIRECTORY, file.id());
+            final ClientContext context = new ClientContext();
+            final MemberMap members = new MemberMap(null);
+            final Requests requests =
+                new Requests(new Attachment(DIRECTORY, null, context, members, Host.REAL, false), context);
             connection = new ClientConnection(
-                new Connector(DIRECTORY, null, new ClientContext(), Host.REAL, false),
-                new DeliveryContext(Host.REAL, new MemberMap(null), NO_GAPS, null, new JournalMark(), null),
+                new Connector(DIRECTORY, null, context, Host.REAL, false),
+                new DeliveryContext(Host.REAL, members, NO_GAPS, requests, new JournalMark(), null),
                 file, new EngineHandle(DIRECTORY, EngineFile.open(DIRECTORY), null, null),
                 new DoorbellLink(DIRECTORY, null), null);
         }

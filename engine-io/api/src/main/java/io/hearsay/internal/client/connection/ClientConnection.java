@@ -11,7 +11,6 @@ import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.delivery.DeliveryContext;
-import io.hearsay.internal.client.delivery.DeliveryWalker;
 import io.hearsay.internal.client.delivery.JournalReplay;
 import io.hearsay.internal.client.delivery.MessageReader;
 import io.hearsay.internal.core.spi.ClientPort;
@@ -45,7 +44,7 @@ public final class ClientConnection implements Publication.Connection, AutoClose
     private final EngineFile engine;
     public final EngineHandle handle;
     final OpenClaims claims;
-    public final EngineLink link;
+    final EngineLink link;
     public final EngineView view;
     public final ClientRules rules;
     public final MessageReader reader;
@@ -578,7 +577,7 @@ public final class ClientConnection implements Publication.Connection, AutoClose
      */
     public boolean isDrained()
     {
-        return readField(mapped -> DeliveryWalker.hasOnlyMemberEvents(mapped.delivery()) ? 0 : 1, 0) == 0;
+        return readField(mapped -> reader.hasOnlyMemberEvents() ? 0 : 1, 0) == 0;
     }
 
     boolean isClosed()

@@ -12,7 +12,7 @@ import org.agrona.concurrent.ringbuffer.RingBuffer;
 /**
  * Sends a client's commands and wake-ups to its engine. Thread-safe.
  */
-public record EngineLink(EngineFile engine, DoorbellLink doorbell, long clientId)
+record EngineLink(EngineFile engine, DoorbellLink doorbell, long clientId)
 {
     /** Sends the attach command without waiting. Returns false if the command ring is full. */
     boolean tryAttach()

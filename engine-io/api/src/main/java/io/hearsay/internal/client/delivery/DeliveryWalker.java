@@ -31,7 +31,7 @@ import static io.hearsay.internal.core.rings.DeliveryDescriptor.isBatch;
  * poll stops within a batch, the next poll resumes at the first unconsumed message. Only the polling thread may use
  * this class. Polling allocates only to add reassembly buffers and to decode membership events.
  */
-public final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHandler
+final class DeliveryWalker implements org.agrona.concurrent.ControlledMessageHandler
 {
     private final RingReader ring;
     private final GapHandler gapHandler;
@@ -88,7 +88,7 @@ public final class DeliveryWalker implements org.agrona.concurrent.ControlledMes
     }
 
     /** Returns true if all unread records of a ring are membership events or marks. Consumes nothing. */
-    public static boolean hasOnlyMemberEvents(final RingBuffer ring)
+    static boolean hasOnlyMemberEvents(final RingBuffer ring)
     {
         final long head = ring.consumerPosition() & -RecordDescriptor.ALIGNMENT;
         final int size = ring.size();
@@ -410,7 +410,7 @@ public final class DeliveryWalker implements org.agrona.concurrent.ControlledMes
         return Action.BREAK;
     }
 
-    public static GapCause causeOf(final int code)
+    static GapCause causeOf(final int code)
     {
         return switch (code)
         {

@@ -101,6 +101,12 @@ public final class MessageReader implements AutoCloseable
             context.members().isRejoinOver(context.host());
     }
 
+    /** Returns true if all unread records of the ring are membership events or marks. Any thread may call this. */
+    public boolean hasOnlyMemberEvents()
+    {
+        return DeliveryWalker.hasOnlyMemberEvents(file.delivery());
+    }
+
     /** Returns the position for resuming the replay, or -1 if the client does not read the journal. */
     public long replayedPosition()
     {

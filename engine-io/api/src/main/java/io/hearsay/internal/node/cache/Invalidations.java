@@ -153,6 +153,7 @@ public final class Invalidations implements Component
      *
      * @param isReceiving returns true if the node has synchronized, and reads its messages without delay.
      * @param pinger sends every in-sync member a request with a timeout, and returns the futures of the responses.
+     * @param abandonedHandler gives the other members a gap if the node closes with unsent invalidations.
      */
     public Invalidations(
         final Host host,
@@ -582,7 +583,7 @@ public final class Invalidations implements Component
         }
         else if (phase == Phase.LEAVING && (!flush() || !unannounced.isEmpty()))
         {
-            abandonedHandler.run(); // The other members get a gap, which clears their caches.
+            abandonedHandler.run(); // The gap clears the caches of the other members.
         }
     }
 

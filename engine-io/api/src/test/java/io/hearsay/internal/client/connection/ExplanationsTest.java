@@ -1,15 +1,11 @@
 package io.hearsay.internal.client.connection;
 
-import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-import io.hearsay.GapCause;
 import io.hearsay.engine.CloseReason;
 import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.OfferResult;
-import io.hearsay.internal.client.delivery.DeliveryWalker;
-import io.hearsay.internal.core.rings.DeliveryDescriptor;
 import io.hearsay.internal.core.spi.ClientPort;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 /**
- * Verifies that every close reason, gap cause and offer result code maps to a distinct enum constant.
+ * Verifies that every close reason and offer result code maps to a distinct enum constant.
  */
 class ExplanationsTest
 {
@@ -32,18 +28,6 @@ class ExplanationsTest
             CloseReason.values().length - 2, // The client itself detects CLAIM_TIMEOUT and ENGINE_FAILED.
             IntStream.rangeClosed(0, ClientPort.CLOSED_WITH_BACKLOG + 1)
                 .mapToObj(ClientConnection::toCloseReason).distinct().count());
-    }
-
-    @Test
-    void shouldMapEveryGapCauseCode()
-    {
-        assertEquals(GapCause.LOST, DeliveryWalker.causeOf(DeliveryDescriptor.GAP_CAUSE_LOST));
-        assertEquals(GapCause.LOST, DeliveryWalker.causeOf(0));
-        assertEquals(
-            GapCause.values().length -
-                List.of(GapCause.DISCONNECTED, GapCause.LISTENER_FAILED, GapCause.UNDECODABLE).size(),
-            IntStream.rangeClosed(0, DeliveryDescriptor.GAP_CAUSE_INCOMPLETE)
-                .mapToObj(DeliveryWalker::causeOf).distinct().count());
     }
 
     @Test

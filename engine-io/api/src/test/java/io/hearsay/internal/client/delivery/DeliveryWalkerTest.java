@@ -3,7 +3,9 @@ package io.hearsay.internal.client.delivery;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
+import io.hearsay.GapCause;
 import io.hearsay.engine.ControlledMessageHandler;
 import io.hearsay.engine.ControlledMessageHandler.Action;
 import io.hearsay.engine.MessageHandler;
@@ -37,6 +39,18 @@ class DeliveryWalkerTest
     private int poll(final MessageHandler handler, final int limit)
     {
         return walker.poll(MessageReader.acceptAll(handler), limit);
+    }
+
+    @Test
+    void shouldMapEveryGapCauseCode()
+    {
+        assertEquals(GapCause.LOST, DeliveryWalker.causeOf(DeliveryDescriptor.GAP_CAUSE_LOST));
+        assertEquals(GapCause.LOST, DeliveryWalker.causeOf(0));
+        assertEquals(
+            GapCause.values().length -
+                List.of(GapCause.DISCONNECTED, GapCause.LISTENER_FAILED, GapCause.UNDECODABLE).size(),
+            IntStream.rangeClosed(0, DeliveryDescriptor.GAP_CAUSE_INCOMPLETE)
+                .mapToObj(DeliveryWalker::causeOf).distinct().count());
     }
 
     @Test

@@ -1,4 +1,4 @@
-package io.hearsay.internal.client;
+package io.hearsay.internal.client.connection;
 
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
@@ -20,6 +20,7 @@ import io.hearsay.engine.History;
 import io.hearsay.engine.MessageHandler;
 import io.hearsay.engine.SharedTable;
 import io.hearsay.engine.TestEngines;
+import io.hearsay.internal.client.EngineClient;
 import io.hearsay.internal.core.testing.Allocation;
 import io.hearsay.internal.core.testing.Await;
 import io.hearsay.internal.core.testing.Posix;
