@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
 import io.hearsay.Hearsay;
@@ -141,6 +142,15 @@ final class PollingAllocationProcess
         measureOffer("GossipClient.offer/5", () -> client.offer(bytes, 0, 8, 1_000, GossipClient.RELIABLE));
         measureOffer("GossipClient.offer/7", () ->
             client.offer(bytes, 0, 8, 1_000, GossipClient.RELIABLE, 1, TimeUnit.NANOSECONDS));
+        final int named = TopicName.of("prices").number();
+        final SharedTable table = client.table("busy");
+        measureOffer("named", () ->
+        {
+            // Such an offer reads the rates of slow listeners every few milliseconds, among all table changes.
+            table.put(bytes, 0, 8, bytes, 0, 8);
+            LockSupport.parkNanos(2 * WAIT_NS);
+            return client.offer(bytes, 0, 8_000, named);
+        });
         measureOffer("GossipClient.offerTo/4", () -> client.offerTo(nodeId, bytes, 0, 8));
         measureOffer("GossipClient.offerTo/5", () -> client.offerTo(nodeId, bytes, 0, 8_000, 1_000));
         measureOffer("GossipClient.tryClaim/2,MessageClaim.buffer/0,MessageClaim.commit/0", () ->
