@@ -173,7 +173,7 @@ public final class Warning extends IllegalStateException
             "Take a thread dump, and remove the blocking call."),
         TOPIC_PATTERN(Kind.NOTICE, Level.WARNING,
             "A subscribed topic name looks like a pattern, but is matched literally.",
-            "Subscribe to each topic, or to a prefix."),
+            "Subscribe to `topicsWithPrefix` with the start of the names, without a wildcard."),
         CALLBACK_STALLED(Kind.PROBLEM, Level.ERROR,
             "A callback is blocked or far behind, and delays other work or loses messages.",
             "Take a thread dump, and remove the blocking call."),
