@@ -35,7 +35,7 @@ class ModulesTest
         CRYPTO, internal("authorization|discovery|engine|host|journal|keys|net|shm|status|tcp"),
         "javax.naming..", "net.openhft.chronicle..");
     private static final Layer API = new Layer(
-        RUNTIME, "io.hearsay io.hearsay.engine " + internal("client|codec|launch|member|node"),
+        RUNTIME, "io.hearsay io.hearsay.engine " + internal("client|codec|launch|member|node|pacing"),
         "javax.sql..", "com.fasterxml.jackson..", "tools.jackson..");
     private static final Layer CACHE =
         new Layer(API, "io.hearsay.cache " + internal("cache"), "com.github.benmanes.caffeine..");
