@@ -25,7 +25,6 @@ final class SyncResponder
     private static final int NO_COMPARISON = -1;
     private static final int MAX_SESSIONS = 8;
     private static final int MAX_REFUSALS = 1_024;
-    private static final long REPORT_INTERVAL_NS = 10_000 * CycleClock.MS_NS;
 
     /** The limit for the summaries of all sessions, which the two longest possible summaries just reach. */
     private static final int MAX_SUMMARIES_LENGTH = 2 * TableSummary.MAX_LENGTH;
@@ -48,7 +47,6 @@ final class SyncResponder
     private final ArrayList<Session> sessions = new ArrayList<>();
     private int activeCount;
     private int next;
-    private long reportedNs;
 
     private enum State
     {
@@ -160,11 +158,7 @@ final class SyncResponder
 
     private void reportBusy(final long peerId)
     {
-        if (clock.nowNs() - reportedNs >= REPORT_INTERVAL_NS)
-        {
-            reportedNs = clock.nowNs();
-            health.onSyncRefused(peerId, sessions.stream().limit(activeCount).mapToLong(each -> each.channel.peerId()));
-        }
+        health.onSyncRefused(peerId, sessions.stream().limit(activeCount).mapToLong(each -> each.channel.peerId()));
     }
 
     private void onCompare(final Session session, final int bits)

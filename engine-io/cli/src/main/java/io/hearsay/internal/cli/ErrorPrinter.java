@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 import io.hearsay.internal.core.spi.EventLog;
+import io.hearsay.internal.core.spi.Warning;
 
 /**
  * Prints each error and event on one line. A repeated error is printed at most once per minute, with the number of
@@ -55,6 +56,13 @@ final class ErrorPrinter implements EventLog
     public synchronized void onError(final Throwable error)
     {
         final String text = SafeText.line(error.getMessage() == null ? error.toString() : error.getMessage());
+        if (error instanceof Warning warning && warning.code().kind() != Warning.Kind.REPORT)
+        {
+            // Each such warning starts an episode, and their rate is already limited.
+            Terminal.report(err, text + " [" + warning.code() + "]");
+            return;
+        }
+
         final long nowNs = nanoClock.getAsLong();
         LastReport lastReport = lastReportByText.get(text);
         if (lastReport != null && nowNs - lastReport.atNs < INTERVAL_NS)
