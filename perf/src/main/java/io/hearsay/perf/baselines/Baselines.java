@@ -64,6 +64,12 @@ public final class Baselines
         };
     }
 
+    /** Returns the flags that a system recommends for the JVM of a single node, in addition to those of Hearsay. */
+    public static List<String> jvmFlags(final String system)
+    {
+        return system.equals("hazelcast") ? HazelcastProduct.JVM_FLAGS : List.of();
+    }
+
     /** Starts a single node that runs on its own threads. */
     public static Product start(final String system, final NodeSpec spec, final DeliveryHandler handler)
         throws Exception

@@ -25,6 +25,15 @@ import java.util.function.Consumer;
  */
 final class HazelcastProduct implements Product
 {
+    /** Hazelcast warns at its start that it needs these for its best performance. */
+    static final List<String> JVM_FLAGS = List.of(
+        "--add-modules=java.se",
+        "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
+        "--add-opens=java.base/java.lang=ALL-UNNAMED",
+        "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+        "--add-opens=java.management/sun.management=ALL-UNNAMED",
+        "--add-opens=jdk.management/com.sun.management.internal=ALL-UNNAMED");
+
     private static final int ECHO_ID = 1;
 
     private final boolean isReceiver;

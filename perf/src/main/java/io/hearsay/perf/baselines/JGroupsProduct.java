@@ -105,15 +105,6 @@ final class JGroupsProduct implements Product
         System.setProperty("jgroups.bind_addr", spec.address().getHostString());
         System.setProperty(
             "jgroups.tcpping.initial_hosts", spec.seed().getHostString() + '[' + spec.seed().getPort() + ']');
-        // Flow control admits 32,000 short messages, but the default queue drops all beyond 16,000. Their
-        // retransmission waits for a timer, which stalls a flood for a second at a time.
-        System.setProperty("jgroups.bundler.capacity", "128k");
-        System.setProperty("tcp-nodelay", Boolean.toString(profile != Profile.NAGLE));
-        if (profile == Profile.LOW_LATENCY)
-        {
-            System.setProperty("jgroups.bundler.type", "no-bundler");
-            System.setProperty("mpp", "all-direct");
-        }
         ClassConfigurator.addIfAbsent(TOPIC_HEADER_ID, TopicHeader.class);
         final ProtocolStackConfigurator stack = ConfiguratorFactory.getStackConfigurator("tcp.xml");
         final Map<String, String> transport = stack.getProtocolStack().get(0).getProperties();
@@ -121,6 +112,18 @@ final class JGroupsProduct implements Product
         transport.put("bind_port", Integer.toString(spec.address().getPort()));
         transport.put("diag.enabled", "false");
         transport.put("stats", "false");
+        transport.put("tcp_nodelay", Boolean.toString(profile != Profile.NAGLE));
+        // Flow control admits 32,000 short messages, but the default queue drops all beyond 16,000. Their
+        // retransmission waits for a timer, which stalls a flood for a second at a time.
+        transport.put("bundler.capacity", "128k");
+        if (profile == Profile.LOW_LATENCY)
+        {
+            transport.put("bundler_type", "no-bundler");
+            transport.put("use_lock_to_send", "true");
+            transport.put("message_processing_policy", "all-direct");
+            transport.put("buffered_input_stream_size", "8192");
+            transport.put("buffered_output_stream_size", "8192");
+        }
         channel = new JChannel(stack);
         channel.setReceiver(new Node(spec.index(), deliveryHandler));
         channel.connect(CLUSTER);

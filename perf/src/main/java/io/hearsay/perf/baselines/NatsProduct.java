@@ -8,6 +8,8 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
@@ -15,8 +17,8 @@ import java.util.function.Consumer;
 
 /**
  * Core NATS with its Java client. The first node starts the <code>nats-server</code> that is on the path. Delivery is
- * at most once, because the server drops the messages of a slow consumer. The client's own limits are removed. A put is
- * a publication, which does less than the key-value store of JetStream.
+ * at most once, because the server disconnects a slow consumer. The limits of the server and the client are raised so
+ * that a slice of a flood fits. A put is a publication, which does less than the key-value store of JetStream.
  */
 final class NatsProduct implements Product
 {
@@ -31,9 +33,7 @@ final class NatsProduct implements Product
     NatsProduct(final NodeSpec spec, final DeliveryHandler handler) throws IOException, InterruptedException
     {
         nodeCount = spec.addresses().size();
-        server = spec.index() > 0 ? null : new ProcessBuilder(
-            "nats-server", "-a", spec.seed().getHostString(), "-p", Integer.toString(spec.seed().getPort()))
-            .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+        server = spec.index() > 0 ? null : startServer(spec);
         // Drops are reported as a result, and the first node has to wait for its server.
         connection = Nats.connectReconnectOnConnect(new Options.Builder().server("nats://" + NodeSpec.text(spec.seed()))
             .reconnectWait(Duration.ofMillis(10)).maxReconnects(-1).errorListener(new ErrorListener() {}).build());
@@ -46,6 +46,15 @@ final class NatsProduct implements Product
         {
             dispatcher.subscribe("requests", message -> connection.publish(message.getReplyTo(), message.getData()));
         }
+    }
+
+    private static Process startServer(final NodeSpec spec) throws IOException
+    {
+        final Path config = Files.writeString(
+            spec.directory().resolve("nats.conf"),
+            "listen: " + NodeSpec.text(spec.seed()) + "\nmax_pending: 2GB\nwrite_deadline: \"60s\"\n");
+        return new ProcessBuilder("nats-server", "-c", config.toString())
+            .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
     }
 
     @Override

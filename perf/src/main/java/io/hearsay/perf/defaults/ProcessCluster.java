@@ -1,5 +1,6 @@
 package io.hearsay.perf.defaults;
 
+import io.hearsay.perf.baselines.Baselines;
 import io.hearsay.perf.baselines.MemoryDirectory;
 import io.hearsay.perf.rig.ChildJvm;
 import io.hearsay.perf.rig.Row;
@@ -64,13 +65,15 @@ final class ProcessCluster implements AutoCloseable
         this.system = system;
         try
         {
+            final List<String> allFlags = new ArrayList<>(flags);
+            allFlags.addAll(Baselines.jvmFlags(system));
             final List<String> ports = freePorts();
             for (int i = 0; i < NODES; i++)
             {
                 final List<String> arguments = new ArrayList<>(List.of(system, "" + i, directory.path().toString()));
                 arguments.addAll(ports);
                 final long startNs = System.nanoTime();
-                nodes.add(ChildJvm.start(launcher, flags, NodeProcess.class, arguments.toArray(String[]::new)));
+                nodes.add(ChildJvm.start(launcher, allFlags, NodeProcess.class, arguments.toArray(String[]::new)));
                 if (i == 0)
                 {
                     firstStartNs = System.nanoTime() - startNs;
@@ -228,7 +231,7 @@ final class ProcessCluster implements AutoCloseable
         return new Flood(rate, sentCount, deliveredCount);
     }
 
-    /** At a high rate, a map listener may skip values that were overwritten, and an unreliable product may drop some. */
+    /** At a high rate, a map listener may skip overwritten values, and an unreliable product may drop messages. */
     private void send(final Workload workload, final int count, final int rate) throws IOException
     {
         nodes.get(0).call("send " + workload + " " + count + " " + rate);

@@ -74,7 +74,8 @@ public final class TransportRig implements Rig
         final int rate = Workload.REQUEST.rate();
         final double[] requests = cluster.latenciesUs(Workload.REQUEST, rate / 2, rate);
         final double[] echoes = cluster.latenciesUs(Workload.ECHO, ECHO_RATE, ECHO_RATE);
-        return row.metric("request p50 µs", percentile(requests, 50)).metric("request p99 µs", percentile(requests, 99))
+        return row.metric("request p50 µs", percentile(requests, 50))
+            .metric("request p99 µs", percentile(requests, 99))
             .metric("echo p50 µs", percentile(echoes, 50)).metric("echo p99 µs", percentile(echoes, 99))
             .metric("thousand messages/s", cluster.flood(Workload.FLOOD, 1_000).thousandsPerSecond());
     }

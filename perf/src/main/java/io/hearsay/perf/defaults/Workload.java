@@ -3,6 +3,7 @@ package io.hearsay.perf.defaults;
 import org.jspecify.annotations.NullMarked;
 
 import java.util.Arrays;
+import java.util.List;
 
 /** The operations that the first node of a {@link ProcessCluster} performs, as a flood or at a fixed rate. */
 @NullMarked
@@ -46,7 +47,7 @@ enum Workload
     {
         return Arrays.stream(values()).filter(workload -> workload.label.equals(label)).findFirst()
             .orElseThrow(() -> new IllegalArgumentException(
-                "Unknown workload " + label + ". Use start, idle, counts or one of " + Arrays.toString(values()) + "."));
+                "Unknown workload " + label + ". Use start, idle, counts or one of " + List.of(values()) + "."));
     }
 
     int length()
