@@ -170,9 +170,10 @@ public final class Mailboxes
                 warnings.size() <= MAX_NAMED_CALLBACKS && mailbox.affectsHealth() ? mailbox.problem() : null;
             if (problem != null && mailbox.isHarmful() == isHarmful && !isListed(mailbox, warnings))
             {
+                final String kind = warnings == blocked ? "blocked callbacks" : "slow callbacks";
                 warnings.add(warnings.size() < MAX_NAMED_CALLBACKS ?
                     describe(problem, isHarmful).about(mailbox.toString()) :
-                    describe(problem + ", like several other callbacks", isHarmful).about(warnings == blocked ? 1 : 2));
+                    describe(problem + ", like several other callbacks", isHarmful).about(kind));
             }
         }
 

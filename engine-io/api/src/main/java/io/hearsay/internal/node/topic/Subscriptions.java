@@ -2,6 +2,7 @@ package io.hearsay.internal.node.topic;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -206,7 +207,7 @@ public final class Subscriptions implements MessageHandler
             if (backlogged.get(i).slowsPublishers())
             {
                 hasOthers = example != null;
-                example = hasOthers ? example : backlogged.get(i);
+                example = Objects.requireNonNullElse(example, backlogged.get(i));
             }
         }
 
