@@ -1,6 +1,7 @@
 package io.hearsay.engine;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Map;
 
 import io.hearsay.Topic;
@@ -34,13 +35,19 @@ public final class TopicName
     private final byte[] prefix;
     private final int number;
 
+    /** The complete eight-byte words of the prefix, which are compared at once. */
+    private final long[] words;
+
     private TopicName(final String name, final byte[] bytes)
     {
         this.name = name;
         prefix = new byte[1 + bytes.length];
         prefix[0] = (byte)bytes.length;
         System.arraycopy(bytes, 0, prefix, 1, bytes.length);
-        number = TopicPrefix.number(new UnsafeBuffer(bytes), 0, bytes.length);
+        final UnsafeBuffer buffer = new UnsafeBuffer(prefix);
+        number = TopicPrefix.number(buffer, 1, bytes.length);
+        words = new long[prefix.length / Long.BYTES];
+        Arrays.setAll(words, i -> buffer.getLong(i * Long.BYTES));
     }
 
     /**
@@ -136,7 +143,11 @@ public final class TopicName
     {
         final int skipped = TopicPrefix.nameOffset(buffer, offset, length) - 1;
         boolean isMatch = topic == number && length - skipped >= prefix.length;
-        for (int i = 0; isMatch && i < prefix.length; i++)
+        for (int i = 0; isMatch && i < words.length; i++)
+        {
+            isMatch = buffer.getLong(offset + skipped + i * Long.BYTES) == words[i];
+        }
+        for (int i = words.length * Long.BYTES; isMatch && i < prefix.length; i++)
         {
             isMatch = buffer.getByte(offset + skipped + i) == prefix[i];
         }

@@ -1,18 +1,22 @@
 package io.hearsay.internal.node;
 
 import io.hearsay.engine.MessageHandler;
+import io.hearsay.engine.MessageHeader;
 import io.hearsay.internal.client.NodeClient;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.node.cache.CacheLease;
+import io.hearsay.internal.node.cache.Invalidations;
 import io.hearsay.internal.node.callback.GapListeners;
 import io.hearsay.internal.node.callback.Mailboxes;
 import io.hearsay.internal.node.callback.MemberListeners;
 import io.hearsay.internal.node.lifecycle.Component;
 import io.hearsay.internal.node.lifecycle.Lifecycle;
 import io.hearsay.internal.node.lifecycle.Lifecycle.Phase;
+import io.hearsay.internal.node.topic.Subscriptions;
+import org.agrona.DirectBuffer;
 
 /** Polls a node's client, which passes each message, gap and membership event to its handler. */
-final class Inbox implements Component
+final class Inbox implements Component, MessageHandler
 {
     static final int POLL_LIMIT = 256;
 
@@ -21,7 +25,8 @@ final class Inbox implements Component
     private final Mailboxes mailboxes;
     private final MemberListeners members;
     private final GapListeners gaps;
-    private final MessageHandler handler;
+    private final Subscriptions subscriptions;
+    private final Invalidations invalidations;
     private final CacheLease lease;
     /** The limit and the result of the latest poll. */
     private int limit = POLL_LIMIT;
@@ -33,16 +38,17 @@ final class Inbox implements Component
         final Mailboxes mailboxes,
         final MemberListeners members,
         final GapListeners gaps,
-        final MessageHandler handler,
-        final CacheLease lease)
+        final Subscriptions subscriptions,
+        final Invalidations invalidations)
     {
         this.lifecycle = lifecycle;
         this.client = client;
         this.mailboxes = mailboxes;
         this.members = members;
         this.gaps = gaps;
-        this.handler = handler;
-        this.lease = lease;
+        this.subscriptions = subscriptions;
+        this.invalidations = invalidations;
+        lease = invalidations.lease();
     }
 
     /** Returns true if the latest poll has read everything that the engine had delivered. */
@@ -59,13 +65,27 @@ final class Inbox implements Component
         final boolean isFull = mailboxes.excess() >= mailboxes.budget() / 2;
         limit = isFull || lifecycle.failure() instanceof OutOfMemoryError ? 0 : POLL_LIMIT;
         lease.beforePoll(nowNs);
-        count = client.api().poll(handler, limit);
+        try
+        {
+            count = client.api().poll(this, limit);
+        }
+        finally
+        {
+            subscriptions.flush();
+        }
         if (isCaughtUp())
         {
             lease.onCaughtUp(nowNs);
         }
         client.connection().readAheadLength((int)Math.max(0, Math.min(Integer.MAX_VALUE, mailboxes.excess())));
         return count;
+    }
+
+    @Override
+    public void onMessage(final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
+    {
+        invalidations.onMessage(header.topic(), buffer, offset, length);
+        subscriptions.onMessage(buffer, offset, length, header);
     }
 
     @Override

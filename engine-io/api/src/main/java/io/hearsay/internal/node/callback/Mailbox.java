@@ -1,6 +1,5 @@
 package io.hearsay.internal.node.callback;
 
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,8 +9,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 import io.hearsay.internal.host.DirectCall;
+import io.hearsay.internal.node.callback.CallQueue.Call;
 import org.agrona.CloseHelper;
 
 /**
@@ -47,7 +48,8 @@ public final class Mailbox
 
     /** The time at which a call of any mailbox last returned on the executor, or null for the shared pool. */
     private final AtomicLong executorNs;
-    private ArrayDeque<Call> calls = new ArrayDeque<>(0);
+    private final CallQueue calls = new CallQueue();
+    private final Runnable poolTurn = () -> beginTurn(true);
     private volatile long queuedLength;
     private Call running;
     private Turn turn = Turn.NONE;
@@ -98,10 +100,6 @@ public final class Mailbox
         PARKED
     }
 
-    private record Call(int length, long submittedNs, Runnable callback)
-    {
-    }
-
     /** A call that may wait for a disk, and therefore never runs on the engine thread. */
     public interface BlockingCall extends Runnable
     {
@@ -137,30 +135,66 @@ public final class Mailbox
 
     private synchronized void submit(final int length, final Runnable callback, final boolean isFirst)
     {
+        if (!isOpen())
+        {
+            refuse(callback);
+            return;
+        }
+
+        final Call call = new Call(length, owner.clockNs(), callback);
+        if (isFirst)
+        {
+            calls.addFirst(call);
+        }
+        else
+        {
+            calls.addLast(call);
+        }
+        onSubmitted();
+    }
+
+    /** Moves a run of calls, which must not be empty, to the end of the queue. */
+    public synchronized void submitAll(final CallQueue run)
+    {
+        if (isOpen())
+        {
+            calls.takeAll(run);
+            onSubmitted();
+        }
+        else
+        {
+            run.clear().forEach(this::refuse);
+        }
+    }
+
+    private boolean isOpen()
+    {
+        return !isEnded && !owner.isClosed();
+    }
+
+    private void refuse(final Runnable callback)
+    {
         if (isEnded)
         {
             owner.pool.submit(callback);
         }
-        else if (!owner.isClosed())
-        {
-            final Call call = new Call(CALL_OVERHEAD + length, owner.clockNs(), callback);
-            if (isFirst)
-            {
-                calls.addFirst(call);
-            }
-            else
-            {
-                calls.addLast(call);
-            }
-            account(CALL_OVERHEAD + length);
-            if (turn == Turn.NONE)
-            {
-                schedule();
-            }
-        }
         else
         {
             discard(callback);
+        }
+    }
+
+    private void onSubmitted()
+    {
+        account();
+        if (!isActive)
+        {
+            isActive = true;
+            owner.onActive(this);
+        }
+        if (turn == Turn.NONE)
+        {
+            schedule();
         }
     }
 
@@ -317,7 +351,7 @@ public final class Mailbox
     /** Returns the time for which the oldest queued call has waited. */
     public synchronized long delayNs()
     {
-        return calls.isEmpty() ? 0 : owner.clockNs() - calls.element().submittedNs;
+        return calls.isEmpty() ? 0 : owner.clockNs() - calls.first().submittedNs;
     }
 
     /** Returns the estimated time until the queued calls will have returned. */
@@ -329,7 +363,7 @@ public final class Mailbox
     /** Returns the bytes per second that the listener processes, including the overhead of each call. */
     public synchronized double rate()
     {
-        final Call current = running == null ? calls.peek() : running;
+        final Call current = running == null ? calls.first() : running;
         final int length = current == null ? CALL_OVERHEAD : current.length;
         final double rate = sampledRate > 0 ? sampledRate :
             (processedLength - sampleLength + length) * SECOND_NS / Math.max(1, owner.clockNs() - sampleNs);
@@ -346,35 +380,31 @@ public final class Mailbox
         return waitedNs < SAMPLE_NS ? rate : Math.min(rate, (returnedLength + length) * SECOND_NS / waitedNs);
     }
 
-    /** Removes and returns the newest queued call if it matches, and otherwise returns null. */
-    public synchronized Runnable removeLastIf(final Predicate<Runnable> condition)
+    /** Replaces the newest queued call if it has a type, and returns false otherwise. */
+    public synchronized <C extends Runnable> boolean replaceLast(final Class<C> type, final UnaryOperator<C> replacer)
     {
-        if (calls.isEmpty() || !condition.test(calls.getLast().callback))
+        final Call last = calls.last();
+        if (last == null || !type.isInstance(last.callback))
         {
-            return null;
+            return false;
         }
 
-        account(-calls.getLast().length);
-        return calls.removeLast().callback;
+        last.callback = replacer.apply(type.cast(last.callback));
+        return true;
     }
 
     /** Removes and returns the matching calls that have not started. */
     public synchronized List<Runnable> removeIf(final Predicate<Runnable> condition)
     {
-        final List<Call> kept = calls.stream().filter(call -> !condition.test(call.callback)).toList();
-        final List<Runnable> removed = clear().stream().filter(condition).toList();
-        calls.addAll(kept);
-        kept.forEach(call -> account(call.length));
+        final List<Runnable> removed = calls.removeIf(condition);
+        account();
         return removed;
     }
 
     /** Removes and returns the calls that have not started. */
-    synchronized List<Runnable> clear()
+    List<Runnable> clear()
     {
-        final List<Runnable> removed = calls.stream().map(Call::callback).toList();
-        calls = new ArrayDeque<>(0);
-        account(-queuedLength);
-        return removed;
+        return removeIf(call -> true);
     }
 
     /**
@@ -431,11 +461,6 @@ public final class Mailbox
             owner.pool.submit(() -> beginTurn(false));
         }
         isActive = isBusy();
-        // A deque never shrinks.
-        if (!isActive)
-        {
-            calls = new ArrayDeque<>(0);
-        }
         return isActive;
     }
 
@@ -463,11 +488,11 @@ public final class Mailbox
     {
         if (direct == null)
         {
-            owner.pool.submit(() -> beginTurn(true), executor != null || quickCredit > 0);
+            owner.pool.submit(poolTurn, executor != null || quickCredit > 0);
         }
         else
         {
-            direct.submit(this, !calls.isEmpty() && calls.element().callback instanceof BlockingCall);
+            direct.submit(this, !calls.isEmpty() && calls.first().callback instanceof BlockingCall);
         }
     }
 
@@ -620,7 +645,7 @@ public final class Mailbox
         running = continuesTurn ? calls.poll() : null;
         if (running != null)
         {
-            account(-running.length);
+            account();
         }
         else if (calls.isEmpty())
         {
@@ -649,15 +674,11 @@ public final class Mailbox
         }
     }
 
-    private void account(final long change)
+    /** Publishes the length of the queue. */
+    private void account()
     {
-        queuedLength += change;
-        owner.account(change);
-        if (change > 0 && !isActive)
-        {
-            isActive = true;
-            owner.onActive(this);
-        }
+        owner.account(calls.length() - queuedLength);
+        queuedLength = calls.length();
     }
 
     @Override

@@ -14,7 +14,6 @@ import io.hearsay.SubscriptionOptions;
 import io.hearsay.TopicSet;
 import io.hearsay.internal.node.message.Encoding;
 import io.hearsay.internal.node.message.Interceptor;
-import io.hearsay.internal.node.message.ReceivedMessage;
 import io.hearsay.internal.pacing.TopicSelector;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeTopicSet<T> implements TopicSet<T>
 {
     private final TopicSelector selector;
-    private final Encoding<T> encoding;
+    private final Codec<T> codec;
     private final Subscriptions subscriptions;
     private final Supplier<@Nullable Interceptor> interceptors;
 
@@ -35,14 +34,19 @@ public final class NodeTopicSet<T> implements TopicSet<T>
         final Supplier<@Nullable Interceptor> interceptors)
     {
         this.selector = selector;
+        this.codec = codec;
         this.subscriptions = subscriptions;
         this.interceptors = interceptors;
-        encoding = encodingOf(selector.text(), codec);
     }
 
     static <T> Encoding<T> encodingOf(final String topic, final Codec<T> codec)
     {
-        return new Encoding<>(codec, () -> "a message on topic \"" + topic + "\"");
+        return new Encoding<>(codec, () -> describeMessage(topic));
+    }
+
+    static String describeMessage(final String topic)
+    {
+        return "a message on topic \"" + topic + "\"";
     }
 
     @Override
@@ -86,17 +90,8 @@ public final class NodeTopicSet<T> implements TopicSet<T>
     private Subscription add(
         final SubscriptionOptions options, final Function<Message<T>, @Nullable CompletionStage<?>> listener)
     {
-        return subscriptions.subscribe(selector, Objects.requireNonNull(options, "options"), encoded ->
-        {
-            final Message<T> message = ReceivedMessage.decode(
-                encoded, selector.name() == null ? encodingOf(encoded.topic(), encoding.codec()) : encoding);
-            final Interceptor interceptor = interceptors.get();
-            if (interceptor == null)
-            {
-                return () -> listener.apply(message);
-            }
-            return () -> interceptor.receive(false, message, () -> listener.apply(message));
-        });
+        return subscriptions.subscribe(
+            selector, Objects.requireNonNull(options, "options"), new TopicListener<>(codec, interceptors, listener));
     }
 
     @Override

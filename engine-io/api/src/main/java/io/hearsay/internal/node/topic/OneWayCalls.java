@@ -46,14 +46,12 @@ public final class OneWayCalls
         }
     }
 
-    void submit(
-        final Registration registration,
-        final DiscardedMessages.Queued message,
-        final int length,
-        final Runnable listener)
+    /** Counts a message until the returned call is run or closed. */
+    Call newCall(final Registration registration, final DiscardedMessages.Queued message, final Runnable listener)
     {
+        message.hold();
         add(message.senderId, 1);
-        registration.mailbox().submit(length, new Call(this, message, registration, listener));
+        return new Call(this, message, registration, listener);
     }
 
     synchronized boolean isEmpty()

@@ -10,7 +10,6 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-import io.hearsay.internal.client.delivery.DeliveredHeader;
 import io.hearsay.internal.node.callback.Mailbox;
 import io.hearsay.internal.node.callback.Mailboxes;
 import org.jspecify.annotations.NullMarked;
@@ -85,8 +84,8 @@ final class SlowGroup
         step = mailboxes.budget() / STEP_DIVISOR;
     }
 
-    /** Records a message that has been queued for a listener. */
-    void onMessage(final TopicSubscription subscription, final DeliveredHeader header, final int length)
+    /** Records the run that has just been queued for a listener. */
+    void onRun(final TopicSubscription subscription)
     {
         if ((episode != null || mailboxes.length() >= step) && mayJoin(subscription))
         {
@@ -94,7 +93,7 @@ final class SlowGroup
             {
                 episode = new Episode();
             }
-            episode.onMessage(subscription, header, length);
+            episode.onRun(subscription);
         }
     }
 
@@ -173,7 +172,7 @@ final class SlowGroup
             topics = new GroupTopics(context.rates(), key);
         }
 
-        void onMessage(final TopicSubscription subscription, final DeliveredHeader header, final int length)
+        void onRun(final TopicSubscription subscription)
         {
             final Candidate candidate = candidateOf(subscription);
             if (!candidate.isBusy)
@@ -186,14 +185,16 @@ final class SlowGroup
 
             if (candidate.isMember || !candidate.isQuick && isSmall(subscription))
             {
-                lastLength = Mailbox.CALL_OVERHEAD + length;
-                callLength += lastLength;
-                if (header.nodeId() != lastPublisherId || header.lastSequence() != lastSequence)
+                final MessageRun run = subscription.run;
+                final long length = run.length(Mailbox.CALL_OVERHEAD);
+                lastLength = (int)(length / run.count());
+                callLength += length;
+                if (run.publisherId() != lastPublisherId || run.lastSequence() != lastSequence)
                 {
-                    lastPublisherId = header.nodeId();
-                    lastSequence = header.lastSequence();
-                    messageLength += lastLength;
-                    throttle.onMessage(lastPublisherId, length);
+                    lastPublisherId = run.publisherId();
+                    lastSequence = run.lastSequence();
+                    messageLength += length;
+                    throttle.onMessages(run);
                 }
             }
 

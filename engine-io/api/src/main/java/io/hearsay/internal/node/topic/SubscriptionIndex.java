@@ -1,151 +1,143 @@
 package io.hearsay.internal.node.topic;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.hearsay.engine.TopicName;
-import io.hearsay.internal.core.wire.TopicPrefix;
+import io.hearsay.internal.pacing.TopicSelector;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
+import org.agrona.collections.Int2ObjectHashMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the subscriptions of a message. Adding or removing a subscription takes constant time, and a search takes one
- * lookup for the name and one for each distinct length of the prefixes. Thread-safe.
+ * Finds the subscriptions of a message. Adding or removing a subscription takes constant time. The first search for a
+ * topic after such a change takes one lookup for the name and one for each distinct length of the prefixes, and its
+ * result is cached. Thread-safe, except that only the {@code Conductor} may search.
  */
 @NullMarked
 final class SubscriptionIndex
 {
-    private final Map<Integer, Bucket> byNumber = new ConcurrentHashMap<>();
-    private final Map<Long, Bucket> byPrefix = new ConcurrentHashMap<>();
+    /** The number of cached routes beyond one for each subscription. Any number of topics can match a prefix. */
+    static final int MAX_EXTRA_ROUTES = 4_096;
+
+    @GuardedBy("this")
+    private final Map<String, Set<TopicSubscription>> byName = new LinkedHashMap<>();
+
+    @GuardedBy("this")
+    private final Map<String, Set<TopicSubscription>> byPrefix = new LinkedHashMap<>();
+
     @GuardedBy("this")
     private final Map<Integer, Integer> countByPrefixLength = new TreeMap<>();
-    private volatile int[] prefixLengths = {};
 
-    /** The subscriptions of one hash. The list is rebuilt by its next reader, who iterates over it anyway. */
-    private static final class Bucket
+    /** The routes by topic number. Only the conductor uses the map, and any change of the index replaces it. */
+    private volatile Int2ObjectHashMap<Route> routes = new Int2ObjectHashMap<>();
+
+    /** A topic with its subscriptions, of which there may be none. */
+    record Route(TopicName topic, List<TopicSubscription> subscriptions)
     {
-        @GuardedBy("this")
-        private final Set<TopicSubscription> subscriptions = new LinkedHashSet<>(2);
-        private volatile @Nullable List<TopicSubscription> snapshot;
-
-        synchronized void add(final TopicSubscription subscription)
-        {
-            subscriptions.add(subscription);
-            snapshot = null;
-        }
-
-        /** Returns null if the bucket is empty now. */
-        synchronized @Nullable Bucket without(final TopicSubscription subscription)
-        {
-            subscriptions.remove(subscription);
-            snapshot = null;
-            return subscriptions.isEmpty() ? null : this;
-        }
-
-        List<TopicSubscription> list()
-        {
-            final List<TopicSubscription> list = snapshot;
-            return list == null ? rebuild() : list;
-        }
-
-        private synchronized List<TopicSubscription> rebuild()
-        {
-            final List<TopicSubscription> list = List.copyOf(subscriptions);
-            snapshot = list;
-            return list;
-        }
     }
 
     synchronized void add(final TopicSubscription subscription)
     {
-        final TopicName name = subscription.selector.name();
-        if (name != null)
-        {
-            byNumber.computeIfAbsent(name.number(), ignore -> new Bucket()).add(subscription);
-        }
-        else
-        {
-            byPrefix.computeIfAbsent(countPrefix(subscription, 1), ignore -> new Bucket()).add(subscription);
-        }
+        final TopicSelector selector = subscription.selector;
+        mapOf(selector).computeIfAbsent(selector.text(), ignore -> new LinkedHashSet<>(2)).add(subscription);
+        onChanged(selector, 1);
     }
 
     synchronized void remove(final TopicSubscription subscription)
     {
-        final TopicName name = subscription.selector.name();
-        if (name != null)
+        final TopicSelector selector = subscription.selector;
+        final Set<TopicSubscription> others = mapOf(selector).get(selector.text());
+        if (others != null && others.remove(subscription))
         {
-            byNumber.computeIfPresent(name.number(), (ignore, bucket) -> bucket.without(subscription));
-        }
-        else
-        {
-            byPrefix.computeIfPresent(countPrefix(subscription, -1), (ignore, bucket) -> bucket.without(subscription));
+            if (others.isEmpty())
+            {
+                mapOf(selector).remove(selector.text());
+            }
+            onChanged(selector, -1);
         }
     }
 
-    /** Changes the number of prefixes that have the length of a subscription's prefix, and returns its key. */
     @GuardedBy("this")
-    private long countPrefix(final TopicSubscription subscription, final int delta)
+    private Map<String, Set<TopicSubscription>> mapOf(final TopicSelector selector)
     {
-        final byte[] prefix = subscription.selector.text().getBytes(StandardCharsets.UTF_8);
-        countByPrefixLength.merge(prefix.length, delta, (count, change) -> count + change == 0 ? null : count + change);
-        if (countByPrefixLength.size() != prefixLengths.length)
+        return selector.name() == null ? byPrefix : byName;
+    }
+
+    @GuardedBy("this")
+    private void onChanged(final TopicSelector selector, final int delta)
+    {
+        if (selector.name() == null)
         {
-            prefixLengths = countByPrefixLength.keySet().stream().mapToInt(Integer::intValue).toArray();
+            countByPrefixLength.merge(
+                selector.text().length(), delta, (count, change) -> count + change == 0 ? null : count + change);
         }
-        return keyOf(new UnsafeBuffer(prefix), 0, prefix.length);
+        routes = new Int2ObjectHashMap<>();
     }
 
-    private static long keyOf(final DirectBuffer buffer, final int offset, final int length)
+    /** Returns the route of a message, or null if its topic has no name. */
+    @Nullable Route find(final int topic, final DirectBuffer buffer, final int offset, final int length)
     {
-        return (long)length << Integer.SIZE | TopicPrefix.number(buffer, offset, length);
+        final Route route = routes.get(topic);
+        return route != null && route.topic.matches(topic, buffer, offset, length) ?
+            route : search(topic, buffer, offset, length);
     }
 
-    /** Returns the subscriptions whose hash matches a message. The caller must compare their selectors. */
-    List<TopicSubscription> find(final int topic, final DirectBuffer buffer, final int offset, final int length)
+    private synchronized @Nullable Route search(
+        final int topic, final DirectBuffer buffer, final int offset, final int length)
     {
-        final Bucket exact = byNumber.get(topic);
-        List<TopicSubscription> found = exact == null ? List.of() : exact.list();
-        for (final int prefixLength : prefixLengths)
+        final TopicName name = TopicName.read(topic, buffer, offset, length);
+        if (name == null)
         {
-            if (prefixLength > TopicPrefix.nameLength(topic, buffer, offset, length))
-            {
-                break;
-            }
+            return null;
+        }
 
-            final int name = offset + TopicPrefix.nameOffset(buffer, offset, length);
-            final Bucket bucket = byPrefix.get(keyOf(buffer, name, prefixLength));
-            if (bucket != null && found.isEmpty())
+        final String text = name.toString();
+        final List<TopicSubscription> found = new ArrayList<>(byName.getOrDefault(text, Set.of()));
+        for (final int prefixLength : countByPrefixLength.keySet())
+        {
+            if (prefixLength <= text.length())
             {
-                found = bucket.list();
-            }
-            else if (bucket != null)
-            {
-                found = new ArrayList<>(found);
-                found.addAll(bucket.list());
+                found.addAll(byPrefix.getOrDefault(text.substring(0, prefixLength), Set.of()));
             }
         }
-        return found;
+        // The text alone does not exclude reserved names, and names that are not valid UTF-8.
+        found.removeIf(subscription -> !subscription.selector.matches(topic, buffer, offset, length));
+
+        if (routes.size() >= byName.size() + MAX_EXTRA_ROUTES)
+        {
+            routes = new Int2ObjectHashMap<>();
+        }
+        final Route route = new Route(name, found);
+        routes.put(topic, route);
+        return route;
     }
 
+    /** Runs an action for each subscription, without holding the lock. */
     void forEach(final Consumer<TopicSubscription> action)
     {
-        byNumber.values().forEach(bucket -> bucket.list().forEach(action));
-        byPrefix.values().forEach(bucket -> bucket.list().forEach(action));
+        final List<TopicSubscription> all = new ArrayList<>();
+        synchronized (this)
+        {
+            byName.values().forEach(all::addAll);
+            byPrefix.values().forEach(all::addAll);
+        }
+        all.forEach(action);
     }
 
-    void clear()
+    synchronized void clear()
     {
-        byNumber.clear();
+        byName.clear();
         byPrefix.clear();
+        countByPrefixLength.clear();
+        routes = new Int2ObjectHashMap<>();
     }
 }

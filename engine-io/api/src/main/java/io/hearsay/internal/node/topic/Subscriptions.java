@@ -1,8 +1,10 @@
 package io.hearsay.internal.node.topic;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -19,6 +21,7 @@ import io.hearsay.internal.node.callback.MessageGap;
 import io.hearsay.internal.node.callback.Registrations;
 import io.hearsay.internal.node.callback.Registrations.Registration;
 import io.hearsay.internal.node.message.ReceivedMessage;
+import io.hearsay.internal.node.topic.SubscriptionIndex.Route;
 import io.hearsay.internal.pacing.TopicSelector;
 import org.agrona.DirectBuffer;
 
@@ -41,6 +44,12 @@ public final class Subscriptions implements MessageHandler
 
     private final SubscriptionIndex subscribers = new SubscriptionIndex();
     private final SlowGroup group;
+
+    /** The subscriptions that may have a {@link MessageRun}. */
+    private final Queue<TopicSubscription> receiving = new ArrayDeque<>();
+
+    /** A run is admitted as a whole, so it must be short compared with the smallest share of a mailbox. */
+    private final long maxRunLength;
     private final List<TopicSubscription> backlogged = new ArrayList<>();
     private final List<Runnable> durableObservers = new CopyOnWriteArrayList<>();
 
@@ -59,10 +68,11 @@ public final class Subscriptions implements MessageHandler
         this.registrations = registrations;
         this.context = context;
         group = new SlowGroup(context, subscribers);
+        maxRunLength = context.mailboxes().smallLength() / 2;
     }
 
     Subscription subscribe(
-        final TopicSelector selector, final SubscriptionOptions options, final TopicSubscription.Handler handler)
+        final TopicSelector selector, final SubscriptionOptions options, final TopicListener<?> listener)
     {
         if (options.durable() != null && selector.name() == null)
         {
@@ -73,7 +83,7 @@ public final class Subscriptions implements MessageHandler
         final String description = options.durable() == null ? "a listener for " + selector :
             "the " + new StoredPosition.Key(selector.text(), options.durable());
         final Registration registration = registrations.create(description, options.executor());
-        final TopicSubscription subscriber = new TopicSubscription(selector, registration, options, handler, context);
+        final TopicSubscription subscriber = new TopicSubscription(selector, registration, options, listener, context);
         journal.add(subscriber, () -> subscribers.add(subscriber));
         if (options.durable() != null)
         {
@@ -95,60 +105,71 @@ public final class Subscriptions implements MessageHandler
         subscribers.remove(subscriber);
     }
 
+    /** Adds a message to the runs of its listeners, which receive it after the next {@link #flush()}. */
     @Override
     public void onMessage(final DirectBuffer buffer, final int offset, final int length, final MessageHeader header)
     {
-        final List<TopicSubscription> candidates = subscribers.find(header.topic(), buffer, offset, length);
         final DeliveredHeader delivered = (DeliveredHeader)header;
-        TopicName topic = null;
-        ReceivedMessage<byte[]> message = null;
-        DiscardedMessages.Queued oneWay = null;
-        for (int i = 0; i < candidates.size(); i++)
+        final Route route = subscribers.find(header.topic(), buffer, offset, length);
+        if (route == null || route.subscriptions().isEmpty())
         {
-            final TopicSubscription subscriber = candidates.get(i);
-            if (!subscriber.selector.matches(header.topic(), buffer, offset, length))
+            if (header.isPointToPoint())
             {
-                continue;
+                context.discards().onDiscarded(
+                    header.nodeId(), header.topic(), route == null ? null : route.topic(), delivered.lastSequence());
             }
-
-            if (message == null)
-            {
-                topic = subscriber.selector.nameOf(header.topic(), buffer, offset, length);
-                message = ReceivedMessage.copyOf(topic, buffer, offset, length, header);
-                if (candidates.size() > 1)
-                {
-                    message = message.shared();
-                }
-                if (header.isPointToPoint())
-                {
-                    oneWay = context.discards().onQueued(header.nodeId(), topic, delivered.lastSequence());
-                }
-            }
-            if (oneWay != null)
-            {
-                oneWay.hold();
-            }
-            if (subscriber.onMessage(topic, message, delivered, length, oneWay))
-            {
-                backlogged.add(subscriber);
-            }
-            group.onMessage(subscriber, delivered, length);
+            return;
         }
 
+        final List<TopicSubscription> targets = route.subscriptions();
+        final ReceivedMessage<byte[]> copy = ReceivedMessage.copyOf(route.topic(), buffer, offset, length, header);
+        final ReceivedMessage<byte[]> message = targets.size() > 1 ? copy.shared() : copy;
+        final DiscardedMessages.Queued oneWay = header.isPointToPoint() ?
+            context.discards().onQueued(header.nodeId(), route.topic(), delivered.lastSequence()) : null;
+        for (int i = 0; i < targets.size(); i++)
+        {
+            final TopicSubscription subscriber = targets.get(i);
+            if (subscriber.run.calls.isEmpty())
+            {
+                receiving.add(subscriber);
+            }
+            else if (!subscriber.run.accepts(delivered) || subscriber.run.calls.length() + length > maxRunLength)
+            {
+                submitRun(subscriber);
+            }
+            subscriber.onMessage(route.topic(), message, delivered, length, oneWay);
+        }
         if (oneWay != null)
         {
             oneWay.release();
         }
-        else if (header.isPointToPoint())
+    }
+
+    /** Queues the messages that have been read. This must precede any other event, and the end of each poll. */
+    public void flush()
+    {
+        for (TopicSubscription subscriber = receiving.poll(); subscriber != null; subscriber = receiving.poll())
         {
-            final TopicName name = TopicName.read(header.topic(), buffer, offset, length);
-            context.discards().onDiscarded(header.nodeId(), header.topic(), name, delivered.lastSequence());
+            if (!subscriber.run.calls.isEmpty())
+            {
+                submitRun(subscriber);
+            }
         }
+    }
+
+    private void submitRun(final TopicSubscription subscriber)
+    {
+        if (subscriber.submitRun())
+        {
+            backlogged.add(subscriber);
+        }
+        group.onRun(subscriber);
     }
 
     /** Passes a gap whose topics are unknown to every subscription. */
     public void onGap(final MessageGap gap)
     {
+        flush();
         subscribers.forEach(subscriber -> subscriber.onGap(gap));
     }
 

@@ -73,10 +73,10 @@ final class Throttle
         agedNs = mailboxes.clockNs();
     }
 
-    void onMessage(final long publisherId, final int length)
+    void onMessages(final MessageRun run)
     {
-        lengthByPublisher.computeIfAbsent(publisherId, ignore -> new long[1])[0] += MESSAGE_OVERHEAD + length;
-        messageCount++;
+        lengthByPublisher.computeIfAbsent(run.publisherId(), ignore -> new long[1])[0] += run.length(MESSAGE_OVERHEAD);
+        messageCount += run.count();
     }
 
     /** Keeps advertising until the listener is idle, so that it counts as slow although it has skipped its backlog. */

@@ -10,11 +10,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 import io.hearsay.CodecException;
 import io.hearsay.GapCause;
+import io.hearsay.Message;
 import io.hearsay.SubscriptionOptions;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.delivery.DeliveredHeader;
@@ -57,8 +57,11 @@ public final class TopicSubscription
     final Mailbox mailbox;
     final SubscriptionOptions options;
     private final Registration registration;
-    private final Handler handler;
+    private final TopicListener<?> listener;
     private final Context context;
+
+    /** The messages of the current poll that are not in the mailbox yet. */
+    final MessageRun run = new MessageRun();
 
     /** These are null unless the subscription reads the journal. */
     private JournalSource source;
@@ -103,16 +106,6 @@ public final class TopicSubscription
     {
     }
 
-    /** Prepares the calls of the listener. */
-    interface Handler
-    {
-        /**
-         * Decodes a message, or throws a {@link CodecException}. The returned call supplies the stage of an
-         * asynchronous listener, or null if it is complete.
-         */
-        Supplier<CompletionStage<?>> decode(ReceivedMessage<byte[]> message);
-    }
-
     private record MessageCall(TopicSubscription subscription, ReceivedMessage<byte[]> message) implements Runnable
     {
         @Override
@@ -120,7 +113,7 @@ public final class TopicSubscription
         {
             if (!subscription.registration.isEnded())
             {
-                subscription.call(message);
+                subscription.call(subscription.listener, message);
             }
         }
     }
@@ -173,14 +166,14 @@ public final class TopicSubscription
         final TopicSelector selector,
         final Registration registration,
         final SubscriptionOptions options,
-        final Handler handler,
+        final TopicListener<?> listener,
         final Context context)
     {
         this.selector = selector;
         latestTopic = selector.name();
         this.registration = registration;
         this.options = options;
-        this.handler = handler;
+        this.listener = listener;
         this.context = context;
         mailbox = registration.mailbox();
         mailbox.harmsOthersIf(this::isFullOrStalled);
@@ -255,7 +248,7 @@ public final class TopicSubscription
         else
         {
             cursor.onProcessed(broadcast);
-            call(broadcast.message());
+            call(listener, broadcast.message());
         }
     }
 
@@ -266,27 +259,35 @@ public final class TopicSubscription
      */
     void call(final ReceivedMessage<byte[]> message, final Consumer<Throwable> onDone)
     {
-        call(() -> handler.decode(message).get(), onDone);
-    }
-
-    private void call(final Supplier<CompletionStage<?>> listener, final Consumer<Throwable> onDone)
-    {
         final CompletionStage<?> stage;
         try
         {
-            stage = listener.get();
+            stage = decodeAndCall(listener, message);
         }
         catch (final Throwable ex)
         {
             onDone.accept(ex);
             return;
         }
+
         if (stage == null)
         {
             onDone.accept(null);
-            return;
         }
+        else
+        {
+            await(stage, onDone);
+        }
+    }
 
+    private static <T> CompletionStage<?> decodeAndCall(
+        final TopicListener<T> target, final ReceivedMessage<byte[]> message)
+    {
+        return target.call(target.decode(message));
+    }
+
+    private void await(final CompletionStage<?> stage, final Consumer<Throwable> onDone)
+    {
         mailbox.suspend();
         stage.whenComplete((ignore, error) ->
         {
@@ -303,31 +304,50 @@ public final class TopicSubscription
     }
 
     /** Calls the listener without a retry, or the gap handler if the message cannot be decoded. */
-    private void call(final ReceivedMessage<byte[]> message)
+    private <T> void call(final TopicListener<T> target, final ReceivedMessage<byte[]> message)
     {
-        final Supplier<CompletionStage<?>> listener;
+        final Message<T> decoded;
         try
         {
-            listener = handler.decode(message);
+            decoded = target.decode(message);
         }
         catch (final CodecException ex)
         {
-            reportFailure(message, ex);
-            final MessageGap gap =
-                new MessageGap(message.sender().nodeId(), 1, GapCause.UNDECODABLE, Set.of(message.topic()), false);
-            context.gaps.submit(gap, false);
-            registration.wakePoller();
-            callGapHandler(gap);
+            onUndecodable(message, ex);
             return;
         }
 
-        call(listener, failure ->
+        final CompletionStage<?> stage;
+        try
         {
-            if (failure != null)
+            stage = target.call(decoded);
+        }
+        catch (final Throwable ex)
+        {
+            reportFailure(message, ex);
+            return;
+        }
+
+        if (stage != null)
+        {
+            await(stage, failure ->
             {
-                reportFailure(message, failure);
-            }
-        });
+                if (failure != null)
+                {
+                    reportFailure(message, failure);
+                }
+            });
+        }
+    }
+
+    private void onUndecodable(final ReceivedMessage<byte[]> message, final CodecException failure)
+    {
+        reportFailure(message, failure);
+        final MessageGap gap =
+            new MessageGap(message.sender().nodeId(), 1, GapCause.UNDECODABLE, Set.of(message.topic()), false);
+        context.gaps.submit(gap, false);
+        registration.wakePoller();
+        callGapHandler(gap);
     }
 
     private void reportFailure(final ReceivedMessage<byte[]> message, final Throwable failure)
@@ -344,45 +364,57 @@ public final class TopicSubscription
     }
 
     /**
-     * Queues a message. Returns true if {@link #onTimer} must be called from now on.
+     * Adds a message to the {@link #run}, which must accept it.
      *
      * @param oneWay is null if the message is a broadcast.
      */
-    boolean onMessage(
+    void onMessage(
         final TopicName topic,
         final ReceivedMessage<byte[]> message,
         final DeliveredHeader header,
         final int length,
         final DiscardedMessages.Queued oneWay)
     {
-        final long publisherId = header.nodeId();
+        final Runnable call;
+        if (oneWay != null)
+        {
+            call = context.oneWayCalls.newCall(registration, oneWay, new MessageCall(this, message));
+        }
+        else if (cursor != null)
+        {
+            call = new BroadcastCall(this, new Broadcast(
+                message.redelivered(durable != null && durable.isRecovering()), header.nodeId(), header.lastSequence(),
+                source.currentMark().position(), true));
+        }
+        else
+        {
+            call = new MessageCall(this, message);
+        }
+        run.add(header, length, context.mailboxes.clockNs(), call);
+
+        // The listener's thread reads this object for each call, so a needless write would cost it a cache miss.
+        if (latestTopic != topic)
+        {
+            latestTopic = topic;
+        }
+    }
+
+    /** Queues the {@link #run}, which must not be empty. Returns true if {@link #onTimer} must be called from now. */
+    boolean submitRun()
+    {
         final long queuedLength = mailbox.queuedLength();
         final double load = queuedLength == 0 ? 0 : (double)queuedLength / context.mailboxes.limitThreshold();
-        latestTopic = topic;
-        if (!admit(header.isPointToPoint()))
+        if (!admit(run.isOneWay()))
         {
+            run.discard();
             return false;
         }
-        if (context.readsOldTables.getAsBoolean() && !header.isPointToPoint() && !isAwaitingTables)
+        if (context.readsOldTables.getAsBoolean() && !run.isOneWay() && !isAwaitingTables)
         {
             isAwaitingTables = true;
             mailbox.submit(0, tablesWait);
         }
-
-        if (header.isPointToPoint())
-        {
-            context.oneWayCalls.submit(registration, oneWay, length, new MessageCall(this, message));
-        }
-        else if (cursor != null)
-        {
-            mailbox.submit(length, new BroadcastCall(this, new Broadcast(
-                message.redelivered(durable != null && durable.isRecovering()), publisherId, header.lastSequence(),
-                source.currentMark().position(), true)));
-        }
-        else
-        {
-            mailbox.submit(length, new MessageCall(this, message));
-        }
+        mailbox.submitAll(run.calls);
 
         if (throttle == null && (load < Throttle.MEASURED_LOAD || options.skipWhenSlow()))
         {
@@ -396,7 +428,7 @@ public final class TopicSubscription
                 new MailboxBacklog(mailbox, context.mailboxes), context, context.rates.newKey(selector));
             polledLength = mailbox.processedLength();
         }
-        throttle.onMessage(publisherId, length);
+        throttle.onMessages(run);
         if (load >= 1 && !throttle.isLimiting())
         {
             throttle.update(mayLimit(), context.mailboxes.clockNs()); // Fast publishers cannot wait for the timer.
@@ -416,7 +448,7 @@ public final class TopicSubscription
         }
     }
 
-    /** Makes space in the mailbox if necessary, and returns false if a message is not to be queued. */
+    /** Makes space in the mailbox if necessary, and returns false if the run is not to be queued. */
     private boolean admit(final boolean isOneWay)
     {
         if (durable != null && !isOneWay)
@@ -434,7 +466,7 @@ public final class TopicSubscription
             final boolean isSkipped = mailbox.isFull() && !mayLimit();
             if (isSkipped)
             {
-                onSkipped(1, topics(), List.of()); // The journal does not have one-way messages.
+                onSkipped(run.count(), topics(), List.of()); // The journal does not have one-way messages.
             }
             return !isSkipped;
         }
@@ -512,10 +544,14 @@ public final class TopicSubscription
     {
         if (options.gapHandler() != null)
         {
-            final Runnable last = mailbox.isFull() ? mailbox.removeLastIf(GapCall.class::isInstance) : null;
             final long position = durable == null || !gap.isReplayable() ? JournalMark.UNKNOWN :
                 Math.max(source.mark(), source.currentMark().position());
-            mailbox.submit(0, new GapCall(this, last == null ? gap : ((GapCall)last).gap.merge(gap), position));
+            final boolean isMerged = mailbox.isFull() &&
+                mailbox.replaceLast(GapCall.class, last -> new GapCall(this, last.gap.merge(gap), position));
+            if (!isMerged)
+            {
+                mailbox.submit(0, new GapCall(this, gap, position));
+            }
         }
     }
 
