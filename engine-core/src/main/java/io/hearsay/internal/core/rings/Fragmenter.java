@@ -128,18 +128,21 @@ public final class Fragmenter
             final int record = recordOffset(i, start, countBeforeEnd, stride);
             final int body = record + HEADER_LENGTH;
             final int written = i * FragmentFlyweight.BYTES_LENGTH;
-            final int headerLength = i == 0 ? header.capacity() : 0;
+            final int headerLength = Math.min(Math.max(0, header.capacity() - written), bytesLength(i, length));
             buffer.putInt(body + PublicationDescriptor.TOPIC_OFFSET, topic);
             buffer.putInt(body + PublicationDescriptor.FLAGS_OFFSET, flags | PublicationDescriptor.FRAGMENT);
             // Write the destination unconditionally, although only point-to-point records have this field. In a
             // broadcast record, the next statement overwrites these bytes with the fragment header.
             buffer.putLong(body + PublicationDescriptor.PAYLOAD_OFFSET, destination);
             FragmentFlyweight.putHeader(buffer, record + fragmentOffset, 0, written, length);
-            buffer.putBytes(record + bytesOffset, header, 0, headerLength);
+            if (headerLength > 0)
+            {
+                buffer.putBytes(record + bytesOffset, header, written, headerLength);
+            }
             buffer.putBytes(
                 record + bytesOffset + headerLength,
                 source,
-                offset + written - header.capacity() + headerLength,
+                offset + Math.max(0, written - header.capacity()),
                 bytesLength(i, length) - headerLength);
         }
         for (int i = last; i >= 0; i--)

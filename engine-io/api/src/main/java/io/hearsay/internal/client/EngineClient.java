@@ -392,7 +392,7 @@ public final class EngineClient implements GossipClient
             return attachment.current().main.onPaced(RELIABLE);
         }
 
-        final long position = requests.offerOneWay(nodeId, buffer, offset, length, topic);
+        final long position = requests.offerOneWay(nodeId, Requests.EMPTY, buffer, offset, length, topic);
         return onOffered(position, nodeId, topic, buffer, offset, length);
     }
 
@@ -441,7 +441,7 @@ public final class EngineClient implements GossipClient
             buffer.boundsCheck(offset, length);
             return requests.expire(nodeId, length, handler);
         }
-        return requests.request(nodeId, buffer, offset, length, topic, unit.toNanos(timeout), handler);
+        return requests.request(nodeId, Requests.EMPTY, buffer, offset, length, topic, unit.toNanos(timeout), handler);
     }
 
     /** The polled members are cheaper to read than the engine's list, but a client need not poll before it asks. */

@@ -136,6 +136,18 @@ public final class ReceiptHistory
             ReceiptOutcome.of(true, header.getIntVolatile(LOWEST_MEMBER_COUNT_OFFSET)) : ReceiptOutcome.UNKNOWN;
     }
 
+    /**
+     * Returns a position up to which all later messages have the same outcome as a settled message. The result is the
+     * message's own position if the outcome has changed since.
+     */
+    public long lastWithSameOutcome(final long position)
+    {
+        // The entry is read second, so it cannot be older than the settled position.
+        final long settled = Math.max(confirmedPosition(), unconfirmedPosition());
+        final long newest = header.getLongVolatile(RECEIPT_ENTRY_COUNT_OFFSET) - 1;
+        return header.getLongVolatile(entryOffset(newest) + START_OFFSET) < position ? settled : position;
+    }
+
     private static int entryOffset(final long index)
     {
         return RECEIPT_HISTORY_OFFSET + (int)(index & SLOT_COUNT - 1) * ENTRY_LENGTH;

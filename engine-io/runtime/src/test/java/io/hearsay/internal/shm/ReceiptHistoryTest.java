@@ -42,6 +42,19 @@ class ReceiptHistoryTest
     }
 
     @Test
+    void shouldExtendAnOutcomeOnlyOverTheMessagesThatShareIt()
+    {
+        settle(16, of(true, 3));
+        settle(32, of(true, 4));
+        settle(48, of(true, 3));
+        settle(64, of(true, 3));
+
+        assertEquals(16, reader.lastWithSameOutcome(16));
+        assertEquals(32, reader.lastWithSameOutcome(32));
+        assertEquals(64, reader.lastWithSameOutcome(33));
+    }
+
+    @Test
     void shouldCombineOutcomesOfRange()
     {
         settle(1, of(false, 4));

@@ -19,6 +19,7 @@ import io.hearsay.internal.client.delivery.JournalMark;
 import io.hearsay.internal.client.delivery.MemberMap;
 import io.hearsay.internal.client.delivery.PointToPointHandler;
 import io.hearsay.internal.client.delivery.ReadSequences;
+import io.hearsay.internal.core.rings.Fragmenter;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.host.ErrorLogger;
 import io.hearsay.internal.host.EventSource;
@@ -240,6 +241,19 @@ public final class Attachment implements AutoCloseable
     public long offer(
         final int ring, final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
     {
+        return offer(ring, Fragmenter.NO_HEADER, buffer, offset, length, topic, flags);
+    }
+
+    /** Offers a broadcast that consists of a prefix, which may be empty, and a part of a buffer. */
+    public long offer(
+        final int ring,
+        final DirectBuffer prefix,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final int topic,
+        final int flags)
+    {
         buffer.boundsCheck(offset, length);
         final ClientConnection connection = enter();
         if (connection == null)
@@ -249,7 +263,7 @@ public final class Attachment implements AutoCloseable
 
         try
         {
-            return connection.publication(ring).offer(buffer, offset, length, topic, flags);
+            return connection.publication(ring).offer(prefix, buffer, offset, length, topic, flags);
         }
         finally
         {

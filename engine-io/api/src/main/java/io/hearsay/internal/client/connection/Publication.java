@@ -116,18 +116,31 @@ public final class Publication
     /** Publishes a message of any length. Returns the position after the message, or a negative result code. */
     public long offer(final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
     {
-        if (length > GossipClient.MAX_CLAIM_LENGTH)
+        return offer(Fragmenter.NO_HEADER, buffer, offset, length, topic, flags);
+    }
+
+    /** Publishes a message that consists of a prefix, which may be empty, and a part of a buffer. */
+    long offer(
+        final DirectBuffer prefix,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final int topic,
+        final int flags)
+    {
+        if (length > GossipClient.MAX_CLAIM_LENGTH - prefix.capacity())
         {
-            return offerFragmented(buffer, offset, length, topic, flags);
+            return offerFragmented(prefix, buffer, offset, length, topic, flags);
         }
 
-        final int recordLength = RecordDescriptor.HEADER_LENGTH + PublicationDescriptor.PAYLOAD_OFFSET + length;
+        final int totalLength = prefix.capacity() + length;
+        final int recordLength = RecordDescriptor.HEADER_LENGTH + PublicationDescriptor.PAYLOAD_OFFSET + totalLength;
         final int aligned = BitUtil.align(recordLength, RecordDescriptor.ALIGNMENT);
         final long tail = connection.isAttached() ? tryAdvanceTail(aligned) : NO_TAIL;
         if (tail == NO_TAIL)
         {
-            final long index = claim(length, topic, flags);
-            return index < 0 ? index : putAndCommit((int)index, buffer, offset, length);
+            final long index = claim(totalLength, topic, flags);
+            return index < 0 ? index : putAndCommit((int)index, prefix, buffer, offset, length);
         }
 
         // This is the protocol of ManyToOneRingBuffer, without its repeated bounds checks and readings of the tail.
@@ -138,13 +151,24 @@ public final class Publication
         Unchecked.putInt(bytes, RecordDescriptor.typeOffset(record), PublicationDescriptor.MESSAGE_TYPE_ID);
         Unchecked.putInt(bytes, body + PublicationDescriptor.TOPIC_OFFSET, topic);
         Unchecked.putInt(bytes, body + PublicationDescriptor.FLAGS_OFFSET, flags);
-        bytes.putBytes(body + PublicationDescriptor.PAYLOAD_OFFSET, buffer, offset, length);
+        put(body + PublicationDescriptor.PAYLOAD_OFFSET, prefix, buffer, offset, length);
         if (Unchecked.getIntVolatile(bytes, RecordDescriptor.lengthOffset(record)) != -recordLength)
         {
             return connection.disconnectedResult(); // The engine has presumed this client dead.
         }
         Unchecked.putIntRelease(bytes, RecordDescriptor.lengthOffset(record), recordLength);
         return onWritten(tail + aligned, flags);
+    }
+
+    private void put(
+        final int index, final DirectBuffer prefix, final DirectBuffer buffer, final int offset, final int length)
+    {
+        final int prefixLength = prefix.capacity();
+        if (prefixLength > 0)
+        {
+            bytes.putBytes(index, prefix, 0, prefixLength);
+        }
+        bytes.putBytes(index + prefixLength, buffer, offset, length);
     }
 
     /** Claims space if that needs no padding, no new head and no retry. Returns the old tail or {@link #NO_TAIL}. */
@@ -163,9 +187,14 @@ public final class Publication
      * code.
      */
     private long offerFragmented(
-        final DirectBuffer buffer, final int offset, final int length, final int topic, final int flags)
+        final DirectBuffer prefix,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final int topic,
+        final int flags)
     {
-        if (length > maxMessageLength())
+        if (length > maxMessageLength() - prefix.capacity())
         {
             return GossipClient.TOO_LONG;
         }
@@ -174,7 +203,7 @@ public final class Publication
             return connection.disconnectedResult();
         }
 
-        return onWritten(Fragmenter.write(ring, topic, flags, buffer, offset, length), flags);
+        return onWritten(Fragmenter.write(ring, topic, flags, 0, prefix, buffer, offset, length), flags);
     }
 
     private long onWritten(final long end, final int flags)
@@ -206,7 +235,7 @@ public final class Publication
     /**
      * Publishes a point-to-point message. Returns the position after the message, or a negative result code.
      *
-     * @param header the request or response header that precedes the payload. The header may be empty.
+     * @param header the bytes that precede those in the buffer, such as the header of a request. It may be empty.
      */
     long offerTo(
         final long destinationId,
@@ -241,8 +270,7 @@ public final class Publication
 
         final int headerOffset = (int)index + PublicationDescriptor.payloadOffset(PublicationDescriptor.POINT_TO_POINT);
         ring.buffer().putLong(headerOffset - PublicationDescriptor.TO_LENGTH, destinationId);
-        ring.buffer().putBytes(headerOffset, header, 0, headerLength);
-        ring.buffer().putBytes(headerOffset + headerLength, buffer, offset, length);
+        put(headerOffset, header, buffer, offset, length);
         final long position = positionAfter((int)index, PublicationDescriptor.TO_LENGTH + totalLength);
         return release((int)index, true) ? position : connection.disconnectedResult();
     }
@@ -340,14 +368,32 @@ public final class Publication
         }
     }
 
+    /** Works like {@link ReceiptHistory#lastWithSameOutcome} with stream positions. */
+    public long lastWithSameOutcome(final long position)
+    {
+        if (position <= firstPosition || !connection.enter())
+        {
+            return position;
+        }
+        try
+        {
+            return firstPosition + receipts.lastWithSameOutcome(position - firstPosition);
+        }
+        finally
+        {
+            connection.exit();
+        }
+    }
+
     /**
      * Copies a message into claimed ring buffer space and commits the message. Returns the stream position after the
      * message, or a negative result code.
      */
-    private long putAndCommit(final int index, final DirectBuffer buffer, final int offset, final int length)
+    private long putAndCommit(
+        final int index, final DirectBuffer prefix, final DirectBuffer buffer, final int offset, final int length)
     {
-        ring.buffer().putBytes(index + PublicationDescriptor.PAYLOAD_OFFSET, buffer, offset, length);
-        final long position = positionAfter(index, length);
+        put(index + PublicationDescriptor.PAYLOAD_OFFSET, prefix, buffer, offset, length);
+        final long position = positionAfter(index, prefix.capacity() + length);
         return release(index, true) ? position : connection.disconnectedResult();
     }
 

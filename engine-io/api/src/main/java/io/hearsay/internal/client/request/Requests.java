@@ -133,9 +133,14 @@ public final class Requests implements PointToPointHandler, ConnectionListener
         return pending.lastId();
     }
 
-    /** Offers a request and returns the result. The request stays pending only if the offer succeeds. */
+    /**
+     * Offers a request and returns the result. The request stays pending only if the offer succeeds.
+     *
+     * @param prefix the start of the payload, which may be empty. The buffer has the rest.
+     */
     public long request(
         final long nodeId,
+        final DirectBuffer prefix,
         final DirectBuffer buffer,
         final int offset,
         final int length,
@@ -155,7 +160,8 @@ public final class Requests implements PointToPointHandler, ConnectionListener
         long result = -1;
         try
         {
-            final UnsafeBuffer header = takeHeader(id, REQUEST_HEADER_LENGTH);
+            final UnsafeBuffer header = takeHeader(id, REQUEST_HEADER_LENGTH + prefix.capacity());
+            header.putBytes(REQUEST_HEADER_LENGTH, prefix, 0, prefix.capacity());
             header.putInt(ID_LENGTH, topic, BIG_ENDIAN);
             final long timeoutMs = TimeUnit.NANOSECONDS.toMillis(Math.max(0, timeoutNs)) + 1;
             header.putInt(TIMEOUT_OFFSET, (int)Math.min(MAX_TIMEOUT_MS, timeoutMs), BIG_ENDIAN);
@@ -192,16 +198,22 @@ public final class Requests implements PointToPointHandler, ConnectionListener
 
     /** Offers a point-to-point message that expects no response. The caller has checked the authorization rules. */
     public long offerOneWay(
-        final long nodeId, final DirectBuffer buffer, final int offset, final int length, final int topic)
+        final long nodeId,
+        final DirectBuffer prefix,
+        final DirectBuffer buffer,
+        final int offset,
+        final int length,
+        final int topic)
     {
         onSending(EMPTY, topic);
-        return attachment.offerTo(nodeId, EMPTY, buffer, offset, length, topic);
+        return attachment.offerTo(nodeId, prefix, buffer, offset, length, topic);
     }
 
     private UnsafeBuffer takeHeader(final long id, final int length)
     {
         final UnsafeBuffer pooled = headers.poll();
-        final UnsafeBuffer header = pooled != null ? pooled : new UnsafeBuffer(new byte[REQUEST_HEADER_LENGTH]);
+        final UnsafeBuffer header = pooled != null && pooled.byteArray().length >= length ?
+            pooled : new UnsafeBuffer(new byte[Math.max(REQUEST_HEADER_LENGTH, length)]);
         header.wrap(header.byteArray(), 0, length);
         header.putLong(0, id, BIG_ENDIAN);
         return header;
@@ -234,10 +246,13 @@ public final class Requests implements PointToPointHandler, ConnectionListener
         return respond(request, STATUS_OK, buffer, offset, length);
     }
 
-    /** Sends a response whose body starts with a header block. */
-    public long respondWithHeaders(final MessageHeader request, final DirectBuffer body)
+    /** Sends a response with a header block, which is empty if there are no headers. */
+    public long respond(final MessageHeader request, final DirectBuffer block, final DirectBuffer value)
     {
-        return respond(request, STATUS_OK_WITH_HEADERS, body, 0, body.capacity());
+        final byte status = block.capacity() == 0 ? STATUS_OK : STATUS_OK_WITH_HEADERS;
+        final UnsafeBuffer header = responseHeader(idOf(request), status, RESPONSE_HEADER_LENGTH + block.capacity());
+        header.putBytes(RESPONSE_HEADER_LENGTH, block, 0, block.capacity());
+        return send(request.nodeId(), header, value, 0, value.capacity(), RESPONSE_TOPIC);
     }
 
     public int maxResponseLength()
@@ -306,7 +321,7 @@ public final class Requests implements PointToPointHandler, ConnectionListener
     public void reportUnauthorizedServer(final long nodeId, final String endpoint)
     {
         final DirectBuffer name = new UnsafeBuffer(endpoint.getBytes(StandardCharsets.UTF_8));
-        offerOneWay(nodeId, name, 0, name.capacity(), BatchFlyweight.MEMBER_TOPIC);
+        offerOneWay(nodeId, EMPTY, name, 0, name.capacity(), BatchFlyweight.MEMBER_TOPIC);
     }
 
     /**

@@ -7,8 +7,10 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 
 import io.hearsay.internal.host.HandoverFuture;
 import io.hearsay.internal.host.Host;
@@ -46,11 +48,50 @@ public final class CallbackPool implements Executor
     /** The workers without a task. The one that finished most recently is the first. */
     private final ArrayDeque<Worker> idle = new ArrayDeque<>();
     private final List<Thread> threads = new ArrayList<>();
+
+    /** The steps by which the queued series exceed one task each. */
+    private int extraStepCount;
     private volatile int waitingCount;
     private int activeCount;
     private int activeLimit;
     private long checkNs;
     private boolean isClosed;
+
+    /**
+     * Tasks that a worker runs without taking the pool's lock between them. A series stays at the head of the queue
+     * until its last step has been taken, so that another worker continues it if a step blocks.
+     */
+    private static final class Series implements Runnable
+    {
+        private final AtomicInteger next;
+        private final int end;
+        private final int length;
+        private final IntConsumer step;
+
+        Series(final int start, final int end, final IntConsumer step)
+        {
+            this.end = end;
+            this.step = step;
+            next = new AtomicInteger(start);
+            length = end - start;
+        }
+
+        boolean hasNext()
+        {
+            return next.get() < end;
+        }
+
+        /** Runs one step, unless another worker has taken the last one. */
+        @Override
+        public void run()
+        {
+            final int index = next.getAndIncrement();
+            if (index < end)
+            {
+                step.accept(index);
+            }
+        }
+    }
 
     private final class Worker implements Service
     {
@@ -58,8 +99,8 @@ public final class CallbackPool implements Executor
         private volatile boolean isRetired;
         private Runnable waker = host::wake;
         private long idleSinceNs;
-        private boolean wasChecked;
-        private boolean isBlocked;
+        private volatile boolean wasChecked;
+        private volatile boolean isBlocked;
 
         @Override
         public int doWork()
@@ -69,17 +110,30 @@ public final class CallbackPool implements Executor
                 return isRetired ? Host.TERMINATED : 0;
             }
 
+            run(task);
+            while (task instanceof Series series && series.hasNext() && !isBlocked)
+            {
+                if (wasChecked)
+                {
+                    wasChecked = false;
+                }
+                run(series);
+            }
+            onFinished(this);
+            return 1;
+        }
+
+        private void run(final Runnable current)
+        {
             try
             {
-                task.run();
+                current.run();
             }
             catch (final Throwable ignore)
             {
                 // Tasks report their own failures, so this is a failure to report one, such as an exhausted heap.
             }
             Thread.interrupted();
-            onFinished(this);
-            return 1;
         }
 
         @Override
@@ -128,7 +182,7 @@ public final class CallbackPool implements Executor
     synchronized void submit(final Runnable task, final boolean isQuick)
     {
         (isQuick && isCongested() ? quickTasks : tasks).add(task);
-        waitingCount = tasks.size() + quickTasks.size();
+        countWaiting();
     }
 
     /** Returns true if many tasks are waiting for a thread. */
@@ -148,11 +202,42 @@ public final class CallbackPool implements Executor
      */
     public void submit(final CompletableFuture<?> future, final Runnable completion)
     {
-        if (!(future instanceof HandoverFuture<?> handover && handover.hasWaiter() && isIdle() &&
-            handover.tryHandOver(completion)))
+        if (!isAwaited(future) || !((HandoverFuture<?>)future).tryHandOver(completion))
         {
             submit(completion);
         }
+    }
+
+    /**
+     * Works like {@link #submit(CompletableFuture, Runnable)} for each future in a range of a list.
+     *
+     * @param completion completes the future at an index.
+     */
+    public void submitAll(
+        final List<? extends CompletableFuture<?>> futures,
+        final int start,
+        final int end,
+        final IntConsumer completion)
+    {
+        int index = start;
+        while (index < end && (index == end - 1 || isAwaited(futures.get(index))))
+        {
+            final int single = index++;
+            submit(futures.get(single), () -> completion.accept(single));
+        }
+        if (index < end)
+        {
+            synchronized (this)
+            {
+                extraStepCount += end - index - 1;
+                submit(new Series(index, end, completion));
+            }
+        }
+    }
+
+    private boolean isAwaited(final CompletableFuture<?> future)
+    {
+        return future instanceof HandoverFuture<?> handover && handover.hasWaiter() && isIdle();
     }
 
     @Override
@@ -186,7 +271,7 @@ public final class CallbackPool implements Executor
         }
     }
 
-    /** Returns the number of tasks that have no thread yet. */
+    /** Returns the number of tasks that have no thread yet. All steps of a series count until it has ended. */
     public int waitingCount()
     {
         return waitingCount;
@@ -253,6 +338,7 @@ public final class CallbackPool implements Executor
 
     private synchronized Worker assignNext()
     {
+        removeEndedSeries();
         if (waitingCount == 0 || activeCount >= activeLimit || isSaturated())
         {
             return null;
@@ -271,11 +357,30 @@ public final class CallbackPool implements Executor
     private void assignTo(final Worker worker)
     {
         wasQuick = !quickTasks.isEmpty() && (!wasQuick || tasks.isEmpty());
-        worker.task = (wasQuick ? quickTasks : tasks).remove();
-        worker.wasChecked = false;
-        worker.isBlocked = false;
-        waitingCount = tasks.size() + quickTasks.size();
+        final Queue<Runnable> queue = wasQuick ? quickTasks : tasks;
+        if (worker.wasChecked || worker.isBlocked) // Writing a volatile field costs a fence.
+        {
+            worker.wasChecked = false;
+            worker.isBlocked = false;
+        }
+        worker.task = queue.element() instanceof Series series ? series : queue.remove();
         activeCount++;
+        countWaiting();
+    }
+
+    private void removeEndedSeries()
+    {
+        if (extraStepCount > 0 && tasks.peek() instanceof Series series && !series.hasNext())
+        {
+            tasks.remove();
+            extraStepCount -= series.length - 1;
+            countWaiting();
+        }
+    }
+
+    private void countWaiting()
+    {
+        waitingCount = tasks.size() + quickTasks.size() + extraStepCount;
         if (waitingCount == 0)
         {
             activeLimit = parallelism;
@@ -300,6 +405,7 @@ public final class CallbackPool implements Executor
     private synchronized void onFinished(final Worker worker)
     {
         activeCount -= worker.isBlocked ? 0 : 1;
+        removeEndedSeries();
         if (waitingCount > 0 && activeCount < activeLimit)
         {
             assignTo(worker);

@@ -1,17 +1,12 @@
 package io.hearsay.internal.node.message;
 
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 
 import io.hearsay.Codec;
 import io.hearsay.CodecException;
-import io.hearsay.engine.TopicName;
-import io.hearsay.internal.core.wire.HeaderBlock;
-import io.hearsay.internal.core.wire.TopicPrefix;
 import io.hearsay.internal.host.ErrorLogger;
 import org.agrona.DirectBuffer;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /**
  * Applies an application's codec, and converts its failures to exceptions that name the affected topic or table.
@@ -43,25 +38,6 @@ public record Encoding<T>(Codec<T> codec, Supplier<String> subject)
         {
             throw new CodecException("Cannot encode " + subject.get() + ": " + ErrorLogger.describe(ex), ex);
         }
-    }
-
-    /** Encodes the payload of a message on a named topic or endpoint. */
-    public DirectBuffer encode(final TopicName name, final T value, final Map<String, String> headers)
-    {
-        final byte[] bytes = encode(value);
-        if (headers.isEmpty())
-        {
-            final UnsafeBuffer payload = new UnsafeBuffer(new byte[name.prefixLength() + bytes.length]);
-            payload.putBytes(name.putPrefix(payload, 0), bytes);
-            return payload;
-        }
-
-        final byte[] block = HeaderBlock.encode(headers);
-        final UnsafeBuffer payload = new UnsafeBuffer(new byte[1 + name.prefixLength() + block.length + bytes.length]);
-        payload.putByte(0, TopicPrefix.HEADERS_MARKER);
-        payload.putBytes(name.putPrefix(payload, 1), block);
-        payload.putBytes(payload.capacity() - bytes.length, bytes);
-        return payload;
     }
 
     /**

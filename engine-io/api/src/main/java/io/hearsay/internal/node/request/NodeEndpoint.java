@@ -18,11 +18,14 @@ import io.hearsay.Subscription;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.node.message.Encoding;
 import io.hearsay.internal.node.message.Interceptor;
+import io.hearsay.internal.node.message.Payload;
+import org.agrona.DirectBuffer;
 
 /** Implements {@link Endpoint}. */
 public final class NodeEndpoint<Q, R> implements Endpoint<Q, R>
 {
     private final TopicName name;
+    private final DirectBuffer plainPrefix;
     private final Encoding<Q> requests;
     private final Encoding<R> responses;
     private final Requester requester;
@@ -41,6 +44,7 @@ public final class NodeEndpoint<Q, R> implements Endpoint<Q, R>
         this.requester = requester;
         this.responders = responders;
         this.interceptors = interceptors;
+        plainPrefix = Payload.prefixOf(name, Map.of());
         requests = new Encoding<>(requestCodec, () -> "a request to endpoint \"" + name + "\"");
         responses = new Encoding<>(responseCodec, () -> "a response of endpoint \"" + name + "\"");
     }
@@ -117,9 +121,14 @@ public final class NodeEndpoint<Q, R> implements Endpoint<Q, R>
         final Function<Requester.Request<R>, T> sender)
     {
         final Function<Map<String, String>, T> action =
-            all -> sender.apply(requester.prepare(name, requests.encode(name, request, all), responses, timeout));
+            all -> sender.apply(requester.prepare(name, encode(request, all), responses, timeout));
         final Interceptor interceptor = interceptors.get();
         return interceptor == null ? action.apply(headers) : interceptor.send(true, name(), headers, action);
+    }
+
+    private Payload encode(final Q request, final Map<String, String> headers)
+    {
+        return new Payload(headers.isEmpty() ? plainPrefix : Payload.prefixOf(name, headers), requests.encode(request));
     }
 
     private Function<Message<Q>, CompletionStage<? extends R>> intercepted(

@@ -36,6 +36,7 @@ import io.hearsay.internal.member.MemberSnapshot;
 import io.hearsay.internal.node.callback.CallbackPool;
 import io.hearsay.internal.node.callback.MemberListeners;
 import io.hearsay.internal.node.message.Encoding;
+import io.hearsay.internal.node.message.Payload;
 import io.hearsay.internal.node.send.FairQueue;
 import io.hearsay.internal.node.send.FutureLimit;
 import io.hearsay.internal.node.send.Operations;
@@ -51,7 +52,7 @@ public final class Requester
     /** No member serves this endpoint, so each declines its requests without involving a callback. */
     static final TopicName PING = TopicName.of("hearsay.ping");
     private static final Encoding<byte[]> PING_ENCODING = new Encoding<>(Codec.bytes(), PING::toString);
-    static final DirectBuffer PING_PAYLOAD = PING_ENCODING.encode(PING, new byte[0], Map.of());
+    static final Payload PING_PAYLOAD = new Payload(Payload.prefixOf(PING, Map.of()), new byte[0]);
 
     private final Host host;
     private final NodeClient client;
@@ -71,7 +72,7 @@ public final class Requester
     private volatile boolean isDraining;
 
     /** An encoded request, which may be sent to several members. */
-    record Request<R>(TopicName name, DirectBuffer payload, Encoding<R> responses, long startNs, long timeoutNs)
+    record Request<R>(TopicName name, Payload payload, Encoding<R> responses, long startNs, long timeoutNs)
     {
         /** A caller that computes the timeout from a deadline passes zero or less once the deadline has passed. */
         boolean isExpiredAtStart()
@@ -81,7 +82,7 @@ public final class Requester
     }
 
     /** One attempt to send a request to a member. */
-    private final class Call<R> implements FairQueue.Outgoing, ResponseHandler, HeaderReceiver
+    private final class Call<R> implements Operations.Attempt, FairQueue.Outgoing, ResponseHandler, HeaderReceiver
     {
         private final CompletableFuture<R> future = host.newFuture();
         private final Member member;
@@ -99,11 +100,18 @@ public final class Requester
             this.request = request;
         }
 
-        long tryStart(final FutureLimit.Permit newPermit)
+        @Override
+        public long attempt(final long nowNs)
+        {
+            final FutureLimit.Lane lane = new FutureLimit.Lane(member.nodeId(), request.name);
+            return operations.withPermit(lane, FutureLimit.REQUEST_WEIGHT, this::tryStart);
+        }
+
+        private long tryStart(final FutureLimit.Permit newPermit)
         {
             permit = newPermit;
             return operations.offerTo(
-                member.nodeId(), request.name.number(), request.payload.capacity(), request.startNs + request.timeoutNs,
+                member.nodeId(), request.name.number(), request.payload.length(), request.startNs + request.timeoutNs,
                 false, this);
         }
 
@@ -113,9 +121,16 @@ public final class Requester
         {
             final long remainingNs = remainingNs(request);
             queuedNs = request.timeoutNs - remainingNs;
+            final DirectBuffer value = request.payload.value();
             return client.requests().request(
-                member.nodeId(), request.payload, 0, request.payload.capacity(), request.name.number(),
+                member.nodeId(), request.payload.prefix(), value, 0, value.capacity(), request.name.number(),
                 remainingNs, this);
+        }
+
+        @Override
+        public void retain()
+        {
+            request.payload.retain();
         }
 
         @Override
@@ -235,9 +250,9 @@ public final class Requester
     }
 
     <R> Request<R> prepare(
-        final TopicName name, final DirectBuffer payload, final Encoding<R> responses, final Duration timeout)
+        final TopicName name, final Payload payload, final Encoding<R> responses, final Duration timeout)
     {
-        if (payload.capacity() > client.api().maxMessageLength() - HEADER_LENGTH)
+        if (payload.length() > client.api().maxMessageLength() - HEADER_LENGTH)
         {
             throw new IllegalArgumentException(operations.explainTooLong(name, payload, HEADER_LENGTH));
         }
@@ -310,10 +325,8 @@ public final class Requester
             return call;
         }
 
-        final FutureLimit.Lane lane = new FutureLimit.Lane(member.nodeId(), request.name);
-        final long result = operations.offer(
-            () -> operations.withPermit(lane, FutureLimit.REQUEST_WEIGHT, call::tryStart),
-            remainingNs(request));
+        final long nowNs = host.nanoTime();
+        final long result = operations.offer(call, nowNs, request.timeoutNs - (nowNs - request.startNs));
         if (result < 0)
         {
             call.future.completeExceptionally(result == GossipClient.NOT_CONNECTED ?
@@ -360,6 +373,7 @@ public final class Requester
 
     <R> CompletableFuture<R> sendToAny(final Request<R> request)
     {
+        request.payload.retain(); // Another server may get the request later.
         final CompletableFuture<R> result = host.newFuture();
         if (!isDraining)
         {

@@ -1,6 +1,5 @@
 package io.hearsay.internal.node.request;
 
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +33,7 @@ import io.hearsay.internal.node.callback.Mailboxes;
 import io.hearsay.internal.node.callback.Registrations;
 import io.hearsay.internal.node.callback.Registrations.Registration;
 import io.hearsay.internal.node.message.Encoding;
+import io.hearsay.internal.node.message.Payload;
 import io.hearsay.internal.node.message.ReceivedMessage;
 import io.hearsay.internal.node.send.FairQueue;
 import io.hearsay.internal.node.send.Operations;
@@ -48,6 +48,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 public final class Responders implements MessageHandler
 {
     private static final int RESUMED_PER_CALL = 256;
+    private static final DirectBuffer NO_HEADERS = new UnsafeBuffer(ArrayUtil.EMPTY_BYTE_ARRAY);
     private static final String OVERLOADED = "the member declined the request, because its handler is overloaded";
     private static final String CLOSING = "the member declined the request, because it is closing";
     private static final String CONGESTED =
@@ -102,6 +103,44 @@ public final class Responders implements MessageHandler
         AtomicBoolean isDeferring,
         Accepted accepted)
     {
+    }
+
+    /** A successful response, which is not sent once its request has expired. */
+    private final class Reply implements Operations.Attempt, FairQueue.Outgoing
+    {
+        private final Request request;
+        private final Payload payload;
+
+        Reply(final Request request, final Payload payload)
+        {
+            this.request = request;
+            this.payload = payload;
+        }
+
+        @Override
+        public long attempt(final long nowNs)
+        {
+            return operations.offerTo(
+                request.header.nodeId(), request.header.topic(), payload.length(), request.deadlineNs, true, this);
+        }
+
+        @Override
+        public long offer()
+        {
+            return client.requests().respond(request.header, payload.prefix(), payload.value());
+        }
+
+        @Override
+        public void retain()
+        {
+            payload.retain();
+        }
+
+        @Override
+        public boolean onExpired()
+        {
+            return false;
+        }
     }
 
     public Responders(
@@ -410,13 +449,10 @@ public final class Responders implements MessageHandler
             }
             else
             {
-                // The response may be queued, and a codec may return an array that the application reuses.
                 final byte[] value = responder.responses.encode(response);
-                final byte[] block = response instanceof Response<?> full && !full.headers().isEmpty() ?
-                    HeaderBlock.encode(full.headers()) : ArrayUtil.EMPTY_BYTE_ARRAY;
-                final UnsafeBuffer body = new UnsafeBuffer(Arrays.copyOf(block, block.length + value.length));
-                body.putBytes(block.length, value);
-                respond(request, body, block.length > 0);
+                final DirectBuffer block = response instanceof Response<?> full && !full.headers().isEmpty() ?
+                    new UnsafeBuffer(HeaderBlock.encode(full.headers())) : NO_HEADERS;
+                respond(request, new Payload(block, value));
             }
         }
         catch (final Throwable ex) // The stage would swallow the exception.
@@ -429,36 +465,19 @@ public final class Responders implements MessageHandler
         }
     }
 
-    private void respond(final Request request, final DirectBuffer bytes, final boolean hasHeaders)
+    private void respond(final Request request, final Payload payload)
     {
-        final FairQueue.Outgoing response = new FairQueue.Outgoing()
-        {
-            @Override
-            public long offer()
-            {
-                return hasHeaders ? client.requests().respondWithHeaders(request.header, bytes) :
-                    client.requests().respond(request.header, bytes, 0, bytes.capacity());
-            }
-
-            @Override
-            public boolean onExpired()
-            {
-                return false;
-            }
-        };
-
-        request.accepted.responseLength = bytes.capacity();
+        request.accepted.responseLength = payload.length();
 
         // An interrupted thread would not retry during back pressure.
         final boolean isInterrupted = Thread.interrupted();
         final int maxLength = client.requests().maxResponseLength();
-        final long result = bytes.capacity() > maxLength ? GossipClient.TOO_LONG : operations.offer(
-            () -> operations.offerTo(
-                request.header.nodeId(), request.header.topic(), bytes.capacity(), request.deadlineNs, true, response),
-            request.deadlineNs - host.nanoTime());
+        final long nowNs = host.nanoTime();
+        final long result = payload.length() > maxLength ? GossipClient.TOO_LONG :
+            operations.offer(new Reply(request, payload), nowNs, request.deadlineNs - nowNs);
         if (result < 0)
         {
-            fail(request.header, "the response of " + bytes.capacity() + " bytes could not be sent: " +
+            fail(request.header, "the response of " + payload.length() + " bytes could not be sent: " +
                 Operations.offerResult(result).explanation());
         }
         if (isInterrupted)

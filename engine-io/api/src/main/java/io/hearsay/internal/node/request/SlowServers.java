@@ -218,7 +218,7 @@ public final class SlowServers implements Component
     private void ping(final Avoidance avoidance)
     {
         client.requests().request(
-            avoidance.member.nodeId(), Requester.PING_PAYLOAD, 0, Requester.PING_PAYLOAD.capacity(),
+            avoidance.member.nodeId(), Requester.PING_PAYLOAD.prefix(), Requester.PING_PAYLOAD.value(), 0, 0,
             Requester.PING.number(), avoidance.pingTimeoutNs,
             (outcome, buffer, offset, length) -> onPing(avoidance, outcome == Outcome.NO_RESPONDER));
     }

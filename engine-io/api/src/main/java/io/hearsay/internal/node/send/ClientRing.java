@@ -8,7 +8,7 @@ import io.hearsay.internal.shm.ClientFileDescriptor;
  *
  * @param index the ring's index in the client's file. The flows of the point-to-point ring are node IDs.
  */
-record ClientRing(NodeClient client, int index) implements FairQueue.Ring
+record ClientRing(NodeClient client, int index) implements FairQueue.Ring, Receipts.Outcomes
 {
     /** Gives a single flow a queue as long as the ring, which is twice the longest message. */
     @Override
@@ -49,5 +49,17 @@ record ClientRing(NodeClient client, int index) implements FairQueue.Ring
         {
             client.connection().queuedCount(count);
         }
+    }
+
+    @Override
+    public int combined(final long first, final long last)
+    {
+        return client.connection().publication(index).outcome(first, last);
+    }
+
+    @Override
+    public long lastWithSameOutcome(final long position)
+    {
+        return client.connection().publication(index).lastWithSameOutcome(position);
     }
 }

@@ -2,8 +2,10 @@ package io.hearsay.internal.node.send;
 
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
@@ -24,11 +26,18 @@ import org.agrona.collections.Int2ObjectHashMap;
  * <p>
  * A turn is useless to a message that cannot enter the queue. A flow that has used up its share therefore still accepts
  * short messages for its short lanes, which it charges to a small reserve.
+ * <p>
+ * A queued message costs a copy and several objects. That is wasted on a lane that keeps its queue full, whose callers
+ * block anyway. While the engine is fast and no other lane competes for it, the callers of such a <i>saturated</i> lane
+ * therefore wait for the ring instead.
  */
 public final class FairQueue
 {
     /** The result of {@link #offer} if the message has been accepted, but is not in the ring yet. */
     static final long QUEUED = 0;
+
+    /** The result of {@link #offer} if the caller should wait for space in the ring, although the queue has space. */
+    static final long AWAIT_RING = -104;
 
     /** The lane of a flow that needs no other. It is not the number of any named topic or endpoint. */
     public static final int DEFAULT_LANE = 0;
@@ -47,6 +56,12 @@ public final class FairQueue
     private static final long SAMPLE_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long EXPIRY_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    /** An engine that needs a ring of this length is fast enough for the cost of queueing to matter. */
+    private static final int FAST_RING_LENGTH = 64 * 1024;
+
+    /** A lane stays saturated for this long, and must then fill its queue again. */
+    private static final long SATURATION_NS = TimeUnit.SECONDS.toNanos(1);
+
     private final Host host;
     private final Ring ring;
     private final Runnable wakeFeeder;
@@ -59,6 +74,8 @@ public final class FairQueue
 
     /** The first message that is not {@linkplain Outgoing#isReady() ready}, and all messages that have followed it. */
     private final Queue<Held> held = new ArrayDeque<>();
+    private final Set<LaneKey> saturated = new HashSet<>();
+    private long saturatedUntilNs;
     private volatile long queuedLength;
     private volatile long expiryNs;
     private long reservedLength;
@@ -107,6 +124,17 @@ public final class FairQueue
             return true;
         }
 
+        /** Returns true if the caller can wait for space in the ring, after which it offers the message again. */
+        default boolean mayAwaitRing()
+        {
+            return false;
+        }
+
+        /** Copies the bytes that the message has borrowed, because it will be written after its caller has returned. */
+        default void retain()
+        {
+        }
+
         /** Reports the result code if a queued message could not be written, or if the queue was closed. */
         default void onDropped(final long result)
         {
@@ -137,6 +165,10 @@ public final class FairQueue
     }
 
     private record Held(Flow flow, int laneId, Entry entry)
+    {
+    }
+
+    private record LaneKey(Object flow, int laneId)
     {
     }
 
@@ -230,7 +262,7 @@ public final class FairQueue
      * @param laneId     the number of the topic or endpoint within a destination, or {@link #DEFAULT_LANE}.
      * @param length     the length of the payload in bytes.
      * @param isResponse true if the flow may use twice its share, because the work has already been done.
-     * @return the position after the message, {@link #QUEUED} or a negative result code.
+     * @return the position after the message, {@link #QUEUED}, {@link #AWAIT_RING} or another negative result code.
      */
     synchronized long offer(
         final Object key,
@@ -245,8 +277,11 @@ public final class FairQueue
             return GossipClient.CLOSED;
         }
 
-        feed();
-        final Flow known = flows.isEmpty() ? null : flows.get(key);
+        if (size > 0)
+        {
+            feed();
+        }
+        final Flow known = size == 0 ? null : flows.get(key);
         final boolean isReady = held.isEmpty() && message.isReady();
         if (known == null && isReady && hasSpace() && !isCongested(key))
         {
@@ -257,6 +292,68 @@ public final class FairQueue
             }
         }
 
+        final boolean mayAwaitRing = isReady && !isFlushing && message.mayAwaitRing();
+        if (!saturated.isEmpty() && updateSaturation(key, laneId, known, mayAwaitRing) && isFast())
+        {
+            return AWAIT_RING;
+        }
+
+        final long result = enqueue(key, laneId, length, deadlineNs, isResponse, isReady, message);
+        if (result == GossipClient.BACK_PRESSURED && mayAwaitRing && isFast())
+        {
+            saturateLongLanes();
+        }
+        return result;
+    }
+
+    private boolean isFast()
+    {
+        return ringLength >= FAST_RING_LENGTH;
+    }
+
+    /** Returns true if a message that has not entered the ring belongs to a saturated lane, and can wait. */
+    private boolean updateSaturation(final Object key, final int laneId, final Flow flow, final boolean mayAwaitRing)
+    {
+        final boolean isWaiting = mayAwaitRing && saturated.contains(new LaneKey(key, laneId));
+        // Only queued messages get turns, so waiting callers would lose their share to a competitor.
+        final boolean isCompetitor = !isWaiting && flow != null && flow.length > QUANTUM;
+        if (isCompetitor || host.nanoTime() - saturatedUntilNs >= 0)
+        {
+            saturated.clear();
+            return false;
+        }
+        return isWaiting;
+    }
+
+    /** Includes the lanes that are about to block, because one caller may fill thousands of lanes in rotation. */
+    private void saturateLongLanes()
+    {
+        if (saturated.isEmpty())
+        {
+            saturatedUntilNs = host.nanoTime() + SATURATION_NS;
+        }
+        for (final Flow flow : turns)
+        {
+            for (final Lane lane : flow.lanes)
+            {
+                if (exceedsShares(lane.length, 0.5))
+                {
+                    saturated.add(new LaneKey(flow.key, lane.id));
+                }
+            }
+        }
+    }
+
+    private long enqueue(
+        final Object key,
+        final int laneId,
+        final int length,
+        final long deadlineNs,
+        final boolean isResponse,
+        final boolean isReady,
+        final Outgoing message)
+    {
+        final Flow known = flows.get(key);
         final double shares = isResponse ? 2 : 1;
         final boolean isFull = isFull(known, shares);
         if (isFull && !fitsReserve(known, laneId, length, shares))
@@ -272,6 +369,7 @@ public final class FairQueue
             heldWhileFlushingCount++;
         }
 
+        message.retain();
         final Flow flow = known == null ? flows.computeIfAbsent(key, Flow::new) : known;
         final Entry entry = new Entry(message, Mailbox.CALL_OVERHEAD + length, deadlineNs, isFull);
         if (isReady)
@@ -368,7 +466,12 @@ public final class FairQueue
 
     private boolean isFull(final Flow flow, final double shares)
     {
-        return 3 * (flow == null ? 0 : flow.length) >= shares * (ring.budget() - queuedLength);
+        return exceedsShares(flow == null ? 0 : flow.length, shares);
+    }
+
+    private boolean exceedsShares(final long length, final double shares)
+    {
+        return 3 * length >= shares * (ring.budget() - queuedLength);
     }
 
     private boolean fitsReserve(final Flow flow, final int laneId, final int length, final double shares)
@@ -515,31 +618,37 @@ public final class FairQueue
     {
         if (position >= limitPosition && !isFlushing)
         {
-            final long consumed = ring.consumerPosition();
-            final long elapsedNs = host.nanoTime() - sampleNs;
-            final long estimate = (long)((double)(consumed - samplePosition) * RING_DELAY_NS /
-                Math.max(RING_DELAY_NS, elapsedNs));
-            // An engine that empties the ring could have read more, so its rate says nothing about its capacity.
-            if (consumed >= position && hasBacklog())
-            {
-                ringLength = Math.min(MAX_RING_LENGTH, 2 * ringLength);
-            }
-            else if (elapsedNs >= SAMPLE_NS)
-            {
-                ringLength = Math.max(estimate, MIN_RING_LENGTH);
-            }
-            else
-            {
-                ringLength = Math.max(estimate, ringLength); // An incomplete sample may only raise the length.
-            }
-            if (elapsedNs >= SAMPLE_NS)
-            {
-                sampleNs += elapsedNs;
-                samplePosition = consumed;
-            }
-            limitPosition = consumed + Math.min(ringLength, MAX_RING_LENGTH);
+            updateLimit();
         }
         return position < limitPosition || isFlushing;
+    }
+
+    private void updateLimit()
+    {
+        final long consumed = ring.consumerPosition();
+        final long nowNs = host.nanoTime();
+        final long elapsedNs = nowNs - sampleNs;
+        final long estimate =
+            (long)((double)(consumed - samplePosition) * RING_DELAY_NS / Math.max(RING_DELAY_NS, elapsedNs));
+        // An engine that empties the ring could have read more, so its rate says nothing about its capacity.
+        if (consumed >= position && (hasBacklog() || !saturated.isEmpty() && nowNs - saturatedUntilNs < 0))
+        {
+            ringLength = Math.min(MAX_RING_LENGTH, 2 * ringLength);
+        }
+        else if (elapsedNs >= SAMPLE_NS)
+        {
+            ringLength = Math.max(estimate, MIN_RING_LENGTH);
+        }
+        else
+        {
+            ringLength = Math.max(estimate, ringLength); // An incomplete sample may only raise the length.
+        }
+        if (elapsedNs >= SAMPLE_NS)
+        {
+            sampleNs += elapsedNs;
+            samplePosition = consumed;
+        }
+        limitPosition = consumed + Math.min(ringLength, MAX_RING_LENGTH);
     }
 
     private void expire(final long nowNs)

@@ -29,6 +29,8 @@ public final class FutureLimit
     /** A lane may use this fraction of the unused weight, even if its flow has used up its share. */
     private static final int LANE_DIVISOR = 16;
 
+    private static final Permit UNATTRIBUTED = new Permit(null, 1);
+
     private final CallbackPool completions;
     private final BooleanSupplier isCallbackThread;
     private final AtomicInteger totalWeight = new AtomicInteger();
@@ -101,15 +103,21 @@ public final class FutureLimit
     Permit acquire(final int weight)
     {
         totalWeight.addAndGet(weight);
-        return new Permit(null, weight);
+        return weight == 1 ? UNATTRIBUTED : new Permit(null, weight);
     }
 
     public void release(final Permit permit)
     {
-        totalWeight.addAndGet(-permit.weight);
+        release(permit, 1);
+    }
+
+    /** Releases a number of equal permits. */
+    void release(final Permit permit, final int count)
+    {
+        totalWeight.addAndGet(-count * permit.weight);
         if (permit.flow != null)
         {
-            attribute(permit.flow, -permit.weight);
+            attribute(permit.flow, -count * permit.weight);
         }
     }
 

@@ -25,7 +25,6 @@ import io.hearsay.engine.GossipClient;
 import io.hearsay.engine.OfferResult;
 import io.hearsay.engine.TopicName;
 import io.hearsay.internal.client.NodeClient;
-import io.hearsay.internal.client.TopicPacer;
 import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.table.TableLimits;
@@ -35,6 +34,7 @@ import io.hearsay.internal.host.Wait;
 import io.hearsay.internal.node.callback.CallbackPool;
 import io.hearsay.internal.node.lifecycle.Component;
 import io.hearsay.internal.node.lifecycle.Lifecycle.Phase;
+import io.hearsay.internal.node.message.Payload;
 import io.hearsay.internal.shm.ClientEvents;
 import org.agrona.CloseHelper;
 import org.agrona.DirectBuffer;
@@ -71,7 +71,11 @@ public final class Operations implements Component
      * blocks for longer, the timeout is extended.
      */
     private static final long QUEUEING_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(10);
+
+    /** The time for which a caller waits for the ring, before its message uses the free space of the queue. */
+    private static final long RING_WAIT_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long REPORT_INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    private static final long NO_TIMEOUT_NS = Long.MAX_VALUE / 4;
     private static final String TABLE_FLOW = "the table writes and cache invalidations";
 
     /** The unread bytes of table writes that hold a direct callback. They leave most of the client's buffer free. */
@@ -100,18 +104,31 @@ public final class Operations implements Component
     private long reportDeadlineNs;
     private volatile boolean isAccepting = true;
 
-    /** An operation with a receipt. */
-    private abstract class Confirmable
+    /** The part of an operation that is repeated during back pressure. */
+    public interface Attempt
     {
+        /** Offers the operation at the given time, and returns a negative result code if it is rejected. */
+        long attempt(long nowNs);
+
+        /** Copies the bytes that the operation has borrowed from a codec. */
+        default void retain()
+        {
+        }
+    }
+
+    /** An operation of the application, which is attempted again during back pressure. */
+    private abstract class Operation implements Attempt
+    {
+        final long startNs = host.nanoTime();
         Receipts.Pending receipt;
 
         /** Offers the operation, and returns a negative result code if it is rejected. */
         abstract long submit();
 
-        /** Makes one attempt. The operation keeps its receipt unless it is rejected. */
-        final long attempt(final Receipts receipts, final Object flow, final long startNs)
+        /** Submits the operation with a new receipt, which it keeps unless it is rejected. */
+        final long submitWithReceipt(final Receipts receipts, final Object flow, final long nowNs)
         {
-            receipt = receipts.tryCreate(flow, receiptDeadlineNs(startNs));
+            receipt = receipts.tryCreate(flow, receiptDeadlineNs(startNs, nowNs));
             long result = TOO_MANY_FUTURES;
             if (receipt != null)
             {
@@ -132,7 +149,7 @@ public final class Operations implements Component
     }
 
     /** A table write or a cache invalidation. */
-    private final class TableWrite extends Confirmable
+    private final class TableWrite extends Operation
     {
         private final LongSupplier action;
 
@@ -142,36 +159,127 @@ public final class Operations implements Component
         }
 
         @Override
+        public long attempt(final long nowNs)
+        {
+            return submitWithReceipt(tableReceipts, TABLE_FLOW, nowNs);
+        }
+
+        @Override
         long submit()
         {
             final long position = action.getAsLong();
             if (position > 0)
             {
                 tableWrites.onAccepted(position);
-                receipt.onWritten(position);
+                onTableWritten(receipt, position);
             }
             return position;
         }
     }
 
-    /** A message on a topic. It has no future if its receipt is null. */
-    private final class Broadcast extends Confirmable implements FairQueue.Outgoing
+    /** A message on a topic, which slow listeners can limit. */
+    private abstract class TopicMessage extends Operation implements FairQueue.Outgoing
     {
-        private final TopicName name;
-        private final DirectBuffer payload;
-        private final long writesPosition = tableWrites.acceptedPosition();
-        private int engineGeneration;
+        final TopicName name;
+        final Payload payload;
+        final boolean mayBlock;
 
-        Broadcast(final TopicName name, final DirectBuffer payload)
+        TopicMessage(final TopicName name, final Payload payload, final boolean mayBlock)
         {
             this.name = name;
             this.payload = payload;
+            this.mayBlock = mayBlock;
+        }
+
+        /** Returns the node ID of the destination, or <code>NO_NODE</code> for a broadcast. */
+        abstract long destinationId();
+
+        /** Offers the message to its queue. */
+        abstract long enqueue();
+
+        @Override
+        final long submit()
+        {
+            client.connection().requirePublish(name.number(), payload.prefix(), 0, payload.prefix().capacity());
+            if (payload.length() > client.api().maxMessageLength())
+            {
+                return GossipClient.TOO_LONG;
+            }
+            if (isPaced())
+            {
+                return PACED;
+            }
+
+            final long result = enqueue();
+            if (result >= 0)
+            {
+                // The pacer reads only the name, and charges the whole length.
+                client.pacer().onAccepted(destinationId(), name.number(), payload.prefix(), 0, payload.length());
+            }
+            return result;
+        }
+
+        final boolean isPaced()
+        {
+            return awaitedMember() != NO_NODE;
+        }
+
+        /** Returns the node ID of the member whose listener delays this message, or <code>NO_NODE</code>. */
+        final long awaitedMember()
+        {
+            return client.pacer().awaitedMember(destinationId(), name.number(), payload.prefix(), 0, payload.length());
         }
 
         @Override
-        long submit()
+        public final void retain()
         {
-            return tryOffer(this, receipt.deadlineNs);
+            payload.retain();
+        }
+
+        @Override
+        public final boolean mayAwaitRing()
+        {
+            return mayBlock && host.nanoTime() - startNs < Math.min(RING_WAIT_NS, maxBlockNs) &&
+                !DirectCall.isActive() && !Thread.currentThread().isInterrupted() &&
+                !client.api().spaceWait().blocksEngine().getAsBoolean();
+        }
+
+        @Override
+        public void onDropped(final long result)
+        {
+            droppedCount.incrementAndGet();
+        }
+    }
+
+    /** A broadcast, which has a receipt if its caller may block. */
+    private final class Broadcast extends TopicMessage
+    {
+        private final long writesPosition = tableWrites.acceptedPosition();
+        private int engineGeneration;
+
+        Broadcast(final TopicName name, final Payload payload, final boolean mayBlock)
+        {
+            super(name, payload, mayBlock);
+        }
+
+        @Override
+        public long attempt(final long nowNs)
+        {
+            return mayBlock ? submitWithReceipt(topicReceipts, name, nowNs) : submit();
+        }
+
+        @Override
+        long destinationId()
+        {
+            return NO_NODE;
+        }
+
+        @Override
+        long enqueue()
+        {
+            engineGeneration = client.connection().engineGeneration();
+            final long deadlineNs = receipt == null ? startNs + NO_TIMEOUT_NS : receipt.deadlineNs();
+            return topics.offer(name, FairQueue.DEFAULT_LANE, payload.length(), deadlineNs, false, this);
         }
 
         @Override
@@ -188,8 +296,9 @@ public final class Operations implements Component
                 return GossipClient.NOT_CONNECTED; // The message may announce those writes, so it fails with them.
             }
 
+            final DirectBuffer value = payload.value();
             final long result = client.attachment().offer(
-                TOPIC_RING, payload, 0, payload.capacity(), name.number(), GossipClient.RELIABLE);
+                TOPIC_RING, payload.prefix(), value, 0, value.capacity(), name.number(), GossipClient.RELIABLE);
             if (result > 0 && receipt != null)
             {
                 receipt.onWritten(result);
@@ -200,7 +309,7 @@ public final class Operations implements Component
         @Override
         public void onDropped(final long result)
         {
-            droppedCount.incrementAndGet();
+            super.onDropped(result);
             if (receipt != null)
             {
                 receipt.fail(new NotConfirmedException("Delivery was not confirmed: the node closed or lost its " +
@@ -217,6 +326,42 @@ public final class Operations implements Component
                 receipt.fail(topicReceipts.timeoutFailure());
             }
             return true;
+        }
+    }
+
+    private final class OneWayMessage extends TopicMessage
+    {
+        private final long nodeId;
+
+        OneWayMessage(final long nodeId, final TopicName name, final Payload payload)
+        {
+            super(name, payload, true);
+            this.nodeId = nodeId;
+        }
+
+        @Override
+        public long attempt(final long nowNs)
+        {
+            return submit();
+        }
+
+        @Override
+        long destinationId()
+        {
+            return nodeId;
+        }
+
+        @Override
+        long enqueue()
+        {
+            return offerTo(nodeId, name.number(), payload.length(), startNs + NO_TIMEOUT_NS, false, this);
+        }
+
+        @Override
+        public long offer()
+        {
+            final DirectBuffer value = payload.value();
+            return client.requests().offerOneWay(nodeId, payload.prefix(), value, 0, value.capacity(), name.number());
         }
     }
 
@@ -259,7 +404,7 @@ public final class Operations implements Component
     {
         return new Receipts(
             host,
-            (first, last) -> client.connection().publication(ring).outcome(first, last),
+            new ClientRing(client, ring),
             outcome -> diagnosis.explainUnconfirmed(outcome, receiptTimeoutNs),
             completions,
             futureLimit,
@@ -299,9 +444,8 @@ public final class Operations implements Component
     public CompletableFuture<Receipt> write(
         final LongSupplier action, final long timeoutNs, final Supplier<String> tooLong)
     {
-        final long startNs = host.nanoTime();
         final TableWrite write = new TableWrite(action);
-        final long result = offer(() -> write.attempt(tableReceipts, TABLE_FLOW, startNs), timeoutNs);
+        final long result = offer(write, write.startNs, timeoutNs);
         if (timeoutNs > 0 && DirectCall.isActive())
         {
             holdWhile(TABLE_FLOW, () -> tableWrites.backlogLength() > TABLE_BACKLOG_LENGTH || hasNoPermit(TABLE_FLOW));
@@ -310,13 +454,13 @@ public final class Operations implements Component
         {
             throw rejection(result, TABLE_FLOW, tooLong);
         }
-        return write.receipt.future;
+        return write.receipt.future();
     }
 
     /** Offers a table write without a receipt. Returns false during back pressure. */
     public boolean tryWrite(final LongSupplier action, final Supplier<String> tooLong)
     {
-        final long result = offer(action, 0);
+        final long result = offer(nowNs -> action.getAsLong(), host.nanoTime(), 0);
         if (result >= 0)
         {
             tableWrites.onAccepted(result);
@@ -351,38 +495,39 @@ public final class Operations implements Component
     /** Returns the future of the receipt for a message that the node itself has just written to the main ring. */
     public CompletableFuture<Receipt> track(final long position)
     {
-        final Receipts.Pending receipt = tableReceipts.create(receiptDeadlineNs(host.nanoTime()));
-        receipt.onWritten(position);
-        return receipt.future;
+        final long nowNs = host.nanoTime();
+        final Receipts.Pending receipt = tableReceipts.create(receiptDeadlineNs(nowNs, nowNs));
+        onTableWritten(receipt, position);
+        return receipt.future();
     }
 
-    /**
-     * Publishes a message, and returns the future of its receipt.
-     *
-     * @throws HearsayException if the message is rejected.
-     */
-    public CompletableFuture<Receipt> publish(final TopicName name, final DirectBuffer payload)
+    /** The main ring has no queue whose lock would exclude other writers. */
+    private void onTableWritten(final Receipts.Pending receipt, final long position)
     {
-        final long startNs = host.nanoTime();
-        final Broadcast message = new Broadcast(name, payload);
-        final long result = offer(() -> message.attempt(topicReceipts, name, startNs), Long.MAX_VALUE);
-        if (DirectCall.isActive())
+        synchronized (tableReceipts)
         {
-            holdWhile(name, () -> topics.exceeds(name, FairQueue.DEFAULT_LANE, 0, HOLD_FRACTION) ||
-                isPaced(NO_NODE, name, payload) || hasNoPermit(name));
+            receipt.onWritten(position);
         }
-        if (result == PACED)
+    }
+
+    /** Publishes a message, and returns the future of its receipt. A rejection is {@linkplain #reporting reported}. */
+    public CompletableFuture<Receipt> publish(final TopicName name, final Payload payload)
+    {
+        return reporting(() ->
         {
-            final TopicPacer pacer = client.pacer();
-            final long memberId = pacer.awaitedMember(NO_NODE, name.number(), payload, 0, payload.capacity());
-            throw backPressure(
-                diagnosis.explainPacing(name, memberId == NO_NODE ? pacer.limits().latestAwaitedId() : memberId));
-        }
-        if (result < 0)
-        {
-            throw rejection(result, name, () -> explainTooLong(name, payload, 0));
-        }
-        return message.receipt.future;
+            final Broadcast message = new Broadcast(name, payload, true);
+            final long result = offer(message, message.startNs, Long.MAX_VALUE);
+            if (DirectCall.isActive())
+            {
+                holdWhile(name, () -> topics.exceeds(name, FairQueue.DEFAULT_LANE, 0, HOLD_FRACTION) ||
+                    message.isPaced() || hasNoPermit(name));
+            }
+            if (result < 0)
+            {
+                throw rejection(result, message);
+            }
+            return message.receipt.future();
+        });
     }
 
     /** Makes the current direct callback wait before its next call, for as long as another caller would block. */
@@ -393,89 +538,51 @@ public final class Operations implements Component
             (!client.connection().isConnected() || isBackedUp.getAsBoolean()));
     }
 
-    private boolean isPaced(final long nodeId, final TopicName name, final DirectBuffer payload)
-    {
-        return client.pacer().awaitedMember(nodeId, name.number(), payload, 0, payload.capacity()) != NO_NODE;
-    }
-
     private boolean hasNoPermit(final Object flow)
     {
         return withPermit(flow, 1, permit -> GossipClient.BACK_PRESSURED) == TOO_MANY_FUTURES;
     }
 
     /** Publishes a message without a receipt. Returns false during back pressure. */
-    public boolean tryPublish(final TopicName name, final DirectBuffer payload)
+    public boolean tryPublish(final TopicName name, final Payload payload)
     {
-        final long result = offer(() -> tryOffer(new Broadcast(name, payload), noDeadlineNs()), 0);
+        final Broadcast message = new Broadcast(name, payload, false);
+        final long result = offer(message, message.startNs, 0);
         if (result < 0 && !isBackPressure(result))
         {
-            throw rejection(result, name, () -> explainTooLong(name, payload, 0));
+            throw rejection(result, message);
         }
         return result >= 0;
     }
 
-    private long tryOffer(final Broadcast message, final long deadlineNs)
-    {
-        final int length = message.payload.capacity();
-        client.connection().requirePublish(message.name.number(), message.payload, 0, message.payload.capacity());
-        message.engineGeneration = client.connection().engineGeneration();
-        return length > client.api().maxMessageLength() ? GossipClient.TOO_LONG : paced(
-            NO_NODE, message.name, message.payload,
-            () -> topics.offer(message.name, FairQueue.DEFAULT_LANE, length, deadlineNs, false, message));
-    }
-
-    private long paced(final long nodeId, final TopicName name, final DirectBuffer payload, final LongSupplier attempt)
-    {
-        if (isPaced(nodeId, name, payload))
-        {
-            return PACED;
-        }
-
-        final long result = attempt.getAsLong();
-        if (result >= 0)
-        {
-            client.pacer().onAccepted(nodeId, name.number(), payload, 0, payload.capacity());
-        }
-        return result;
-    }
-
     /** Sends a one-way message. */
-    public void send(final long nodeId, final TopicName name, final DirectBuffer payload)
+    public void send(final long nodeId, final TopicName name, final Payload payload)
     {
-        final FairQueue.Outgoing message = new FairQueue.Outgoing()
-        {
-            @Override
-            public long offer()
-            {
-                return client.requests().offerOneWay(nodeId, payload, 0, payload.capacity(), name.number());
-            }
-
-            @Override
-            public void onDropped(final long result)
-            {
-                droppedCount.incrementAndGet();
-            }
-        };
-        client.connection().requirePublish(name.number(), payload, 0, payload.capacity());
-        client.pacer().poll(); // The conductor of a node that only sends one-way messages is asleep.
-        final int length = payload.capacity();
-        final LongSupplier attempt = () -> offerTo(nodeId, name.number(), length, noDeadlineNs(), false, message);
-        final long result = length > client.api().maxMessageLength() ? GossipClient.TOO_LONG : offer(
-            () -> paced(nodeId, name, payload, attempt),
-            Long.MAX_VALUE);
+        final OneWayMessage message = new OneWayMessage(nodeId, name, payload);
+        client.pacer().poll(message.startNs); // The conductor of a node that only sends one-way messages is asleep.
+        final long result = offer(message, message.startNs, Long.MAX_VALUE);
         if (DirectCall.isActive())
         {
             holdWhile(List.of(nodeId, name), () ->
-                destinations.exceeds(nodeId, name.number(), length, HOLD_FRACTION) || isPaced(nodeId, name, payload));
-        }
-        if (result == PACED)
-        {
-            throw backPressure(diagnosis.explainPacing(name, nodeId));
+                destinations.exceeds(nodeId, name.number(), payload.length(), HOLD_FRACTION) || message.isPaced());
         }
         if (result < 0)
         {
-            throw rejection(result, nodeId, () -> explainTooLong(name, payload, 0));
+            throw rejection(result, message);
         }
+    }
+
+    private HearsayException rejection(final long result, final TopicMessage message)
+    {
+        final long nodeId = message.destinationId();
+        if (result == PACED)
+        {
+            final long memberId = nodeId == NO_NODE ? message.awaitedMember() : nodeId;
+            return backPressure(diagnosis.explainPacing(
+                message.name, memberId == NO_NODE ? client.pacer().limits().latestAwaitedId() : memberId));
+        }
+        return rejection(
+            result, nodeId == NO_NODE ? message.name : nodeId, () -> explainTooLong(message.name, message.payload, 0));
     }
 
     /**
@@ -515,7 +622,7 @@ public final class Operations implements Component
     /** Returns a deadline that never passes. */
     public long noDeadlineNs()
     {
-        return host.nanoTime() + Long.MAX_VALUE / 4;
+        return host.nanoTime() + NO_TIMEOUT_NS;
     }
 
     /** Makes one attempt at an operation with a future. The operation keeps the permit unless it is rejected. */
@@ -540,9 +647,9 @@ public final class Operations implements Component
         }
     }
 
-    private long receiptDeadlineNs(final long startNs)
+    private long receiptDeadlineNs(final long startNs, final long nowNs)
     {
-        return startNs + Math.max(0, host.nanoTime() - startNs - QUEUEING_TIMEOUT_NS) + receiptTimeoutNs;
+        return startNs + Math.max(0, nowNs - startNs - QUEUEING_TIMEOUT_NS) + receiptTimeoutNs;
     }
 
     /**
@@ -685,9 +792,9 @@ public final class Operations implements Component
     }
 
     /** Explains that a payload exceeds the client's limit, of which a header takes the given number of bytes. */
-    public String explainTooLong(final TopicName name, final DirectBuffer payload, final int headerLength)
+    public String explainTooLong(final TopicName name, final Payload payload, final int headerLength)
     {
-        return "The encoded value is too long: it has " + (payload.capacity() - name.prefixLength()) +
+        return "The encoded value is too long: it has " + (payload.length() - name.prefixLength()) +
             " bytes, but the limit is " + (client.api().maxMessageLength() - name.prefixLength() - headerLength) +
             ". Increase hearsay.publicationRingLength.";
     }
@@ -696,29 +803,57 @@ public final class Operations implements Component
      * Makes an attempt, and repeats it during back pressure for the given time, but at most for the node's
      * <code>maxBlockTime</code>.
      *
+     * @param startNs the current time.
      * @return a negative result code if the operation was rejected. The code is {@link GossipClient#NOT_CONNECTED} only
      *     if the connection was lost during the attempt, in which case the engine may have accepted the message.
      */
-    public long offer(final LongSupplier attempt, final long timeoutNs)
+    public long offer(final Attempt attempt, final long startNs, final long timeoutNs)
     {
-        final long startNs = host.nanoTime();
+        long result = offerOnce(attempt, startNs);
         long token = Wait.FIRST;
-        while (isAccepting)
+        while (isBackPressure(result))
         {
-            final long result = client.connection().isConnected() ? attempt.getAsLong() : DETACHED;
-            if (isBackPressure(result))
+            token = pause(attempt, result, token, startNs, timeoutNs);
+            if (token == Wait.EXPIRED)
             {
-                final Wait wait = result == PACED || result == TOO_MANY_FUTURES || result == DETACHED ?
-                    client.api().spaceWait().polling() : client.api().spaceWait();
-                token = wait.pause(token, startNs, DirectCall.isActive() ? 0 : Math.min(timeoutNs, maxBlockNs));
+                if (result != FairQueue.AWAIT_RING)
+                {
+                    break;
+                }
+                token = Wait.FIRST; // The next attempt uses the queue.
             }
-            if (!isBackPressure(result) || token == Wait.EXPIRED)
-            {
-                return result;
-            }
+            result = offerOnce(attempt, host.nanoTime());
         }
+        return result;
+    }
 
-        return GossipClient.CLOSED;
+    private long offerOnce(final Attempt attempt, final long nowNs)
+    {
+        if (!isAccepting)
+        {
+            return GossipClient.CLOSED;
+        }
+        return client.connection().isConnected() ? attempt.attempt(nowNs) : DETACHED;
+    }
+
+    private long pause(
+        final Attempt attempt, final long result, final long token, final long startNs, final long timeoutNs)
+    {
+        long limitNs = DirectCall.isActive() ? 0 : Math.min(timeoutNs, maxBlockNs);
+        Wait wait = client.api().spaceWait();
+        if (result == FairQueue.AWAIT_RING)
+        {
+            limitNs = Math.min(limitNs, RING_WAIT_NS);
+        }
+        else if (result != GossipClient.BACK_PRESSURED)
+        {
+            wait = wait.polling();
+        }
+        if (limitNs > 0 && (wait.engineInvoker() != null || host != Host.REAL))
+        {
+            attempt.retain(); // This thread runs callbacks while it waits, and they may use the same codec.
+        }
+        return wait.pause(token, startNs, limitNs);
     }
 
     /** Includes a failure that the application may not see in the next summary for the error handler. */

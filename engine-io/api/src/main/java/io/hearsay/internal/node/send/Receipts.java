@@ -1,11 +1,15 @@
 package io.hearsay.internal.node.send;
 
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 
 import io.hearsay.NotConfirmedException;
@@ -18,6 +22,9 @@ import io.hearsay.internal.shm.ReceiptOutcome;
  * Completes the futures of the messages in one publication ring. Any thread may add a receipt. Only the
  * {@code Conductor} thread may call the other methods.
  * <p>
+ * Consecutive messages form a {@link Run}, which has one deadline and one place in the queues. Each message keeps its
+ * own future and its own outcome.
+ * <p>
  * Receipts wait for a silent member until it has failed, which takes long enough for a fast publisher to reach the
  * {@link FutureLimit}. So that the publisher does not block, its messages then share their receipt in a {@link Batch}.
  * That cannot save the memory of stages, so a flow that still reaches the limit has some of its receipts abandoned.
@@ -29,8 +36,9 @@ final class Receipts
     /** Messages may share a receipt if the engine has settled none for this long. */
     private static final long SHARING_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** A batch accepts messages for this long, which is also how much earlier than usual one of them can time out. */
-    private static final long BATCH_DURATION_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    /** A group accepts messages for this long, which is also how much earlier than usual one of them can time out. */
+    private static final long GROUP_DURATION_NS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final int MAX_RUN_LENGTH = 256;
 
     /** Receipts may be abandoned if the engine has settled none for this long, which is the tolerated pause. */
     private static final long ABANDON_DELAY_NS = TimeUnit.SECONDS.toNanos(1);
@@ -43,9 +51,9 @@ final class Receipts
     private final FutureLimit futureLimit;
     private final Runnable wakePoller;
 
-    /** Concurrent publishers can add receipts out of order, so {@link #poll} sorts them by position. */
-    private final Queue<Pending> added = new ConcurrentLinkedQueue<>();
-    private final MostlySortedQueue<Pending> sorted = new MostlySortedQueue<>(receipt -> receipt.position);
+    /** Concurrent publishers can add groups out of order, so {@link #poll} sorts them by position. */
+    private final Queue<Group> added = new ConcurrentLinkedQueue<>();
+    private final MostlySortedQueue<Group> sorted = new MostlySortedQueue<>(group -> group.position);
 
     /** No receipt expires before this time. Deadlines are not in ring order, because flows overtake each other. */
     private long expiryNs;
@@ -54,113 +62,288 @@ final class Receipts
     /** The time since which receipts have been pending without any outcome. */
     private volatile long progressNs;
     private volatile Batch openBatch;
+
+    /** Only the thread that is calling {@link Pending#onWritten} uses this field. */
+    private Run openRun;
+
+    /** The latest exception of the current duty cycle, and the outcome that it describes. */
+    private NotConfirmedException outcomeFailure;
+    private int failedOutcome;
     private volatile boolean isClosed;
 
     interface Outcomes
     {
         /** Returns the combined {@link ReceiptOutcome} of the messages that end in an inclusive range of positions. */
         int combined(long first, long last);
+
+        /** Returns a position up to which the messages after a settled one have its outcome. */
+        long lastWithSameOutcome(long position);
     }
 
-    /** The receipt of an accepted message. */
-    class Pending
+    /** The receipt of a message that is not in the ring yet. */
+    interface Pending
     {
-        final CompletableFuture<Receipt> future;
-        final long deadlineNs;
-        private final FutureLimit.Permit permit;
-        private long position;
-        private boolean isSettled;
+        CompletableFuture<Receipt> future();
 
-        private Pending(final CompletableFuture<Receipt> future, final long deadlineNs, final FutureLimit.Permit permit)
+        long deadlineNs();
+
+        /**
+         * Starts waiting for the outcome of a message that has been written to the ring. Calls for the same ring must
+         * not be concurrent.
+         */
+        void onWritten(long endPosition);
+
+        /** Gives up the receipt of a message that has not been accepted. */
+        void onRejected();
+
+        /** Fails the future unless it already has an outcome. The pool must be flushed afterwards. */
+        void fail(Throwable failure);
+    }
+
+    /** A receipt with a future of its own, which moves to a {@link Run} when its message is written. */
+    private final class Single implements Pending
+    {
+        private final CompletableFuture<Receipt> future = host.newFuture();
+        private final long deadlineNs;
+        private final FutureLimit.Permit permit;
+        private boolean isFailed;
+
+        Single(final long deadlineNs, final FutureLimit.Permit permit)
         {
-            this.future = future;
             this.deadlineNs = deadlineNs;
             this.permit = permit;
         }
 
-        /** Starts waiting for the outcome of a message that has been written to the ring. */
-        void onWritten(final long endPosition)
+        @Override
+        public CompletableFuture<Receipt> future()
         {
-            position = endPosition;
-            added.add(this);
-            if (outcomes.combined(endPosition, endPosition) != ReceiptOutcome.PENDING)
+            return future;
+        }
+
+        @Override
+        public long deadlineNs()
+        {
+            return deadlineNs;
+        }
+
+        @Override
+        public void onWritten(final long endPosition)
+        {
+            if (!isFailed && (openRun == null || !openRun.tryAppend(this, endPosition)))
             {
-                wakePoller.run(); // The engine's wake-up may have come before the receipt was added.
-            }
-            if (isClosed)
-            {
-                // A concurrent close() may have missed this receipt.
-                completions.execute(() -> completeExceptionally(closedFailure()));
+                openRun = new Run(this, endPosition, openRun == null ? 1 : openRun.nextCapacity());
+                add(openRun);
             }
         }
 
-        /** Gives up the receipt of a message that has not been accepted. */
-        void onRejected()
+        @Override
+        public void onRejected()
         {
-            isSettled = true;
             futureLimit.release(permit);
         }
 
-        /** Fails the future unless it already has an outcome. The pool must be flushed afterwards. */
-        void fail(final Throwable failure)
+        @Override
+        public void fail(final Throwable failure)
         {
-            settle(() -> completeExceptionally(failure));
-        }
-
-        void settle(final Runnable completion)
-        {
-            if (!isSettled)
+            if (!isFailed)
             {
-                isSettled = true;
-                completions.submit(future, completion);
+                isFailed = true;
+                completions.submit(future, () -> future.completeExceptionally(failure));
                 futureLimit.release(permit);
             }
         }
+    }
 
-        long firstPosition()
+    /** Messages in the ring that wait for their outcomes together. */
+    private abstract static class Group
+    {
+        final long deadlineNs;
+
+        /** Is equal to the permit of each future. */
+        final FutureLimit.Permit permit;
+
+        /** The position that the group is waiting for. It must not change while the group is in a queue. */
+        long position;
+
+        Group(final long deadlineNs, final FutureLimit.Permit permit)
         {
-            return position;
+            this.deadlineNs = deadlineNs;
+            this.permit = permit;
         }
 
-        void complete(final Receipt receipt)
+        /** Is called when the conductor has taken the group from the publishers. */
+        void onTaken()
         {
-            future.complete(receipt);
         }
 
-        void completeExceptionally(final Throwable failure)
+        /** Returns the number of futures without an outcome. */
+        abstract int pendingCount();
+
+        /** Handles the outcome at {@link #position}. Returns true if the group now waits for another position. */
+        abstract boolean onSettled(int outcome);
+
+        /** Fails the futures without an outcome. The pool must be flushed afterwards. */
+        abstract void fail(Throwable failure);
+
+        /** Fails the first future from any thread, although the conductor may fail it too. */
+        abstract void abort(Throwable failure);
+    }
+
+    /**
+     * The futures of messages with ascending positions. Publishers append to a run until the conductor takes it. A
+     * successful append needs no wake-up, because the conductor has yet to see the run's first message.
+     */
+    private final class Run extends Group
+    {
+        private static final int SEALED = -1;
+
+        private final List<CompletableFuture<Receipt>> futures;
+        private final long[] positions;
+
+        /** The number of messages, or {@link #SEALED}. It publishes the elements to the conductor. */
+        private final AtomicInteger appendedCount = new AtomicInteger(1);
+
+        /** The length that the publishers have reached. */
+        private int writtenCount = 1;
+        private int settledCount;
+        private int length;
+
+        @SuppressWarnings("unchecked")
+        Run(final Single first, final long firstPosition, final int capacity)
         {
-            future.completeExceptionally(failure);
+            super(first.deadlineNs, first.permit);
+            futures = Arrays.asList((CompletableFuture<Receipt>[])new CompletableFuture<?>[capacity]);
+            positions = new long[capacity];
+            futures.set(0, first.future);
+            positions[0] = firstPosition;
+            position = firstPosition;
+        }
+
+        boolean tryAppend(final Single receipt, final long endPosition)
+        {
+            final int index = writtenCount;
+            if (index == positions.length || endPosition < positions[index - 1] || isClosed ||
+                Math.abs(receipt.deadlineNs - deadlineNs) > GROUP_DURATION_NS || !permit.equals(receipt.permit))
+            {
+                return false;
+            }
+
+            futures.set(index, receipt.future);
+            positions[index] = endPosition;
+            if (!appendedCount.compareAndSet(index, index + 1))
+            {
+                return false;
+            }
+            writtenCount++;
+            return true;
+        }
+
+        /** Returns the capacity for the following run, which grows only while runs fill up. */
+        int nextCapacity()
+        {
+            return writtenCount == positions.length ? Math.min(MAX_RUN_LENGTH, 2 * writtenCount) : writtenCount + 1;
+        }
+
+        @Override
+        void onTaken()
+        {
+            length = appendedCount.getAndSet(SEALED);
+        }
+
+        @Override
+        int pendingCount()
+        {
+            return length - settledCount;
+        }
+
+        @Override
+        boolean onSettled(final int outcome)
+        {
+            final long last = pendingCount() == 1 ? position : outcomes.lastWithSameOutcome(position);
+            int end = settledCount + 1;
+            while (end < length && positions[end] <= last)
+            {
+                end++;
+            }
+
+            if (ReceiptOutcome.isConfirmed(outcome))
+            {
+                final Receipt receipt = new Confirmation(ReceiptOutcome.memberCount(outcome));
+                settle(end, index -> futures.get(index).complete(receipt));
+            }
+            else
+            {
+                fail(end, failureOf(outcome));
+            }
+            if (end < length)
+            {
+                position = positions[end];
+            }
+            return end < length;
+        }
+
+        @Override
+        void fail(final Throwable failure)
+        {
+            fail(length, failure);
+        }
+
+        @Override
+        void abort(final Throwable failure)
+        {
+            futures.get(0).completeExceptionally(failure);
+        }
+
+        private void fail(final int end, final Throwable failure)
+        {
+            settle(end, index -> futures.get(index).completeExceptionally(failure));
+        }
+
+        private void settle(final int end, final IntConsumer completion)
+        {
+            completions.submitAll(futures, settledCount, end, completion);
+            futureLimit.release(permit, end - settledCount);
+            settledCount = end;
         }
     }
 
     /**
-     * The receipt of several messages, which succeeds only if all of them are confirmed. It waits for one message
+     * One future for several messages, which succeeds only if all of them are confirmed. It waits for one message
      * first. When that has an outcome, it is sealed, and waits for the range of all its messages.
      */
-    private final class Batch extends Pending
+    private final class Batch extends Group implements Pending
     {
-        private final SharedFuture shared;
+        private final SharedFuture future = new SharedFuture(host);
         private long lowestPosition = Long.MAX_VALUE;
         private long highestPosition;
         private int unwrittenCount = 1;
         private boolean isSealed;
+        private boolean isSettled;
 
         /** Is true while the batch is in one of the queues, which must not contain it twice. */
         private boolean isQueued;
 
-        /** Is true once the positions cover every message. Only the conductor uses it. */
-        private boolean isFinal;
-
-        private Batch(final SharedFuture future, final long deadlineNs, final FutureLimit.Permit permit)
+        Batch(final long deadlineNs, final FutureLimit.Permit permit)
         {
-            super(future, deadlineNs, permit);
-            shared = future;
+            super(deadlineNs, permit);
+        }
+
+        @Override
+        public CompletableFuture<Receipt> future()
+        {
+            return future;
+        }
+
+        @Override
+        public long deadlineNs()
+        {
+            return deadlineNs;
         }
 
         /** Adds a message, unless the future has a stage. Each stage must count toward the limit. */
         private synchronized boolean tryJoin(final long messageDeadlineNs)
         {
-            isSealed |= super.isSettled || messageDeadlineNs - deadlineNs > BATCH_DURATION_NS || shared.isObserved();
+            isSealed |= isSettled || messageDeadlineNs - deadlineNs > GROUP_DURATION_NS || future.isObserved();
             if (!isSealed)
             {
                 unwrittenCount++;
@@ -169,7 +352,7 @@ final class Receipts
         }
 
         @Override
-        synchronized void onWritten(final long endPosition)
+        public synchronized void onWritten(final long endPosition)
         {
             lowestPosition = Math.min(lowestPosition, endPosition);
             highestPosition = Math.max(highestPosition, endPosition);
@@ -178,16 +361,17 @@ final class Receipts
         }
 
         @Override
-        synchronized void onRejected()
+        public synchronized void onRejected()
         {
             unwrittenCount--;
             if (highestPosition > 0)
             {
                 enqueue();
             }
-            else if (unwrittenCount == 0 && !super.isSettled)
+            else if (unwrittenCount == 0 && !isSettled)
             {
-                super.onRejected();
+                isSettled = true;
+                futureLimit.release(permit);
             }
         }
 
@@ -196,42 +380,60 @@ final class Receipts
             if (!isQueued)
             {
                 isQueued = true;
-                super.onWritten(highestPosition);
+                position = highestPosition;
+                add(this);
             }
         }
 
-        /** Returns true if the batch is final. Otherwise, its next message queues it again. */
-        private synchronized boolean seal()
+        @Override
+        synchronized int pendingCount()
+        {
+            return isSettled ? 0 : 1;
+        }
+
+        @Override
+        synchronized boolean onSettled(final int outcome)
         {
             isSealed = true;
-            isFinal = unwrittenCount == 0;
-            isQueued = isFinal;
-            super.position = highestPosition;
-            return isFinal;
+            if (unwrittenCount > 0)
+            {
+                isQueued = false; // Its next message queues it again.
+                return false;
+            }
+
+            position = highestPosition;
+            final int combined = outcomes.combined(lowestPosition, highestPosition);
+            if (ReceiptOutcome.isConfirmed(combined))
+            {
+                settle(() -> future.confirm(new Confirmation(ReceiptOutcome.memberCount(combined))));
+            }
+            else if (combined != ReceiptOutcome.PENDING)
+            {
+                fail(failureOf(combined));
+            }
+            return !isSettled;
         }
 
         @Override
-        synchronized void settle(final Runnable completion)
+        public void fail(final Throwable failure)
         {
-            super.settle(completion);
+            settle(() -> future.fail(failure));
         }
 
         @Override
-        long firstPosition()
+        void abort(final Throwable failure)
         {
-            return isFinal ? lowestPosition : super.position;
+            future.fail(failure);
         }
 
-        @Override
-        void complete(final Receipt receipt)
+        private synchronized void settle(final Runnable completion)
         {
-            shared.confirm(receipt);
-        }
-
-        @Override
-        void completeExceptionally(final Throwable failure)
-        {
-            shared.fail(failure);
+            if (!isSettled)
+            {
+                isSettled = true;
+                completions.submit(completion);
+                futureLimit.release(permit);
+            }
         }
     }
 
@@ -275,7 +477,7 @@ final class Receipts
     /** Returns a separate receipt regardless of the limit. */
     Pending create(final long deadlineNs)
     {
-        return new Pending(host.newFuture(), deadlineNs, futureLimit.acquire(1));
+        return new Single(deadlineNs, futureLimit.acquire(1));
     }
 
     /**
@@ -290,7 +492,7 @@ final class Receipts
         }
 
         final FutureLimit.Permit permit = futureLimit.tryAcquire(flow, 1);
-        return permit == null ? null : new Pending(host.newFuture(), deadlineNs, permit);
+        return permit == null ? null : new Single(deadlineNs, permit);
     }
 
     private Batch tryShare(final Object flow, final long deadlineNs)
@@ -302,9 +504,34 @@ final class Receipts
         }
 
         final FutureLimit.Permit permit = futureLimit.tryAcquire(flow, 1);
-        final Batch batch = permit == null ? null : new Batch(new SharedFuture(host), deadlineNs, permit);
+        final Batch batch = permit == null ? null : new Batch(deadlineNs, permit);
         openBatch = batch;
         return batch;
+    }
+
+    private void add(final Group group)
+    {
+        final long position = group.position;
+        added.add(group);
+        if (outcomes.combined(position, position) != ReceiptOutcome.PENDING)
+        {
+            wakePoller.run(); // The engine's wake-up may have come before the group was added.
+        }
+        if (isClosed)
+        {
+            completions.execute(() -> group.abort(closedFailure())); // A concurrent close() may have missed the group.
+        }
+    }
+
+    /** Consecutive futures with the same outcome share an exception, because a stack trace is larger than a future. */
+    private NotConfirmedException failureOf(final int outcome)
+    {
+        if (outcomeFailure == null || outcome != failedOutcome)
+        {
+            outcomeFailure = new NotConfirmedException(explainer.apply(outcome));
+            failedOutcome = outcome;
+        }
+        return outcomeFailure;
     }
 
     /** Returns the exception that the receipts share which time out in the same duty cycle. */
@@ -332,61 +559,41 @@ final class Receipts
         return Math.min(expiryNs - nowNs, futureLimit.isScarce() ? EXPIRY_INTERVAL_NS : Long.MAX_VALUE);
     }
 
-    /**
-     * Completes the futures that have an outcome or have timed out. Consecutive futures with the same outcome share an
-     * exception, because a stack trace is much larger than a future.
-     */
+    /** Completes the futures that have an outcome or have timed out. */
     int poll(final long nowNs)
     {
-        for (Pending receipt = added.poll(); receipt != null; receipt = added.poll())
+        for (Group group = added.poll(); group != null; group = added.poll())
         {
             if (sorted.isEmpty())
             {
                 onProgress(nowNs);
             }
-            if (sorted.isEmpty() || receipt.deadlineNs - expiryNs < 0)
+            if (sorted.isEmpty() || group.deadlineNs - expiryNs < 0)
             {
-                expiryNs = receipt.deadlineNs;
+                expiryNs = group.deadlineNs;
             }
-            sorted.add(receipt);
+            group.onTaken();
+            sorted.add(group);
         }
 
         timeoutFailure = null;
+        outcomeFailure = null;
         int work = 0;
-        int failedOutcome = ReceiptOutcome.PENDING;
-        NotConfirmedException failure = null;
         for (; !sorted.isEmpty(); work++)
         {
-            final Pending receipt = sorted.peek();
-            final int outcome = outcomes.combined(receipt.firstPosition(), receipt.position);
-            if (outcome != ReceiptOutcome.PENDING && receipt instanceof Batch batch && !batch.isFinal)
-            {
-                sorted.remove();
-                if (batch.seal())
-                {
-                    sorted.add(batch);
-                }
-                continue;
-            }
-
-            if (ReceiptOutcome.isConfirmed(outcome))
-            {
-                receipt.settle(() -> receipt.complete(new Confirmation(ReceiptOutcome.memberCount(outcome))));
-            }
-            else if (outcome != ReceiptOutcome.PENDING)
-            {
-                if (outcome != failedOutcome)
-                {
-                    failure = new NotConfirmedException(explainer.apply(outcome));
-                }
-                failedOutcome = outcome;
-                receipt.fail(failure);
-            }
-            else if (!receipt.isSettled)
+            final Group group = sorted.peek();
+            final boolean hasFutures = group.pendingCount() > 0;
+            final int outcome = outcomes.combined(group.position, group.position);
+            if (hasFutures && outcome == ReceiptOutcome.PENDING)
             {
                 break;
             }
+
             sorted.remove();
+            if (hasFutures && group.onSettled(outcome))
+            {
+                sorted.add(group);
+            }
         }
 
         if (work > 0)
@@ -411,18 +618,24 @@ final class Receipts
     private int abandon()
     {
         final Set<Object> flows = futureLimit.exhaustedFlows();
-        final List<Pending> abandoned = flows.isEmpty() ? List.of() : sorted.stream()
-            .filter(receipt -> !receipt.isSettled && flows.contains(receipt.permit.flow()))
-            .limit(MAX_ABANDONED_PER_INTERVAL).toList();
-        if (!abandoned.isEmpty())
+        if (flows.isEmpty())
         {
-            final NotConfirmedException failure = new NotConfirmedException("Delivery was not confirmed: a member " +
-                "has acknowledged nothing for over a second, and too many receipts with stages are waiting for it. " +
-                "The message is still being delivered. Add stages to fewer receipts, or set hearsay.maxLag.");
-            abandoned.forEach(receipt -> receipt.fail(failure));
-            sorted.removeIf(receipt -> receipt.isSettled);
+            return 0;
         }
-        return abandoned.size();
+
+        final NotConfirmedException failure = new NotConfirmedException("Delivery was not confirmed: a member " +
+            "has acknowledged nothing for over a second, and too many receipts with stages are waiting for it. " +
+            "The message is still being delivered. Add stages to fewer receipts, or set hearsay.maxLag.");
+        final Iterator<Group> groups = sorted.stream().filter(group -> flows.contains(group.permit.flow())).iterator();
+        int count = 0;
+        while (count < MAX_ABANDONED_PER_INTERVAL && groups.hasNext())
+        {
+            final Group group = groups.next();
+            count += group.pendingCount();
+            group.fail(failure);
+        }
+        sorted.removeIf(group -> group.pendingCount() == 0);
+        return count;
     }
 
     /** Fails every pending future, and each one that is added later. */
@@ -430,9 +643,10 @@ final class Receipts
     {
         isClosed = true;
         final NotConfirmedException failure = closedFailure();
-        for (Pending receipt = added.poll(); receipt != null; receipt = added.poll())
+        for (Group group = added.poll(); group != null; group = added.poll())
         {
-            receipt.fail(failure);
+            group.onTaken();
+            group.fail(failure);
         }
         while (!sorted.isEmpty())
         {
@@ -442,11 +656,11 @@ final class Receipts
 
     private int expire(final long nowNs)
     {
-        final List<Pending> overdue =
-            sorted.stream().filter(receipt -> !receipt.isSettled && nowNs - receipt.deadlineNs >= 0).toList();
-        overdue.forEach(receipt -> receipt.fail(timeoutFailure()));
-        expiryNs = nowNs + Math.max(EXPIRY_INTERVAL_NS, sorted.stream().filter(receipt -> !receipt.isSettled)
-            .mapToLong(receipt -> receipt.deadlineNs - nowNs).min().orElse(0));
+        final List<Group> overdue =
+            sorted.stream().filter(group -> group.pendingCount() > 0 && nowNs - group.deadlineNs >= 0).toList();
+        overdue.forEach(group -> group.fail(timeoutFailure()));
+        expiryNs = nowNs + Math.max(EXPIRY_INTERVAL_NS, sorted.stream().filter(group -> group.pendingCount() > 0)
+            .mapToLong(group -> group.deadlineNs - nowNs).min().orElse(0));
         return overdue.size();
     }
 }

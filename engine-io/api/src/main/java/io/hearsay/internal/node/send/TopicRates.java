@@ -3,6 +3,7 @@ package io.hearsay.internal.node.send;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -15,6 +16,7 @@ import io.hearsay.internal.core.counters.EngineField;
 import io.hearsay.internal.core.spi.Warning;
 import io.hearsay.internal.core.table.TableLimits;
 import io.hearsay.internal.host.Host;
+import io.hearsay.internal.node.message.Payload;
 import io.hearsay.internal.pacing.RateKey;
 import io.hearsay.internal.pacing.RateLimits;
 import io.hearsay.internal.pacing.TopicSelector;
@@ -113,9 +115,7 @@ public final class TopicRates
             return false;
         }
 
-        final UnsafeBuffer payload = new UnsafeBuffer(new byte[topic.prefixLength()]);
-        topic.putPrefix(payload, 0);
-        return client.pacer().limits().isIgnored(topic.number(), payload);
+        return client.pacer().limits().isIgnored(topic.number(), Payload.prefixOf(topic, Map.of()));
     }
 
     /** Returns the engine's <code>maxLag</code>, or 0. */

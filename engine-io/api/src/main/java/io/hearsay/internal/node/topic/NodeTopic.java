@@ -20,6 +20,7 @@ import io.hearsay.engine.TopicName;
 import io.hearsay.internal.node.callback.GapListeners;
 import io.hearsay.internal.node.message.Encoding;
 import io.hearsay.internal.node.message.Interceptor;
+import io.hearsay.internal.node.message.Payload;
 import io.hearsay.internal.node.send.Operations;
 import io.hearsay.internal.pacing.TopicSelector;
 import org.agrona.DirectBuffer;
@@ -28,6 +29,7 @@ import org.agrona.DirectBuffer;
 public final class NodeTopic<T> implements Topic<T>
 {
     private final TopicName name;
+    private final DirectBuffer plainPrefix;
     private final Encoding<T> encoding;
     private final Operations operations;
     private final Subscriptions subscriptions;
@@ -47,6 +49,7 @@ public final class NodeTopic<T> implements Topic<T>
         this.subscriptions = subscriptions;
         this.gaps = gaps;
         this.interceptors = interceptors;
+        plainPrefix = Payload.prefixOf(name, Map.of());
         encoding = NodeTopicSet.encodingOf(name.toString(), codec);
     }
 
@@ -65,7 +68,7 @@ public final class NodeTopic<T> implements Topic<T>
     @Override
     public CompletableFuture<Receipt> publish(final T value, final Map<String, String> headers)
     {
-        return intercept(value, headers, payload -> operations.reporting(() -> operations.publish(name, payload)));
+        return intercept(value, headers, payload -> operations.publish(name, payload));
     }
 
     @Override
@@ -127,11 +130,16 @@ public final class NodeTopic<T> implements Topic<T>
         return new NodeTopicSet<>(TopicSelector.of(name), encoding.codec(), subscriptions, interceptors);
     }
 
-    private <R> R intercept(final T value, final Map<String, String> headers, final Function<DirectBuffer, R> action)
+    private <R> R intercept(final T value, final Map<String, String> headers, final Function<Payload, R> action)
     {
         final Interceptor interceptor = interceptors.get();
-        return interceptor == null ? action.apply(encoding.encode(name, value, headers)) :
-            interceptor.send(false, name(), headers, all -> action.apply(encoding.encode(name, value, all)));
+        return interceptor == null ? action.apply(encode(value, headers)) :
+            interceptor.send(false, name(), headers, all -> action.apply(encode(value, all)));
+    }
+
+    private Payload encode(final T value, final Map<String, String> headers)
+    {
+        return new Payload(headers.isEmpty() ? plainPrefix : Payload.prefixOf(name, headers), encoding.encode(value));
     }
 
     @Override

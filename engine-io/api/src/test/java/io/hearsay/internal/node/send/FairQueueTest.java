@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 import io.hearsay.engine.GossipClient;
@@ -25,6 +26,8 @@ class FairQueueTest
     private final List<String> dropped = new ArrayList<>();
     private final Set<Object> congested = new HashSet<>();
     private final Set<String> unready = new HashSet<>();
+    private boolean mayAwaitRing;
+    private long nowNs;
     private long reserve;
     private long producerPosition;
     private long consumerPosition;
@@ -33,7 +36,7 @@ class FairQueueTest
         @Override
         public long nanoTime()
         {
-            return 0;
+            return nowNs;
         }
     };
     private final FairQueue queue = new FairQueue(host, new FairQueue.Ring()
@@ -79,6 +82,44 @@ class FairQueueTest
 
         assertEquals(1, written.indexOf("small"));
         assertEquals(21, written.size());
+    }
+
+    @Test
+    void shouldMakeOnlyASaturatedFlowWaitForTheRing()
+    {
+        saturate("bulk");
+
+        assertEquals(FairQueue.AWAIT_RING, fill("bulk"));
+        assertFalse(queue.hasBacklog());
+        assertEquals(FairQueue.QUEUED, offer("small", 100, NEVER_NS));
+        assertEquals(FairQueue.AWAIT_RING, offer("bulk", 10_000, NEVER_NS));
+
+        mayAwaitRing = false;
+        assertEquals(FairQueue.QUEUED, offer("bulk", 10_000, NEVER_NS));
+    }
+
+    @Test
+    void shouldQueueASaturatedFlowAgainWhenAnotherFlowCompetes()
+    {
+        saturate("bulk");
+        fill("bulk");
+
+        IntStream.range(0, 2).forEach(i -> offer("other", 10_000, NEVER_NS));
+
+        assertEquals(FairQueue.QUEUED, offer("bulk", 10_000, NEVER_NS));
+    }
+
+    @Test
+    void shouldQueueASaturatedFlowAgainWhenTheEngineStalls()
+    {
+        saturate("bulk");
+        for (int i = 0; i < 2; i++)
+        {
+            fill("bulk");
+            nowNs += 30_000_000;
+        }
+
+        assertEquals(GossipClient.BACK_PRESSURED, fill("bulk"));
     }
 
     @Test
@@ -225,6 +266,23 @@ class FairQueueTest
         assertFalse(queue.hasBacklog());
     }
 
+    /** Lets a fast engine empty a queue that has blocked its caller. */
+    private void saturate(final String flow)
+    {
+        mayAwaitRing = true;
+        fill(flow);
+        drain();
+        assertEquals(GossipClient.BACK_PRESSURED, fill(flow));
+        drain();
+    }
+
+    /** Offers messages until one is not accepted, and returns the result for that message. */
+    private long fill(final String flow)
+    {
+        return LongStream.generate(() -> offer(flow, 10_000, NEVER_NS)).filter(result -> result < 0).findFirst()
+            .orElseThrow();
+    }
+
     private void drain()
     {
         do
@@ -243,6 +301,12 @@ class FairQueueTest
     {
         return queue.offer(flow, lane, length, deadlineNs, false, new FairQueue.Outgoing()
         {
+            @Override
+            public boolean mayAwaitRing()
+            {
+                return mayAwaitRing;
+            }
+
             @Override
             public boolean isReady()
             {

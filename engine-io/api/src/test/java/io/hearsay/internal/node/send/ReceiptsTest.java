@@ -1,16 +1,22 @@
 package io.hearsay.internal.node.send;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 import io.hearsay.Receipt;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.node.callback.CallbackPool;
 import io.hearsay.internal.shm.ReceiptOutcome;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
@@ -37,7 +43,7 @@ class ReceiptsTest
     private final CallbackPool pool = new CallbackPool("futures", 1, Host.REAL, () -> false, () -> {});
     private final FutureLimit limit = new FutureLimit(pool, () -> false);
     private final Receipts receipts = new Receipts(
-        host, this::combined, outcome -> outcome == ReceiptOutcome.PENDING ? "timeout" : "unconfirmed",
+        host, new ScriptedOutcomes(), outcome -> outcome == ReceiptOutcome.PENDING ? "timeout" : "unconfirmed",
         pool, limit, () -> {});
 
     @Test
@@ -58,6 +64,62 @@ class ReceiptsTest
     }
 
     @Test
+    void shouldGiveEachOfManyConsecutiveMessagesItsOwnOutcome()
+    {
+        outcomes[3] = ReceiptOutcome.of(true, 4);
+        final List<CompletableFuture<Receipt>> futures =
+            IntStream.range(0, 40).mapToObj(i -> track(1 + i / 10, 1_000)).toList();
+        receipts.poll(nowNs);
+        outcomes[4] = ReceiptOutcome.of(true, 5);
+        finish();
+
+        for (int i = 0; i < 10; i++)
+        {
+            assertEquals(5, futures.get(i).join().memberCount());
+            assertEquals("unconfirmed", failureOf(futures.get(10 + i)));
+            assertEquals(4, futures.get(20 + i).join().memberCount());
+            assertEquals(5, futures.get(30 + i).join().memberCount());
+        }
+    }
+
+    @Test
+    void shouldNotTimeOutAMessageWithAnEarlierOne()
+    {
+        final CompletableFuture<Receipt> first = track(3, 10 * MS_NS);
+        final CompletableFuture<Receipt> second = track(3, 10 * MS_NS);
+        final CompletableFuture<Receipt> later = track(4, 50 * MS_NS);
+        nowNs = 10 * MS_NS;
+        finish();
+
+        assertEquals("timeout", failureOf(first));
+        assertEquals("timeout", failureOf(second));
+        assertTrue(failureOf(later).contains("closed"));
+    }
+
+    @Test
+    @Timeout(60)
+    void shouldCompleteConsecutiveFuturesWhileTheStagesOfSomeAreBlocked()
+    {
+        final CountDownLatch release = new CountDownLatch(1);
+        final List<CompletableFuture<Receipt>> futures = Stream.generate(() -> track(1, 1_000)).limit(100).toList();
+        receipts.poll(nowNs);
+        Stream.of(10, 40, 41).forEach(index -> futures.get(index).thenRun(() -> assertDoesNotThrow(() ->
+            release.await())));
+
+        final CompletableFuture<Void> all = CompletableFuture.allOf(futures.get(39), futures.get(42), futures.get(99));
+        while (!all.isDone() && !Thread.currentThread().isInterrupted())
+        {
+            pool.doWork(System.nanoTime());
+            Thread.yield();
+        }
+        final boolean isDoneWhileBlocked = all.isDone();
+        release.countDown();
+        pool.close();
+
+        assertTrue(isDoneWhileBlocked);
+    }
+
+    @Test
     void shouldNotConfirmSharedReceiptBeforeItsLastMessage()
     {
         stall();
@@ -74,7 +136,7 @@ class ReceiptsTest
         outcomes[2] = ReceiptOutcome.of(true, 5);
         outcomes[3] = ReceiptOutcome.of(true, 4);
         finish();
-        assertEquals(4, receipt.future.join().memberCount());
+        assertEquals(4, receipt.future().join().memberCount());
     }
 
     @Test
@@ -135,19 +197,34 @@ class ReceiptsTest
     {
         final Receipts.Pending receipt = receipts.tryCreate("flow", 1_000 * MS_NS);
         receipt.onWritten(position);
-        return receipt.future;
+        return receipt.future();
     }
 
     private CompletableFuture<Receipt> track(final long position, final long deadlineNs)
     {
         final Receipts.Pending receipt = receipts.create(deadlineNs);
         receipt.onWritten(position);
-        return receipt.future;
+        return receipt.future();
     }
 
-    private int combined(final long first, final long last)
+    private final class ScriptedOutcomes implements Receipts.Outcomes
     {
-        return Arrays.stream(outcomes, (int)first, (int)last + 1).min().orElseThrow();
+        @Override
+        public int combined(final long first, final long last)
+        {
+            return Arrays.stream(outcomes, (int)first, (int)last + 1).min().orElseThrow();
+        }
+
+        @Override
+        public long lastWithSameOutcome(final long position)
+        {
+            int last = (int)position;
+            while (last + 1 < outcomes.length && outcomes[last + 1] == outcomes[last])
+            {
+                last++;
+            }
+            return last;
+        }
     }
 
     private static String failureOf(final CompletableFuture<?> future)
