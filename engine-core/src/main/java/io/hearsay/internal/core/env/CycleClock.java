@@ -44,6 +44,7 @@ public final class CycleClock
     private long receiveDelayNs;
     private long lengthSincePause;
     private long sleepEndNs;
+    private long awakeSinceNs;
     private boolean hasUnreadDatagrams;
 
     /** A leaky bucket that fills while the node is short of CPU time for more than a quarter of the time. */
@@ -80,6 +81,7 @@ public final class CycleClock
         final long lateNs = monotonicNs - Math.max(nowNs, sleepEndNs);
         final long busyNs = nowNs != 0 && (hasUnreadDatagrams || lateNs > MIN_PAUSE_NS) ? Math.max(0, lateNs) : 0;
         overloadNs = Math.max(0, Math.min(2 * OVERLOAD_NS, overloadNs + 4 * busyNs - elapsedNs));
+        awakeSinceNs = Math.max(awakeSinceNs, Math.min(monotonicNs, sleepEndNs));
         sleepEndNs = 0;
         if (nowNs == 0)
         {
@@ -105,6 +107,12 @@ public final class CycleClock
     public long retryNs()
     {
         return nowNs + MS_NS;
+    }
+
+    /** Returns the time at which the latest sleep ended, or its deadline if the agent has woken up late. */
+    public long awakeSinceNs()
+    {
+        return awakeSinceNs;
     }
 
     /** Records that a datagram has just been read from the transport. */

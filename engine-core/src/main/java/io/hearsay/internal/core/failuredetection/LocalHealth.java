@@ -6,6 +6,9 @@ package io.hearsay.internal.core.failuredetection;
  * <p>
  * Lifeguard infers local trouble from missing responses. This node measures it directly, as a long interval between two
  * duty cycles, so that failed peers do not slow down their own detection.
+ * <p>
+ * A sleeping agent is not woken for a measurement, so it notices a pause only if the pause delays a wake-up. An agent
+ * that suspects a peer sleeps only until the next probe, and so notices every pause.
  */
 final class LocalHealth
 {
@@ -17,6 +20,7 @@ final class LocalHealth
     private final long pauseNs;
     private final long recoveryNs;
     private long cycleNs;
+    private long awakeSinceNs;
     private long changedNs;
     private int multiplier = 1;
 
@@ -32,9 +36,15 @@ final class LocalHealth
         this.recoveryNs = recoveryNs;
     }
 
+    /** Records the time until which the agent has slept on purpose. */
+    void onAwake(final long sinceNs)
+    {
+        awakeSinceNs = sinceNs;
+    }
+
     void onCycle(final long nowNs)
     {
-        if (cycleNs != 0 && nowNs - cycleNs > pauseNs)
+        if (cycleNs != 0 && nowNs - Math.max(cycleNs + intervalNs(), awakeSinceNs) > pauseNs - intervalNs())
         {
             multiplier = Math.min(MAX_MULTIPLIER, multiplier + 1);
             changedNs = nowNs;
@@ -47,10 +57,10 @@ final class LocalHealth
         cycleNs = nowNs;
     }
 
-    /** Returns the time of the next measurement. A longer interval between cycles would look like a pause. */
-    long deadlineNs()
+    /** Returns the interval between measurements while the agent is awake. A longer one would look like a pause. */
+    long intervalNs()
     {
-        return cycleNs + pauseNs / 2;
+        return pauseNs / 2;
     }
 
     /** Returns the factor by which a wait for an ACK is discounted. It is lower if no pause interrupted the wait. */

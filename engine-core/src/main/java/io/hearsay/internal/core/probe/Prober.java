@@ -33,6 +33,9 @@ public final class Prober
 
     private int onCycle()
     {
+        final long intervalNs = peers.onAwake(clock.awakeSinceNs());
+        timer.armDeferrable(intervalNs);
+
         int probes = 0;
         while (sender.isReady(clock.nowNs()))
         {

@@ -41,6 +41,19 @@ class LocalHealthTest
     }
 
     @Test
+    void shouldCountALateWakeUpButNotASleepAsAPause()
+    {
+        cycles(1, 1);
+        health.onAwake(nowNs + SECOND_NS);
+        cycles(1, SECOND_NS + PAUSE_NS / 2);
+        assertEquals(1, health.multiplier(PAUSE_NS));
+
+        health.onAwake(nowNs + SECOND_NS);
+        cycles(1, SECOND_NS + PAUSE_NS / 2 + 1);
+        assertEquals(2, health.multiplier(PAUSE_NS));
+    }
+
+    @Test
     void shouldExtendSuspicionPeriodAfterLocalPause()
     {
         assertEquals(2_500 * MS_NS, suspicionNs(false), 100 * MS_NS);
