@@ -34,6 +34,7 @@ public final class EmbeddedEngine implements GossipEngine
     private final EngineAgent agent;
     private final LocalMember member;
     private final EngineThread thread;
+    private final EngineMonitor monitor;
     private final DiscoveryRefresh discovery;
     private final CounterReader counters;
     private final Path directory;
@@ -47,6 +48,7 @@ public final class EmbeddedEngine implements GossipEngine
         final EngineAgent agent,
         final LocalMember member,
         final EngineThread thread,
+        final EngineMonitor monitor,
         final DiscoveryRefresh discovery,
         final EngineResources resources,
         final String localAddress)
@@ -55,6 +57,7 @@ public final class EmbeddedEngine implements GossipEngine
         this.agent = agent;
         this.member = member;
         this.thread = thread;
+        this.monitor = monitor;
         this.discovery = discovery;
         counters = resources.counterReader();
         directory = resources.directory().path();
@@ -187,6 +190,12 @@ public final class EmbeddedEngine implements GossipEngine
     public void tasks(final EngineTasks tasks)
     {
         agent.tasks(tasks);
+    }
+
+    /** Adds the owner's periodic work to the timer of the engine's monitor. */
+    public void ownerTimer(final OwnerTimer timer)
+    {
+        monitor.owner(timer);
     }
 
     /** Ends the engine's sleep. */

@@ -15,16 +15,19 @@ import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Service;
 import io.hearsay.internal.host.ServiceTask;
 import io.hearsay.internal.host.Signal;
+import io.hearsay.internal.keys.KeyRotation;
 import io.hearsay.internal.shm.HeartbeatMonitor;
 
 /**
- * Runs an engine's {@link FileTasks}, and periodically checks for an agent that is not run, deleted engine files,
- * stalled address lookups and a changed local address. It has a separate thread, because the engine thread must not
- * allocate or wait for the file system.
+ * Runs an engine's {@link FileTasks}, and periodically checks for changed key files, an agent that is not run, deleted
+ * engine files, stalled address lookups and a changed local address. The same timer runs the {@link OwnerTimer}. The
+ * monitor has a separate thread, because the engine thread must not allocate or wait for the file system.
  */
 final class EngineMonitor implements Service
 {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
+    /** The time for which a changed key file must stay the same before it is read. */
+    private static final long SETTLE_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Host host;
     private final FileTasks tasks;
@@ -32,11 +35,13 @@ final class EngineMonitor implements Service
     private final EngineResources resources;
     private final DiscoveryRefresh discovery;
     private final LocalMember member;
+    private final KeyRotation keys;
     private final boolean isExternalAgent;
     private final HeartbeatMonitor progress;
     /** The state of the signal before the latest cycle. */
     private long token;
     private long checkDeadlineNs;
+    private volatile OwnerTimer owner = latestNs -> latestNs;
 
     EngineMonitor(
         final Host host,
@@ -44,6 +49,7 @@ final class EngineMonitor implements Service
         final EngineResources resources,
         final DiscoveryRefresh discovery,
         final LocalMember member,
+        final KeyRotation keys,
         final boolean isExternalAgent)
     {
         this.host = host;
@@ -53,6 +59,7 @@ final class EngineMonitor implements Service
         this.resources = resources;
         this.discovery = discovery;
         this.member = member;
+        this.keys = keys;
         this.isExternalAgent = isExternalAgent;
         progress = new HeartbeatMonitor(resources.file().info().livenessTimeoutNs(), 0, System.nanoTime());
     }
@@ -64,13 +71,20 @@ final class EngineMonitor implements Service
         host.start(this);
     }
 
+    /** Adds the owner's work to every further check. Thread-safe. */
+    void owner(final OwnerTimer timer)
+    {
+        owner = timer;
+    }
+
     @Override
     public Thread startThread(final Runnable loop)
     {
         return new ServiceTask(
             loop,
             tasks::stop,
-            "the engine directory and discovery are no longer monitored. Restart the node." + Warning.KEEP_TABLES,
+            "the key files, the engine directory and discovery are no longer monitored. Restart the node." +
+            Warning.KEEP_TABLES,
             resources.conditions()).start("hearsay-monitor");
     }
 
@@ -88,21 +102,33 @@ final class EngineMonitor implements Service
             final int work = tasks.drain();
             if (checkDelayNs() == 0)
             {
-                checkDeadlineNs = host.nanoTime() + INTERVAL_NS;
-                member.recheckAddress();
-                checkState();
-                if (host == Host.REAL) // The other checks concern real files and threads.
-                {
-                    checkAgent();
-                    checkDirectory();
-                    discovery.reportStalledLookups();
-                }
+                check();
             }
+
             return work;
         }
         catch (final OutOfMemoryError ignore)
         {
             return 1; // The heap may be exhausted only temporarily, and tasks may be left.
+        }
+    }
+
+    private void check()
+    {
+        checkDeadlineNs = host.nanoTime() + INTERVAL_NS;
+        checkDeadlineNs = owner.onTick(checkDeadlineNs); // This comes first, because the file system may block.
+        if (keys.poll(host.nanoTime()) && checkDelayNs() > SETTLE_NS)
+        {
+            checkDeadlineNs = host.nanoTime() + SETTLE_NS;
+        }
+
+        member.recheckAddress();
+        checkState();
+        if (host == Host.REAL) // The other checks concern real files and threads.
+        {
+            checkAgent();
+            checkDirectory();
+            discovery.reportStalledLookups();
         }
     }
 

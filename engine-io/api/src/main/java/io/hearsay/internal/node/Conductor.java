@@ -9,6 +9,7 @@ import io.hearsay.internal.host.HeapExhaustion;
 import io.hearsay.internal.host.Host;
 import io.hearsay.internal.host.Signal;
 import io.hearsay.internal.host.Wait;
+import io.hearsay.internal.launch.EmbeddedEngine;
 import io.hearsay.internal.node.callback.Callbacks;
 import io.hearsay.internal.node.lifecycle.Component;
 import io.hearsay.internal.node.lifecycle.Lifecycle;
@@ -18,7 +19,7 @@ import org.agrona.ErrorHandler;
 /**
  * Runs the {@link Component}s of a node in a duty cycle, and advances its {@link Lifecycle}. Application code cannot
  * block this work, because the background thread never runs a callback and never takes a lock that is held during a
- * callback. The {@link ConductorLoop} lets the engine's thread stand in for this thread while the node is running.
+ * callback. The {@link ConductorLoop} lets the engine's threads stand in for this thread while the node is running.
  */
 final class Conductor implements ConductorLoop.Work
 {
@@ -65,14 +66,16 @@ final class Conductor implements ConductorLoop.Work
     /**
      * Starts the duty cycle.
      *
+     * @param owned the node's own engine, or null if the node is attached.
      * @param abort releases the node if its simulated process is killed.
      */
-    void start(final boolean ownsEngine, final Runnable abort)
+    void start(final EmbeddedEngine owned, final Runnable abort)
     {
         final ConductorLoop loop = new ConductorLoop(client, host, this);
-        if (ownsEngine)
+        if (owned != null)
         {
             client.attachment().wakeUpHandler(loop::onEngineEvent);
+            owned.ownerTimer(loop::onTick);
         }
         onAbort = abort;
         thread = host.start(loop);
@@ -201,9 +204,7 @@ final class Conductor implements ConductorLoop.Work
     {
         try
         {
-            final boolean canPoll =
-                lifecycle.phase() == Phase.RUNNING && client.attachment().isPollingCurrentConnection();
-            final int work = canPoll ? poll(host.nanoTime()) : UNFINISHED;
+            final int work = allowsStandIn() ? poll(host.nanoTime()) : UNFINISHED;
             return work < Inbox.POLL_LIMIT ? work : UNFINISHED;
         }
         catch (final OutOfMemoryError ex)
@@ -211,6 +212,25 @@ final class Conductor implements ConductorLoop.Work
             lifecycle.fail(ex, Phase.FLUSHING);
             return UNFINISHED;
         }
+    }
+
+    @Override
+    public int pollTimers()
+    {
+        try
+        {
+            return allowsStandIn() ? cycle() : UNFINISHED;
+        }
+        catch (final OutOfMemoryError ex)
+        {
+            lifecycle.fail(ex, Phase.FLUSHING);
+            return UNFINISHED;
+        }
+    }
+
+    private boolean allowsStandIn()
+    {
+        return lifecycle.phase() == Phase.RUNNING && client.attachment().isPollingCurrentConnection();
     }
 
     /** The node fails, because a message or a notification may have been lost. */
@@ -295,8 +315,10 @@ final class Conductor implements ConductorLoop.Work
     private void runTimers(final long nowNs)
     {
         timerDeadlineNs = nowNs + TIMER_INTERVAL_NS;
+        final long previousCount = signalCount;
         signalCount = client.attachment().signal().prepare();
-        boolean isWatching = lifecycle.phase() != Phase.RUNNING;
+        // After recent events, the next one would have to end a long sleep, which costs more than the timer.
+        boolean isWatching = lifecycle.phase() != Phase.RUNNING || signalCount != previousCount;
         for (final Component component : components)
         {
             isWatching |= component.onTimer(nowNs);

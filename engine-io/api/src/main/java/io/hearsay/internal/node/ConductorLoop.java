@@ -17,7 +17,11 @@ import org.agrona.concurrent.NanoClock;
  * <p>
  * Waking a thread takes longer than handling a few messages. While this loop sleeps, the thread of the node's own
  * engine therefore handles its events itself. It wakes the loop only for a backlog or for an earlier deadline, and it
- * never waits for the loop. The two threads exclude each other with a permit.
+ * never waits for the loop.
+ * <p>
+ * Likewise, the engine's monitor runs the timers of an idle node when it wakes up for its own checks. The file system
+ * can block the monitor, so the loop still wakes up every few seconds, and takes over if the monitor is overdue. All
+ * three threads exclude each other with a permit.
  */
 final class ConductorLoop implements Service
 {
@@ -25,6 +29,9 @@ final class ConductorLoop implements Service
 
     /** The deadlines are computed from several readings of the clock, so equal ones differ slightly. */
     private static final long DEADLINE_TOLERANCE_NS = TimeUnit.MICROSECONDS.toNanos(500);
+    /** Only a sleep of at least this length is left to the monitor, which checks its files at every tick. */
+    private static final long MIN_TICK_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long STANDBY_NS = TimeUnit.SECONDS.toNanos(3);
 
     private final Work work;
     private final NanoClock clock;
@@ -37,7 +44,13 @@ final class ConductorLoop implements Service
     private Thread thread;
     private boolean isIdle;
     private volatile long token;
-    private volatile long deadlineNs;
+    /** The time by which some thread must run the next cycle. */
+    private long deadlineNs;
+    /** The end of the loop's sleep. It is after the deadline if the monitor is responsible for the next cycle. */
+    private volatile long wakeNs;
+    private boolean isOnStandby;
+    /** The time of the monitor's next tick. Only the monitor writes it, and needs no permit for that. */
+    private volatile long tickNs;
     private volatile boolean maySleep;
 
     /** The work of a conductor. The methods of its duty cycle are never called concurrently. */
@@ -51,6 +64,9 @@ final class ConductorLoop implements Service
 
         /** Handles events without blocking or throwing, and returns the amount of work or {@link #UNFINISHED}. */
         int pollEvents();
+
+        /** Works like {@link #pollEvents()}, but also runs the timers that are due. */
+        int pollTimers();
 
         /** Returns the nanoseconds until the next cycle must run, even if there are no events. */
         long idleNs();
@@ -70,6 +86,7 @@ final class ConductorLoop implements Service
         this.work = work;
         this.clock = clock;
         this.client = client;
+        tickNs = clock.nanoTime() - 1;
         signal = client.attachment().signal();
         events = client.attachment().newWait(EVENTS).source();
     }
@@ -110,7 +127,7 @@ final class ConductorLoop implements Service
             isIdle = count == 0;
             if (isPrepared && isIdle)
             {
-                deadlineNs = work.idleNs() + clock.nanoTime();
+                planSleep();
                 maySleep = true;
             }
             return count;
@@ -121,10 +138,20 @@ final class ConductorLoop implements Service
         }
     }
 
+    private void planSleep()
+    {
+        final long idleNs = work.idleNs();
+        final long nowNs = clock.nanoTime();
+        final long tickDelayNs = tickNs - nowNs;
+        deadlineNs = nowNs + idleNs;
+        isOnStandby = idleNs >= MIN_TICK_NS && tickDelayNs >= 0 && tickDelayNs <= idleNs;
+        wakeNs = isOnStandby ? nowNs + STANDBY_NS : deadlineNs;
+    }
+
     @Override
     public long idleNs()
     {
-        return maySleep && signal.prepare() == token ? Math.max(0, deadlineNs - clock.nanoTime()) : 0;
+        return maySleep && signal.prepare() == token ? Math.max(0, wakeNs - clock.nanoTime()) : 0;
     }
 
     /** Handles the events that the engine has just reported, or wakes the loop. Runs on the engine's thread. */
@@ -141,6 +168,55 @@ final class ConductorLoop implements Service
             {
                 signal.signal();
             }
+        }
+    }
+
+    /** Runs a cycle for a loop that is on standby, and returns the time of the next tick. Runs on the monitor. */
+    long onTick(final long latestNs)
+    {
+        tickNs = latestNs;
+        boolean isHandled = false;
+        try
+        {
+            isHandled = permit.tryAcquire() && tickAndRelease();
+        }
+        finally
+        {
+            if (!isHandled)
+            {
+                signal.signal();
+            }
+        }
+
+        return tickNs;
+    }
+
+    private boolean tickAndRelease()
+    {
+        try
+        {
+            if (!isOnStandby || !maySleep || signal.prepare() != token)
+            {
+                return true;
+            }
+
+            client.connection().awaitEvents(EVENTS | work.optionalEvents());
+            final long idleNs = work.pollTimers() == 0 ? work.idleNs() : 0;
+            if (idleNs < MIN_TICK_NS)
+            {
+                return false;
+            }
+
+            deadlineNs = clock.nanoTime() + idleNs;
+            if (deadlineNs - tickNs < 0)
+            {
+                tickNs = deadlineNs;
+            }
+            return true;
+        }
+        finally
+        {
+            permit.release();
         }
     }
 

@@ -71,6 +71,11 @@ public final class KeyFiles
         }
     }
 
+    boolean isChanging()
+    {
+        return watched.isChanging();
+    }
+
     boolean isEmpty()
     {
         return sources.isEmpty();

@@ -3,8 +3,6 @@ package io.hearsay.internal.keys;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 
@@ -15,21 +13,18 @@ import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.crypto.protection.Keyring;
 import io.hearsay.internal.crypto.protection.KeyringEntry;
 import io.hearsay.internal.crypto.protection.PreparedKey;
-import io.hearsay.internal.host.Host;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.AtomicBuffer;
 
 /**
- * Keeps a keyring equal to its {@link KeyFiles}. A background thread reads the files and prepares the keys, and the
- * agent thread installs them at its next heartbeat.
+ * Keeps a keyring equal to its {@link KeyFiles}. The caller of {@link #poll} reads the files and prepares the keys,
+ * and the agent thread installs them at its next heartbeat.
  * <p>
  * New keys are accepted if they include the current sending key, or if this node already accepts the first of them. A
  * node can therefore miss any one step of a rotation. A file that meets neither condition would disconnect the node.
  */
 public final class KeyRotation implements AutoCloseable
 {
-    private static final long POLL_INTERVAL_MS = 500;
-
     private final Keyring keyring;
     private final KeyFiles files;
     private final KeyTable table;
@@ -39,7 +34,6 @@ public final class KeyRotation implements AutoCloseable
     private final ConditionGroup refusal;
     private final AtomicReference<List<PreparedKey>> pending = new AtomicReference<>(List.of());
     private IntConsumer keyListener = keyId -> {};
-    private ScheduledExecutorService thread;
     private volatile boolean isClosed;
 
     /** Writes the initial {@link KeyTable}. The caller remains responsible for closing the keyring. */
@@ -61,16 +55,13 @@ public final class KeyRotation implements AutoCloseable
         keyListener = listener;
     }
 
-    /** Starts to watch the files, if there are any. */
-    public void start(final Host host)
+    /** Reports on the initial keys. It must precede the first {@link #poll}. */
+    public void start()
     {
         if (!files.isEmpty())
         {
             files.reportGuessable(conditions);
             keyring.entries(); // The first call takes milliseconds to link, which must not delay a duty cycle.
-            thread = host.newScheduler("hearsay-keys");
-            thread.scheduleWithFixedDelay(
-                () -> poll(host.nanoTime()), POLL_INTERVAL_MS, POLL_INTERVAL_MS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -116,26 +107,33 @@ public final class KeyRotation implements AutoCloseable
     public void close()
     {
         isClosed = true;
-        if (thread != null)
-        {
-            thread.shutdownNow();
-        }
         discardPending();
     }
 
-    void poll(final long nowNs)
+    /**
+     * Reads the files if they have changed and then stayed the same between two calls. This method blocks.
+     *
+     * @return true if a change is in progress, so that the next call should follow soon.
+     */
+    public boolean poll(final long nowNs)
     {
+        if (isClosed || files.isEmpty())
+        {
+            return false;
+        }
+
         try
         {
             files.poll(nowNs, this::onKeys, this::onReadFailed);
         }
         catch (final Throwable ex)
         {
-            // The scheduler would cancel a task that throws.
             final Warning failure = KeyFiles.failure(files + ": " + ex.getClass().getName());
             failure.initCause(ex);
             onReadFailed(failure);
         }
+
+        return files.isChanging();
     }
 
     private void onKeys(final List<ClusterKey> keys)

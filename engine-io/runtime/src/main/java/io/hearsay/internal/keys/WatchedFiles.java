@@ -60,6 +60,12 @@ final class WatchedFiles
         isLoaded = false;
     }
 
+    /** Returns true if the files have changed, and have been neither loaded nor reported as unreadable since. */
+    boolean isChanging()
+    {
+        return !isLoaded && !isReported;
+    }
+
     /** Reloads the files if that is due, and returns true if they were loaded. */
     boolean poll(final long nowNs, final Loader loader, final Consumer<IOException> onFailure)
     {

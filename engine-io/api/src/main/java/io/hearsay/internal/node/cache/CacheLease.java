@@ -166,7 +166,13 @@ public final class CacheLease
     public long idleNs(final long nowNs)
     {
         final boolean isUsable = awaitedIdentity == null && endNs - readNs > renewalIntervalNs();
-        return (isUsable ? readNs + renewalIntervalNs() : dueNs) - nowNs;
+        if (!isUsable)
+        {
+            return dueNs - nowNs;
+        }
+
+        // The engine writes often enough that a reading finds more than half of the lease left.
+        return Math.max(readNs + renewalIntervalNs() - nowNs, endNs - durationNs / 2 - nowNs);
     }
 
     private long renewalIntervalNs()
