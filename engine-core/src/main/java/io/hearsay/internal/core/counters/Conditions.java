@@ -92,7 +92,10 @@ public final class Conditions implements EventLog
         @Override
         public void onEvent(final String message)
         {
-            records.add(() -> EventLog.log(next, message));
+            if (next instanceof EventLog log)
+            {
+                records.add(() -> log.onEpisode(message));
+            }
         }
     }
 

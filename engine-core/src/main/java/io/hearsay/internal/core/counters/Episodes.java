@@ -26,6 +26,9 @@ final class Episodes
 
     /** The object that the error handler receives, which is the warning unless an exception was caught. */
     private Throwable report;
+
+    /** The warning with which the episode was logged. Its end repeats that text, so that a search finds both. */
+    private Warning logged;
     private long startNs;
     private long startMs;
     private long repeatCount;
@@ -44,6 +47,7 @@ final class Episodes
         this.log = log;
         warning = first;
         report = first;
+        logged = first;
         restedNs = nowNs;
     }
 
@@ -120,6 +124,7 @@ final class Episodes
         if (state == State.UNLOGGED)
         {
             state = State.LOGGED;
+            logged = warning;
             logStart();
         }
     }
@@ -147,8 +152,8 @@ final class Episodes
     /** Returns the first sentence, because the remedy no longer applies. */
     private String summary()
     {
-        final int end = warning.text().indexOf(". ");
-        return (end < 0 ? warning.text() : warning.text().substring(0, end + 1)) + " [" + warning.code() + "]";
+        final int end = logged.text().indexOf(". ");
+        return (end < 0 ? logged.text() : logged.text().substring(0, end + 1)) + " [" + logged.code() + "]";
     }
 
     private static String describe(final long durationNs)

@@ -106,8 +106,8 @@ public final class OptionText
         {
             // The text is not shown, because it may be the contents of a key file instead of its path.
             throw new IllegalArgumentException("Invalid " + option.key() + ": it contains a line break or another " +
-                "control character. Remove that character. To keep it, percent-encode the value after \"" + LITERAL +
-                "\".");
+                "control character. Remove that character." + (FREE_FORM.contains(option.type()) ?
+                " To keep it, percent-encode the value after \"" + LITERAL + "\"." : ""));
         }
         for (final Mistake mistake : MISTAKES)
         {

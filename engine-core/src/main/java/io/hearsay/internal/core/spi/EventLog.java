@@ -7,6 +7,12 @@ public interface EventLog extends ErrorHandler
 {
     void onEvent(String message);
 
+    /** Logs a record of a condition that is not passed to {@link #onError}, such as the end of an episode. */
+    default void onEpisode(final String message)
+    {
+        onEvent(message);
+    }
+
     /** Logs an event if a handler supports that. */
     static void log(final ErrorHandler handler, final String message)
     {

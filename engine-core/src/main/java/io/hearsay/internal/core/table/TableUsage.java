@@ -28,6 +28,7 @@ public final class TableUsage
     private long leaderLength;
     private long position = IDLE;
     private long end;
+    private String largestTable = "";
     private long scanUs = Long.MIN_VALUE;
 
     public TableUsage(final TableReplica replica, final Conditions conditions)
@@ -65,8 +66,12 @@ public final class TableUsage
             }
             else
             {
-                finish(percent);
+                finish();
             }
+        }
+        if (scanUs != Long.MIN_VALUE)
+        {
+            report(percent);
         }
         return position != IDLE;
     }
@@ -97,12 +102,22 @@ public final class TableUsage
         }
     }
 
-    private void finish(final long percent)
+    private void finish()
     {
         position = IDLE;
         scanUs = replica.clock().nowUs() + SCAN_INTERVAL_US;
-        conditions.raise(new Warning(Warning.Code.TABLE_NEARLY_FULL, "The tables use " + percent + "% of their " +
-            "capacity" + (leader.isEmpty() ? "" : ", and the largest is \"" + leader + "\"") + ". Writes of new " +
-            "keys fail at the capacity. Remove keys, or increase hearsay.tableLength on all nodes."));
+        largestTable = leader;
+    }
+
+    private void report(final long percent)
+    {
+        final long revision = (long)largestTable.hashCode() << Integer.SIZE | percent;
+        if (!conditions.isRaised(Warning.Code.TABLE_NEARLY_FULL, 0, revision))
+        {
+            conditions.raise(new Warning(Warning.Code.TABLE_NEARLY_FULL, "The tables use " + percent + "% of their " +
+                "capacity" + (largestTable.isEmpty() ? "" : ", and the largest is \"" + largestTable + "\"") +
+                ". Writes of new keys fail at the capacity. Remove keys, or increase hearsay.tableLength on all " +
+                "nodes."), revision);
+        }
     }
 }

@@ -156,13 +156,18 @@ public record MemberEntry(Map<String, String> attributes)
      */
     public MemberEntry withZone(final String zone)
     {
+        requireZone(zone);
+        return zone.isEmpty() ? this : with(ZONE, zone);
+    }
+
+    /** Throws an {@link IllegalArgumentException} unless a zone is valid or empty. */
+    public static void requireZone(final String zone)
+    {
         if (!zone.matches("[A-Za-z0-9_.-]{0,63}"))
         {
             throw new IllegalArgumentException("hearsay.zone=" + zone +
                 " is invalid. Use at most 63 letters, digits or the characters _.- as in eu-west-1a.");
         }
-
-        return zone.isEmpty() ? this : with(ZONE, zone);
     }
 
     /** Returns the names of the members that the node reports as unreachable. */

@@ -31,6 +31,7 @@ import io.hearsay.internal.core.options.OptionType;
 import io.hearsay.internal.core.options.ProtocolParameters;
 import io.hearsay.internal.core.options.Settings;
 import io.hearsay.internal.core.spi.PacketTransport;
+import io.hearsay.internal.core.wire.MemberEntry;
 import io.hearsay.internal.crypto.cipher.Algorithm;
 import io.hearsay.internal.crypto.keys.ClusterKey;
 import io.hearsay.internal.discovery.AddressSource;
@@ -39,6 +40,7 @@ import io.hearsay.internal.host.Host;
 import io.hearsay.internal.journal.JournalContext;
 import io.hearsay.internal.journal.SyncPolicy;
 import io.hearsay.internal.keys.NodeCredentials;
+import io.hearsay.internal.net.LocalAddress;
 import io.hearsay.internal.shm.EngineDirectory;
 import io.hearsay.internal.shm.JvmFlags;
 import org.agrona.ErrorHandler;
@@ -366,6 +368,14 @@ public final class EngineInputs
                     requireUnusedPath(option, value);
                 }
             }
+        }
+
+        MemberEntry.requireZone(get(EngineProperty.ZONE));
+        final String metrics = get(EngineProperty.METRICS);
+        if (!metrics.isEmpty() && !LocalAddress.isWellFormed(metrics))
+        {
+            throw new IllegalArgumentException("Invalid " + EngineProperty.METRICS.key() + "=" + metrics +
+                ": expected host:port, such as 127.0.0.1:9400. Leave it empty to serve no metrics.");
         }
     }
 

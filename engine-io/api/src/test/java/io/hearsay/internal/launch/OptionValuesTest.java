@@ -73,6 +73,14 @@ class OptionValuesTest
         }
     }
 
+    @Test
+    void shouldNameTheOptionOfAnInvalidMetricsAddressOrZone()
+    {
+        assertTrue(refusal(() -> set(EngineProperty.METRICS, "false")).contains("hearsay.metrics"));
+        assertTrue(refusal(() -> set(EngineProperty.METRICS, "http://127.0.0.1:9400")).contains("hearsay.metrics"));
+        assertTrue(refusal(() -> set(EngineProperty.ZONE, "EU West")).contains("hearsay.zone"));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {
         "${DATA_DIR}/journal", "$HOME/journal", "data_$ENV", "$(POD_NAME)", "%APPDATA%/journal", "{{ dir }}",

@@ -149,6 +149,15 @@ class PropertyBindingTest
     }
 
     @Test
+    void shouldOverrideTagsWithCapitalsOrHyphensFromTheEnvironment()
+    {
+        variables.putAll(Map.of("HEARSAY_TAGS_ROLE", "batch", "HEARSAY_TAGS_RACKID", "2", "HEARSAY_TAGS_NEW", "3"));
+
+        assertEquals(
+            "Role=batch,new=3,rack-id=2,tier=1", yaml("hearsay.tags: {Role: web, rack-id: 1, tier: 1}").get(TAGS));
+    }
+
+    @Test
     void shouldReadEnvironmentVariables()
     {
         variables.putAll(Map.of(

@@ -20,9 +20,11 @@ final class RuleSyntax
         // Some scripts and emoji need the two joiners.
         new Mistake("[\\p{Cc}\\p{Cf}\\p{Z}&&[^\\u200c\\u200d]]|^\\p{Cf}|\\p{Cf}$",
         "contains an invisible character. Separate words by ordinary spaces."),
-        new Mistake("\\$[{(]|\\{\\{|^%\\w+%$", "contains an unresolved placeholder. Replace it with its value."),
+        new Mistake("\\$[{(]|\\{\\{|^%\\w+%$|^\\$(?!SYS\\b)[A-Z_]{2,}$",
+            "contains an unresolved placeholder. Replace it with its value."),
         new Mistake("^" + QUOTE + "|" + QUOTE + "$",
         "has a quotation mark. Remove it, and write * in place of a space within a name."),
+        new Mistake("[./][#+?]$", "has the wildcard of another system. Use * instead."),
         new Mistake("^(//|--|;|<!--)|^(/\\*.*)?\\*/$", "looks like a comment. " + COMMENT_REMEDY),
         new Mistake("^([!^~]|-(?![0-9]+$).)", "looks like a negation or a regular expression. " + EXCEPTION_REMEDY),
         new Mistake("^[(\\[{<][^)\\]}>]*+.?$|^[^(\\[{<]*[)\\]}>]$",
@@ -42,7 +44,8 @@ final class RuleSyntax
 
     /** These words can be names, but would change the meaning of the whole line. */
     private static final Mistake BESIDE_NAME = new Mistake(
-        "(?i)^(not|but|except|exclude|excluding|without|unless|deny|write-tables)$",
+        "(?i)^(not|but|except|exclude|excluding|without|unless|minus|deny|never|true|false|todo|fixme|write-tables)$|" +
+        "=(deny|allow|true|false)$",
         "could be an exception or a second action. " + EXCEPTION_REMEDY + " If it is a name, give it a separate line.");
 
     private record Mistake(Pattern pattern, String explanation)
@@ -72,6 +75,11 @@ final class RuleSyntax
         words.forEach(word -> IN_ANY_WORD.forEach(mistake -> mistake.refuse(word)));
         IN_IDENTITY.refuse(words.get(0));
         final List<String> names = words.stream().skip(2).toList();
+        if (names.size() > 1 && names.contains("*") && names.stream().anyMatch(name -> name.matches("\\p{L}.*")))
+        {
+            throw new IllegalArgumentException(
+                "The word * grants every name, so the other words would have no effect. " + EXCEPTION_REMEDY);
+        }
         for (int i = 0; i < names.size(); i++)
         {
             final String name = names.get(i);

@@ -47,6 +47,12 @@ public final class EngineErrors implements EventLog, AutoCloseable
         (next instanceof EventLog events ? events : ErrorLogger.INSTANCE).onEvent(message);
     }
 
+    @Override
+    public void onEpisode(final String message)
+    {
+        (next instanceof EventLog events ? events : ErrorLogger.INSTANCE).onEpisode(message);
+    }
+
     private synchronized void record(final Throwable throwable)
     {
         try

@@ -58,15 +58,23 @@ public final class LocalAddress
         }
 
         final int colon = AddressLiteral.portColon(text);
-        final int port = colon < 0 ? -1 : AddressLiteral.parsePort(text, colon + 1);
-        if (port < 0 || !AddressLiteral.isName(text, colon))
+        if (!isWellFormed(text))
         {
             throw new IllegalArgumentException(
                 "Cannot bind to \"" + text + "\": expected host:port, such as 10.0.0.5:7400 or [::1]:7400.");
         }
 
         return new InetSocketAddress(
-            resolve(text, () -> InetAddress.getByName(text.substring(0, colon)), LOOKUP_TIMEOUT_MS), port);
+            resolve(text, () -> InetAddress.getByName(text.substring(0, colon)), LOOKUP_TIMEOUT_MS),
+            AddressLiteral.parsePort(text, colon + 1));
+    }
+
+    /** Returns true if a text has the form host:port, without resolving the host. */
+    public static boolean isWellFormed(final String text)
+    {
+        final int colon = AddressLiteral.portColon(text);
+        return AddressLiteral.parse(text, 0) != null ||
+            colon >= 0 && AddressLiteral.parsePort(text, colon + 1) >= 0 && AddressLiteral.isName(text, colon);
     }
 
     /**

@@ -269,9 +269,9 @@ class FullStoreTest
 
             node.table("flags").putAll(entries("key-", 10)).join();
             cluster.run(Duration.ofSeconds(90));
-            final String expected = "the tables use 81% of their capacity, and the largest is \"products\"";
+            final String expected = "The tables use 81% of their capacity, and the largest is \"products\"";
             assertTrue(notices(node).contains(expected), () -> notices(node));
-            assertEquals(1, errors.stream().filter(error -> error.contains(expected)).count());
+            assertEquals(1, errors.stream().filter(error -> error.contains("\"products\"")).count());
 
             node.table("products").asMap().clear();
             cluster.run(Duration.ofSeconds(3));

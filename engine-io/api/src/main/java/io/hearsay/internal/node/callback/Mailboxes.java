@@ -202,10 +202,10 @@ public final class Mailboxes
         if (isHarmful)
         {
             return new Warning(Warning.Code.CALLBACK_STALLED,
-                "Delivery is impaired: " + problem + ". Take a thread dump to find the cause.");
+                "Delivery is impaired: " + problem + ". A thread dump shows where it spends its time.");
         }
         return new Warning(Warning.Code.CALLBACK_DELAYED, "A callback is delayed: " + problem +
-            ". The node stays ready while this delays nothing else. Take a thread dump to find the cause.");
+            ". This alone does not affect readiness. A thread dump shows where it spends its time.");
     }
 
     /** Returns true if no call is queued, not even for a blocked listener. */

@@ -66,6 +66,16 @@ public final class Reporter implements EventLog
         }
     }
 
+    /** Wherever the logger shows the start of an episode, it also shows the end, even in a simulation. */
+    @Override
+    public void onEpisode(final String message)
+    {
+        if (logsEvents || handler == ErrorLogger.BLOCKING)
+        {
+            trySubmit(loggerCalls, () -> ErrorLogger.BLOCKING.onEvent(message));
+        }
+    }
+
     /** Reports an exception of application code. An application's handler receives the exception unchanged. */
     public void onCallbackError(final String callback, final Throwable error)
     {

@@ -93,8 +93,8 @@ public final class Subscriptions implements MessageHandler
         if (WILDCARD.matcher(selector.text()).find())
         {
             context.conditions().onError(new Warning(Warning.Code.TOPIC_PATTERN, "Topic names are not patterns, so " +
-                description + " takes every character literally. To receive many topics, subscribe to " +
-                "Hearsay.topicsWithPrefix with the start of their names, without a wildcard."));
+                description + " takes every character literally. To receive many topics, pass only the " +
+                "start of their names, without a wildcard, to Hearsay.topicsWithPrefix."));
         }
         return registration.onClose(() -> remove(subscriber));
     }

@@ -116,7 +116,7 @@ class StatusPageTest
                 "injected: 0",
                 "headline: 1 problem; 1 notice; 3 of 4 members alive; " +
                 HOSTILE.substring(0, CounterTableDescriptor.MAX_LABEL_LENGTH) + " never seen; " +
-                "no messages lost; 1 error, see 'hearsay errors'; the node's state is DEGRADED",
+                "no messages lost; 1 record in 'hearsay errors'; the node's state is DEGRADED",
                 "conditions: problem|Stuck.|ENGINE_STUCK|notice|" + HOSTILE + "|MINORITY",
                 "readiness: 1 failed|1 degraded|2 ready",
                 "zones: " + HOSTILE + ": 0 of 1 ready|east: 1 of 1 ready|west: 1 of 2 ready",

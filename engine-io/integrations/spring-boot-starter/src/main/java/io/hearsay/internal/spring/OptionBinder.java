@@ -2,8 +2,11 @@ package io.hearsay.internal.spring;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -28,6 +31,7 @@ import org.springframework.boot.context.properties.source.ConfigurationPropertyS
 import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.core.env.Environment;
 import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.util.unit.DataSize;
 
 /**
@@ -159,6 +163,7 @@ public final class OptionBinder
     private @Nullable String tags(final ConfigurationPropertyName name)
     {
         final Map<String, String> tags = new TreeMap<>();
+        final Set<String> relaxed = new HashSet<>();
         for (final ConfigurationPropertySource source : sources)
         {
             String text = text(source, name);
@@ -169,7 +174,12 @@ public final class OptionBinder
             else if (descendants(source, name).findAny().isPresent())
             {
                 trimming(List.of(source)).bind(name, Bindable.mapOf(String.class, String.class))
-                    .ifBound(entries -> entries.forEach(tags::putIfAbsent));
+                    .ifBound(entries -> entries.forEach((key, value) -> addTag(tags, relaxed, key, value)));
+            }
+
+            if (source.getUnderlyingSource() instanceof SystemEnvironmentPropertySource)
+            {
+                relaxed.addAll(tags.keySet());
             }
 
             if (text != null)
@@ -179,11 +189,25 @@ public final class OptionBinder
                 {
                     return isLeftToBuilder ? null : text;
                 }
-                MemberTags.parse(text).forEach(tags::putIfAbsent);
+                MemberTags.parse(text).forEach((key, value) -> addTag(tags, relaxed, key, value));
                 break;
             }
         }
         return tags.isEmpty() ? null : MemberTags.encode(tags);
+    }
+
+    /**
+     * Adds a tag unless an earlier source has set it. The name of an environment variable has neither letter case nor
+     * hyphens, so a tag from the environment takes the spelling of the tag that it overrides.
+     */
+    private static void addTag(
+        final Map<String, String> tags, final Set<String> relaxed, final String key, final String value)
+    {
+        final String uniform = key.toLowerCase(Locale.ROOT).replaceAll("[-_.]", "");
+        final String overriding = relaxed.stream().filter(name -> name.replaceAll("[-_.]", "").equals(uniform))
+            .findFirst().orElse(null);
+        tags.putIfAbsent(key, overriding == null || tags.containsKey(key) ? value : tags.remove(overriding));
+        relaxed.remove(overriding);
     }
 
     /** Logs the override, because a JVM's options are often maintained apart from the application's files. */
