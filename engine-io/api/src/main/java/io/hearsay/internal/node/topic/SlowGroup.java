@@ -49,7 +49,7 @@ final class SlowGroup
     private @Nullable Episode episode;
 
     /** The state of a listener that has received a message during an episode. */
-    static final class Candidate
+    private static final class Candidate implements GroupPlace
     {
         private final Episode episode;
         private final TopicSubscription subscription;
@@ -64,8 +64,8 @@ final class SlowGroup
             this.subscription = subscription;
         }
 
-        /** Returns true while the group slows the publishers down for this listener. Thread-safe. */
-        boolean isLimiting()
+        @Override
+        public boolean isLimiting()
         {
             return isMember && episode.isLimiting;
         }
@@ -208,10 +208,11 @@ final class SlowGroup
         {
             if (subscription.candidate == null)
             {
-                subscription.candidate = new Candidate(this, subscription);
-                candidates.add(subscription.candidate);
+                final Candidate created = new Candidate(this, subscription);
+                subscription.candidate = created;
+                candidates.add(created);
             }
-            return subscription.candidate;
+            return (Candidate)subscription.candidate;
         }
 
         private boolean isSmall(final TopicSubscription subscription)
@@ -428,7 +429,7 @@ final class SlowGroup
             final Set<@Nullable Executor> blocked = busyExecutors(mailboxes.isPoolSaturated());
             subscriptions.forEach(subscription ->
             {
-                final Candidate candidate = subscription.candidate;
+                final Candidate candidate = (Candidate)subscription.candidate;
                 final boolean isWaiting = candidate != null && candidate.isMember && candidate.isBusy;
                 final boolean isIdle = candidate == null || !candidate.isBusy && !candidate.isQuick;
                 if (isWaiting || isIdle && blocked.contains(subscription.options.executor()))

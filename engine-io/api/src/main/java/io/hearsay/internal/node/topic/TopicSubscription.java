@@ -80,7 +80,7 @@ public final class TopicSubscription
     private TopicName latestTopic;
 
     /** Is null until the listener receives a message while its node has a considerable backlog. */
-    volatile SlowGroup.Candidate candidate;
+    volatile GroupPlace candidate;
 
     /** Is null unless the listener has a considerable backlog. */
     private Throttle throttle;
@@ -186,7 +186,7 @@ public final class TopicSubscription
         {
             return false;
         }
-        final SlowGroup.Candidate grouped = candidate;
+        final GroupPlace grouped = candidate;
         return limitingSinceNs != NONE || grouped != null && grouped.isLimiting() ||
             mailbox.processedLength() == processedWhenStalled;
     }
